@@ -189,3 +189,143 @@ values_are_bytes() {
   [ ! -s errors ]
 }
 row 'a value is read and written byte for byte, and a pipe may close early' values_are_bytes
+
+# The same commands as etcdctl's, which takes part on the other side.
+turns_are_taken() {
+  start_member h
+  use_store
+  "$root/holdfast" lock --ttl 600 job sleep 600 &
+  local holder=$!
+  echo "$holder" >>"$work/pids"
+  await 60 eval '[ -n "$(ctl get --prefix job/)" ]'
+  ends 1 hold lock --wait 0s job true
+  expect 'somebody else holds the lock job' "$said"
+  # Told to end, it ends its program first, and the next one need not wait for the lease.
+  kill -TERM "$holder"
+  expect '^ETCD_LOCK_KEY=job/[0-9a-f]+$' "$(ctl --command-timeout 8s lock job env)"
+  ends 7 hold lock job sh -c 'exit 7'
+  ends 127 hold lock job no-such-program --at-all
+  ends 2 hold lock job --ttl 5 true
+  expect '--ttl stands behind the NAME' "$said"
+  "$root/holdfast" elect place here >leader &
+  echo $! >>"$work/pids"
+  await 60 grep -q '^here$' leader
+  expect '^here$' "$(timeout 10 etcdctl --endpoints "${H#http://}" elect place --listen)"
+}
+row 'locks and elections are shared with etcdctl, and given back at once' turns_are_taken
+
+transactions_and_leases() {
+  start_member h
+  use_store
+  hold put a 1
+  local script='val("a") = "1"
+
+put a "two words"
+get a --print-value-only
+
+get a'
+  expect '^SUCCESS  OK  two words $' "$(hold txn <<<"$script" | tr '\n' ' ')"
+  expect '^FAILURE  a two words $' "$(hold txn <<<"$script" | tr '\n' ' ')"
+  # Behind the header, which is etcd's to fill.
+  expect "$(ctl txn -w json <<<"$script" | sed 's/.*},"resp/"resp/; s/[][{}]/\\&/g; s/"header[^}]*}/"header[^}]*}/g')" \
+    "$(hold txn -w json <<<"$script")"
+  local lease
+  lease=$(hold lease grant 100 | cut -d' ' -f2)
+  expect "^lease $lease keepalived with TTL\(100\)$" "$(hold lease keep-alive "$lease" --once)"
+  ends 1 hold lease keep-alive 1f --once
+  expect 'lease 1f expired or revoked' "$said"
+  expect '^compacted revision 2$' "$(hold compact 2 --physical)"
+  ends 1 hold get a --rev 1
+}
+row 'transactions, leases and compactions in the words of etcdctl' transactions_and_leases
+
+shells_complete() {
+  hold completion bash >completion
+  expect '^lock$' "$(bash -c '. ./completion; COMP_WORDS=(holdfast lo) COMP_CWORD=1; _complete_holdfast
+    printf "%s\n" "${COMPREPLY[@]}"')"
+  expect "__fish_seen_subcommand_from lease.* -a 'timetolive'" "$(hold completion fish)"
+}
+row 'shells complete commands' shells_complete
+
+folders_as_files() {
+  start_member h --audit-log "$PWD/audit.log"
+  use_store
+  printf '\xef\xbb\xbfdb:\r\n  host: n1\r\n  port: 5432\r\ngreeting: hello\r\n' >shop.yaml
+  expect '^changed 3 keys' "$(hold import config/shop shop.yaml)"
+  expect '^nothing to change$' "$(hold import config/shop/ shop.yaml --replace)"
+  expect '^n1$' "$(hold get config/shop/db/host --print-value-only)"
+  curl -sf -X PUT -H 'Content-Type: application/json' -d '{"max": 5}' "$H/api/v1/keys/config/shop/pool"
+  local before
+  before=$(ctl get nothing -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')
+
+  EDITOR='sed -i -e s/hello/ahoy/ -e /host/d -e s/5}/6}/' hold edit config/shop >edited
+  expect '^- hello$' "$(cat edited)"
+  expect '^\+ ahoy$' "$(cat edited)"
+  ends 1 hold get config/shop/db/host
+  expect '^content-type: application/json' "$(curl -si "$H/api/v1/keys/config/shop/pool" | tr A-Z a-z)"
+  # What somebody else does while the editor is open is not lost.
+  export H
+  EDITOR='sh -c "curl -sf -X PUT -d theirs $H/api/v1/keys/config/shop/greeting; sed -i s/ahoy/mine/ \$0"' \
+    ends 1 hold edit config/shop
+  expect 'somebody else has changed config/shop/greeting meanwhile' "$said"
+  expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"
+  grep -q 'greeting: mine' "$(sed -n 's/.*kept in \(.*\)\.$/\1/p' <<<"$said")"
+
+  expect '^revision [0-9]+$' "$(hold history config/shop/greeting)"
+  expect 'deleted$' "$(hold history config/shop/db/host)"
+  hold rollback config/shop/ "$before" --dry-run
+  expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"
+  hold rollback config/shop/ "$before"
+  expect '^hello$' "$(hold get config/shop/greeting --print-value-only)"
+  hold copy config/shop config/test
+  expect '^application/json$' "$(curl -s -o value -w '%{content_type}' "$H/api/v1/keys/config/test/pool")"
+  diff <(hold export config/shop -o properties) <(hold export config/test -o properties)
+  expect '^db/port=5432$' "$(hold export config/test -o properties)"
+  # A failed export, or a folder that is misspelled, deletes nothing.
+  : >empty.yaml
+  ends 1 hold import config/shop empty.yaml --replace
+  ends 1 hold copy config/shp config/shop --replace
+  EDITOR='cp /dev/null' ends 1 hold edit config/shop
+  expect '^hello$' "$(hold get config/shop/greeting --print-value-only)"
+  # Whoever has typed much while the store went away has it still.
+  export pid
+  EDITOR='sh -c "kill -9 $pid; sed -i s/hello/long/ \$0"' HOLDFAST_COMMAND_TIMEOUT=1s ends 4 hold edit config/shop
+  grep -q 'greeting: long' "$(sed -n 's/.*kept in \(.*\)\.$/\1/p' <<<"$said")"
+  ends 2 hold import config/shop nowhere.yaml
+  expect 'nowhere.yaml: there is no such file' "$said"
+}
+row 'folders as files, in an editor, copied and brought back' folders_as_files
+
+a_member_is_examined() {
+  start_member h
+  local flags=(--name h --data-dir "$PWD/h.data" --listen-client-urls "$H" --advertise-client-urls "$H"
+    --listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:1
+    --initial-cluster h=http://127.0.0.1:1)
+  expect "member: runs and is ready at $H" "$(hold doctor "${flags[@]}")"
+  kill -TERM "$pid"
+  await 60 has_ended
+  expect 'ports: free' "$(hold doctor "${flags[@]}")"
+  hold_port silent
+  ends 1 hold doctor "${flags[@]}" --listen-client-urls "http://127.0.0.1:$port"
+  expect 'WRONG ports: cannot listen on' "$said"
+}
+row 'a member is examined while it runs and while it is down' a_member_is_examined
+
+a_mirror_follows() {
+  start_member other
+  local other=$H other_pid=$pid other_port=${H##*:}
+  start_member h
+  use_store
+  hold put config/a 1
+  "$root/holdfast" make-mirror "${other#http://}" --prefix config/ --dest-prefix copy/ >mirror.log 2>&1 &
+  echo $! >>"$work/pids"
+  copied() { [ "$(hold --endpoints "$other" export copy | tr '\n' ' ')" = "$1" ]; }
+  await 60 copied "a: '1' "
+  printf '\nput config/b "two words"\nput elsewhere x\ndel config/a\n\n\n' | hold txn
+  await 60 copied 'b: two words '
+  kill -9 "$other_pid"
+  hold put config/c 3
+  same_port=$other_port start_member other
+  await 60 copied "b: two words c: '3' "
+}
+row 'a mirror follows, and waits for a store that is away' a_mirror_follows

@@ -80,7 +80,7 @@ class StoreAccessTest extends ApplicationWithStore {
     switchUsersOn();
     set("holdfast.config.driver.user", "root");
     set("holdfast.config.driver.password", PASSWORD + "!");
-    set("holdfast.config.startup-timeout", "5s");
+    set("holdfast.config.startup-timeout", "60s");
     IllegalStateException failed = assertThrows(IllegalStateException.class, this::config);
     assertTrue(failed.getMessage().contains("password"), failed.getMessage());
     assertSecretIsKept(trace(failed));

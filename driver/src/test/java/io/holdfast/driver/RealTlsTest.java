@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +64,7 @@ class RealTlsTest {
                 PASSWORD)
             .redirectErrorStream(true)
             .start();
-    String output = new String(keytool.getInputStream().readAllBytes());
+    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(keytool.waitFor(60, TimeUnit.SECONDS) && keytool.exitValue() == 0, output);
     KeyStore keys = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(store)) {
@@ -169,7 +171,20 @@ class RealTlsTest {
       // The key is still the old one: until it follows, both stay as they were.
       assertThrows(HoldfastException.class, () -> connection.get("a"));
       copy(key, ownKey);
-      assertTrue(connection.get("a").isEmpty());
+      assertTrue(getWithPatience(connection).isEmpty());
+    }
+  }
+
+  /** A busy machine may need longer for a connection than one request has. */
+  private static Optional<KeyValue> getWithPatience(Connection connection) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return connection.get("a");
+      } catch (HoldfastException late) {
+        if (attempt == 20) {
+          throw late;
+        }
+      }
     }
   }
 

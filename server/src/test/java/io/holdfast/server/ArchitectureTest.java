@@ -109,6 +109,7 @@ class ArchitectureTest {
                   "member",
                   "tls",
                   "token",
+                  "encryption",
                   "app",
                   "cli"))
           .should()
@@ -242,7 +243,7 @@ class ArchitectureTest {
   }
 
   private static String roomOf(JavaClass type) {
-    return type.getPackageName().substring(ROOT.length()).split("\\.")[0];
+    return type.getPackageName().substring(ROOT.length()).split("\\.", -1)[0];
   }
 
   private static String[] rooms(String... names) {

@@ -57,4 +57,14 @@ public interface Administration {
     throw new HoldfastException(
         ErrorState.NOT_SUPPORTED, getClass().getName() + " knows no tenants");
   }
+
+  /**
+   * What lies encrypted on the members' disks.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver cannot look after it
+   */
+  default Encryption encryption() {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " knows no encryption");
+  }
 }

@@ -1,5 +1,8 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,4 +28,15 @@ public interface Leases {
    * {@code KL001}: there is no such lease.
    */
   void revoke(long id);
+
+  /**
+   * Renews a lease once, whoever holds it.
+   *
+   * @return how long it lives from now on; empty if there is none, or no longer
+   * @throws HoldfastException with state {@code 0A000} if the driver cannot renew it
+   */
+  default Optional<Duration> renew(long id) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " renews no leases of others");
+  }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -66,4 +68,15 @@ public interface Maintenance {
    * Repeatable.
    */
   void disarm(Alarm alarm);
+
+  /**
+   * Removes history below {@code revision}, as {@link io.holdfast.driver.Connection#compact} does,
+   * and waits until the member that answers has given the records up.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver cannot wait for it
+   */
+  default void compact(long revision) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " waits for no compactions");
+  }
 }

@@ -310,6 +310,8 @@ enum Failure {
   private final Executed executed;
   private final Next next;
   private final String advice;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of makes one that nobody can change.
   private final List<Code> codes;
 
   Failure(

@@ -1,6 +1,7 @@
 package io.holdfast.driver.internal;
 
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.Leases;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.Members;
@@ -17,6 +18,7 @@ final class StoreAdministration implements Administration {
   private final StoreUsers users;
   private final StoreRoles roles;
   private final StoreTenants tenants;
+  private final StoreEncryption encryption;
 
   StoreAdministration(Caller caller, Requests requests, Waiting waiting) {
     AdministrativeCalls calls = new AdministrativeCalls(caller, requests, waiting);
@@ -26,6 +28,7 @@ final class StoreAdministration implements Administration {
     this.users = new StoreUsers(calls);
     this.roles = new StoreRoles(calls);
     this.tenants = new StoreTenants(calls);
+    this.encryption = new StoreEncryption(calls);
   }
 
   @Override
@@ -56,5 +59,10 @@ final class StoreAdministration implements Administration {
   @Override
   public Tenants tenants() {
     return tenants;
+  }
+
+  @Override
+  public Encryption encryption() {
+    return encryption;
   }
 }

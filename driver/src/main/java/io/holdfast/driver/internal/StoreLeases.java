@@ -2,6 +2,7 @@ package io.holdfast.driver.internal;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.etcdserverpb.LeaseGrpc;
+import io.holdfast.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.holdfast.api.etcdserverpb.LeaseLeasesRequest;
 import io.holdfast.api.etcdserverpb.LeaseRevokeRequest;
 import io.holdfast.api.etcdserverpb.LeaseTimeToLiveRequest;
@@ -74,5 +75,17 @@ final class StoreLeases implements Leases {
         "leases.revoke",
         LeaseGrpc.getLeaseRevokeMethod(),
         LeaseRevokeRequest.newBuilder().setID(id).build());
+  }
+
+  @Override
+  public Optional<Duration> renew(long id) {
+    long ttl =
+        calls
+            .read(
+                "leases.renew",
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(id).build())
+            .getTTL();
+    return ttl > 0 ? Optional.of(Duration.ofSeconds(ttl)) : Optional.empty();
   }
 }

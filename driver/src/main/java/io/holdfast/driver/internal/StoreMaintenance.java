@@ -3,9 +3,11 @@ package io.holdfast.driver.internal;
 import io.holdfast.api.etcdserverpb.AlarmMember;
 import io.holdfast.api.etcdserverpb.AlarmRequest;
 import io.holdfast.api.etcdserverpb.AlarmType;
+import io.holdfast.api.etcdserverpb.CompactionRequest;
 import io.holdfast.api.etcdserverpb.DefragmentRequest;
 import io.holdfast.api.etcdserverpb.HashKVRequest;
 import io.holdfast.api.etcdserverpb.HashKVResponse;
+import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.SnapshotRequest;
 import io.holdfast.api.etcdserverpb.SnapshotResponse;
@@ -178,5 +180,13 @@ final class StoreMaintenance implements Maintenance {
             .setMemberID(alarm.memberId())
             .setAlarm(type)
             .build());
+  }
+
+  @Override
+  public void compact(long revision) {
+    calls.change(
+        "maintenance.compact",
+        KVGrpc.getCompactMethod(),
+        CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 }

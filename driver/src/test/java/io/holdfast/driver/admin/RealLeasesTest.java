@@ -64,7 +64,9 @@ class RealLeasesTest {
           Set.of(Bytes.utf8("app/a"), Bytes.utf8("app/b")),
           Set.copyOf(leases.getWithKeys(held.id()).orElseThrow().keys()));
 
+      assertEquals(Optional.of(held.ttl()), leases.renew(held.id()));
       leases.revoke(held.id());
+      assertEquals(Optional.empty(), leases.renew(held.id()));
       assertFalse(holder.get("a").isPresent());
       assertEquals(List.of(other.id()), leases.list());
       assertEquals(Optional.empty(), leases.get(held.id()));

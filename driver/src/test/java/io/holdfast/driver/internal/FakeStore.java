@@ -27,6 +27,7 @@ import io.holdfast.api.etcdserverpb.WatchResponse;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -102,7 +103,8 @@ final class FakeStore implements AutoCloseable {
   void restart() throws IOException {
     server =
         OkHttpServerBuilder.forPort(
-                new InetSocketAddress("127.0.0.1", port), InsecureServerCredentials.create())
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                InsecureServerCredentials.create())
             .addService(new Kv())
             .addService(new Watches())
             .addService(new Leases())

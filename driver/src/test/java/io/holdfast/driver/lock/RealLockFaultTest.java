@@ -161,7 +161,8 @@ class RealLockFaultTest {
   @Test
   void aProcessThatSleepsPastItsLeaseHoldsNothingWhenItWakes() throws Exception {
     try (TalkingProcess sleeper =
-        TalkingProcess.startClass(RealSleeper.class.getName(), store.url())) {
+        TalkingProcess.startClass(
+            RealSleeper.class.getName(), store.url() + "?requestTimeout=60s")) {
       assertEquals("held true, wrote true", sleeper.line());
       sleeper.pause();
       Hold next = soon(others.lock("jobs").acquireAsync());

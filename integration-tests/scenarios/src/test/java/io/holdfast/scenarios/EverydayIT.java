@@ -66,6 +66,18 @@ class EverydayIT {
   }
 
   @TestFactory
+  Stream<DynamicTest> monitoring() {
+    assumeTrue(Needs.programs("promtool"));
+    return situations("monitoring");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> packages() {
+    assumeTrue(Needs.programs("dpkg-deb"));
+    return situations("packages");
+  }
+
+  @TestFactory
   Stream<DynamicTest> rights() {
     return situations("rights");
   }
@@ -93,7 +105,16 @@ class EverydayIT {
     }
     assertEquals(
         Set.of(
-            "command-line", "driver", "figures", "http", "limits", "rights", "settings", "stops"),
+            "command-line",
+            "driver",
+            "figures",
+            "http",
+            "limits",
+            "monitoring",
+            "packages",
+            "rights",
+            "settings",
+            "stops"),
         groups);
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.scenarios;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,17 +9,19 @@ import io.holdfast.harness.Ports;
 import io.holdfast.harness.Programs;
 import io.holdfast.harness.Programs.Outcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page that leads from nothing to a guarded store, walked as it stands among the docs. */
+/** The pages that lead to a guarded store, walked as they stand among the docs. */
 @Tag("process")
 class SecurityGuideIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -49,6 +52,37 @@ class SecurityGuideIT {
       Outcome users = holdfast("user", "list");
       assertEquals(5, users.exitCode(), users.out() + users.err());
     }
+  }
+
+  @Test
+  void secretsAreNotToBeFoundOnTheDisk() throws IOException {
+    List<Integer> ports = Ports.free(2);
+    Path data = directory.resolve("data");
+    Map<String, String> variables =
+        Map.of(
+            "KEYS",
+            directory.resolve("keys").toString(),
+            "DATA_DIR",
+            data.toString(),
+            "CLIENT_URL",
+            "http://127.0.0.1:" + ports.get(0),
+            "PEER_URL",
+            "http://127.0.0.1:" + ports.get(1));
+    try (OperationsGuide guide = new OperationsGuide(directory)) {
+      String said = guide.walk("encryption.md", "Step by step", variables);
+      assertTrue(said.contains("1 values written again"), said);
+    }
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(data)) {
+      files = all.filter(Files::isRegularFile).toList();
+    }
+    int readable = 0;
+    for (Path file : files) {
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      assertFalse(text.contains("hidden"), file + " has the secret");
+      readable += text.contains("secrets/mail/password") ? 1 : 0;
+    }
+    assertTrue(readable > 0, "no file has the key: " + files);
   }
 
   /** As the user shop. */

@@ -8,7 +8,10 @@ import io.holdfast.server.app.flag.GoDuration;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.token.JwtOptions;
+import io.holdfast.server.token.OpenIdOptions;
 import io.holdfast.server.token.SigningMethod;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -48,7 +51,46 @@ final class AuthOptionsReader {
    */
   AuthOptions read() {
     return new AuthOptions(
-        values.whole(Flags.AUTH_TOKEN_TTL), (int) values.whole(Flags.BCRYPT_COST), signedTokens());
+        values.whole(Flags.AUTH_TOKEN_TTL),
+        (int) values.whole(Flags.BCRYPT_COST),
+        signedTokens(),
+        issuer());
+  }
+
+  private Optional<OpenIdOptions> issuer() {
+    String issuer = values.text(Flags.OIDC_ISSUER_URL);
+    if (issuer.isEmpty()) {
+      return Optional.empty();
+    }
+    String clientId = values.text(Flags.OIDC_CLIENT_ID);
+    if (clientId.isEmpty()) {
+      throw values.unusable(
+          Flags.OIDC_CLIENT_ID, "with --oidc-issuer-url, say what its tokens are meant for");
+    }
+    Map<String, String> roles = new LinkedHashMap<>();
+    for (String pair : values.words(Flags.OIDC_GROUP_ROLES)) {
+      int equals = pair.lastIndexOf('=');
+      if (equals < 1 || equals == pair.length() - 1) {
+        throw values.unusable(Flags.OIDC_GROUP_ROLES, "write GROUP=ROLE, not \"" + pair + "\"");
+      }
+      roles.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
+    }
+    String authority = values.text(Flags.OIDC_CA_FILE);
+    try {
+      return Optional.of(
+          new OpenIdOptions(
+              new URI(issuer),
+              clientId,
+              values.text(Flags.OIDC_USERNAME_CLAIM),
+              values.text(Flags.OIDC_USERNAME_PREFIX),
+              values.text(Flags.OIDC_GROUPS_CLAIM),
+              roles,
+              authority.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(path.apply(Flags.OIDC_CA_FILE, authority))));
+    } catch (URISyntaxException malformed) {
+      throw values.unusable(Flags.OIDC_ISSUER_URL, "write it as https://issuer.example/path");
+    }
   }
 
   private Optional<JwtOptions> signedTokens() {

@@ -44,6 +44,7 @@ final class ClientPort implements AutoCloseable {
             member.elections(),
             member.auth(),
             member.tenants(),
+            member.encryption(),
             member::health);
     ClientApi api =
         new ClientApi(

@@ -3,12 +3,22 @@ package io.holdfast.server.app;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.GetCommand;
 import io.holdfast.server.cli.PutCommand;
+import io.holdfast.server.cli.TxnCommand;
 import io.holdfast.server.cli.WatchCommand;
 import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.cli.audit.AuditCommand;
 import io.holdfast.server.cli.bench.BenchCommand;
 import io.holdfast.server.cli.certificate.CertCommand;
+import io.holdfast.server.cli.content.CopyCommand;
+import io.holdfast.server.cli.content.EditCommand;
+import io.holdfast.server.cli.content.ExportCommand;
+import io.holdfast.server.cli.content.HistoryCommand;
+import io.holdfast.server.cli.content.ImportCommand;
+import io.holdfast.server.cli.content.RollbackCommand;
+import io.holdfast.server.cli.coordination.ElectCommand;
+import io.holdfast.server.cli.coordination.LockCommand;
 import io.holdfast.server.cli.demo.DemoCommand;
+import io.holdfast.server.cli.mirror.MirrorCommand;
 import io.holdfast.server.cli.rehearsal.RehearseCommand;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
 import java.io.PrintWriter;
@@ -25,6 +35,8 @@ import picocli.CommandLine.ParameterException;
  * 3 for a member that was removed from its cluster.
  */
 final class CommandLineRunner {
+  private static final String COMPLETION = "completion";
+
   private CommandLineRunner() {}
 
   static int run(String... arguments) {
@@ -40,13 +52,25 @@ final class CommandLineRunner {
     commands.put("get", GetCommand::new);
     commands.put("del", DelCommand::new);
     commands.put("watch", WatchCommand::new);
+    commands.put("txn", TxnCommand::new);
+    commands.put("edit", EditCommand::new);
+    commands.put("export", ExportCommand::new);
+    commands.put("import", ImportCommand::new);
+    commands.put("copy", CopyCommand::new);
+    commands.put("make-mirror", MirrorCommand::new);
+    commands.put("history", HistoryCommand::new);
+    commands.put("rollback", RollbackCommand::new);
+    commands.put("lock", LockCommand::commandLine);
+    commands.put("elect", ElectCommand::new);
     commands.putAll(AdministrationCommands.all());
     commands.put("audit", AuditCommand::new);
     commands.put("cert", CertCommand::new);
     commands.put("snapshot", SnapshotCommand::new);
     commands.put("bench", BenchCommand::new);
+    commands.put("doctor", DoctorCommand::commandLine);
     commands.put("demo", DemoCommand::new);
     commands.put("rehearse", RehearseCommand::new);
+    commands.put(COMPLETION, CompletionCommand::new);
     return commands;
   }
 
@@ -57,7 +81,8 @@ final class CommandLineRunner {
   static CommandLine commandLine(String... arguments) {
     CommandLine root = new CommandLine(new HoldfastCommand());
     Map<String, Supplier<Object>> commands = commands();
-    if (arguments.length > 0 && commands.containsKey(arguments[0])) {
+    boolean needsAll = arguments.length == 0 || arguments[0].equals(COMPLETION);
+    if (!needsAll && commands.containsKey(arguments[0])) {
       commands.keySet().retainAll(Set.of(arguments[0]));
     }
     commands.forEach((name, command) -> root.addSubcommand(name, command.get()));

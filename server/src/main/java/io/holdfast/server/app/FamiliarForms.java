@@ -16,8 +16,21 @@ final class FamiliarForms {
   private static final Set<String> ROOT_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
   /** What these are to do is a word of its own. */
-  private static final Set<String> GROUPS =
-      Set.of("snapshot", "member", "endpoint", "user", "role", "auth", "lease", "alarm");
+  static final Set<String> GROUPS =
+      Set.of(
+          "snapshot",
+          "member",
+          "endpoint",
+          "user",
+          "role",
+          "tenant",
+          "auth",
+          "encryption",
+          "lease",
+          "alarm");
+
+  /** Other names of commands. */
+  private static final Set<String> ALIASES = Set.of("compact");
 
   /** What follows these is their value, as it is with those that reach a store. */
   private static final Set<String> WITH_VALUE = Set.of("--timeout", "--write-out", "-w");
@@ -47,7 +60,7 @@ final class FamiliarForms {
   private static List<String> commandFirst(Set<String> commands, List<String> words) {
     int start = 1;
     while (start < words.size()
-        && (!commands.contains(words.get(start)) || hasValue(words.get(start - 1)))) {
+        && (!isCommand(commands, words.get(start)) || hasValue(words.get(start - 1)))) {
       start++;
     }
     if (start == words.size()) {
@@ -59,6 +72,10 @@ final class FamiliarForms {
     ordered.addAll(words.subList(0, start));
     ordered.addAll(words.subList(end, words.size()));
     return ordered;
+  }
+
+  private static boolean isCommand(Set<String> commands, String word) {
+    return commands.contains(word) || ALIASES.contains(word);
   }
 
   private static boolean hasValue(String option) {

@@ -57,7 +57,10 @@ public class MemberApplication implements QuarkusApplication {
     member
         .joined()
         .thenRun(
-            () -> LOG.log(Level.INFO, "ready to serve client requests on " + clients.addresses()));
+            () -> {
+              LOG.log(Level.INFO, "ready to serve client requests on " + clients.addresses());
+              ServiceManager.tellReady(System.getenv());
+            });
     Quarkus.waitForExit();
     return 0;
   }

@@ -1,15 +1,17 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.encryption.KeyRing;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.ops.WorkTimings;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditTrail;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * Opens a member on a thread of its own, beside the boot of the framework: both take about as long,
@@ -25,15 +27,15 @@ final class MemberStart {
       ServerOptions options, TlsSetup tls, WorkTimings timings, AuditTrail audit) {
     MemberStart start = new MemberStart();
     Thread thread =
-        new Thread(() -> start.run(configOf(options, timings, audit), tls), "holdfast-start");
+        new Thread(() -> start.run(() -> configOf(options, timings, audit), tls), "holdfast-start");
     thread.setDaemon(true);
     thread.start();
     return start;
   }
 
-  private void run(MemberConfig config, TlsSetup tls) {
+  private void run(Supplier<MemberConfig> config, TlsSetup tls) {
     try {
-      member.complete(Member.start(config, tls.peerSecurity()));
+      member.complete(Member.start(config.get(), tls.peerSecurity()));
     } catch (RuntimeException | Error failure) {
       member.completeExceptionally(failure);
     }
@@ -105,6 +107,7 @@ final class MemberStart {
             .audit(audit);
     options.walDir().ifPresent(config::walDirectory);
     options.backupSchedule().ifPresent(config::backupSchedule);
+    options.encryptionKeys().map(KeyRing::open).ifPresent(config::encryptionKeys);
     return config.build();
   }
 

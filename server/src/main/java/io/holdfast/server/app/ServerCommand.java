@@ -1,13 +1,6 @@
 package io.holdfast.server.app;
 
-import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagHelp;
-import io.holdfast.server.app.flag.FlagType;
-import io.holdfast.server.app.flag.FlagValues;
-import io.holdfast.server.app.flag.Flags;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,9 +28,7 @@ final class ServerCommand implements Callable<Integer> {
             .versionHelp(true)
             .description("Show the versions.")
             .build());
-    for (Flag flag : Flags.all()) {
-      spec.addOption(option(flag));
-    }
+    FlagOptions.addTo(spec);
   }
 
   static CommandLine commandLine() {
@@ -49,26 +40,8 @@ final class ServerCommand implements Callable<Integer> {
     return command;
   }
 
-  private static OptionSpec option(Flag flag) {
-    boolean bare = flag.type() instanceof FlagType.Bool;
-    OptionSpec.Builder option =
-        OptionSpec.builder("--" + flag.name(), "-" + flag.name())
-            .type(String.class)
-            .paramLabel(flag.type().label())
-            .arity(bare ? "0..1" : "1");
-    return (bare ? option.fallbackValue("true") : option).build();
-  }
-
   @Override
   public Integer call() {
-    Map<String, String> given = new LinkedHashMap<>();
-    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      given.put(option.longestName().substring(2), lastOf(option.stringValues()));
-    }
-    return ServerProcess.run(FlagValues.of(given, System.getenv()));
-  }
-
-  private static String lastOf(List<String> values) {
-    return values.get(values.size() - 1);
+    return ServerProcess.run(FlagOptions.given(spec));
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.log.LogRotation;
+import io.holdfast.server.encryption.KeySource;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.AutoCompaction;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param initialCluster peer URLs of every member by name; of importance only to a member without
  *     data
  * @param clusterIsNew whether a member without data founds the cluster, or joins one
+ * @param encryptionKeys where the keys of encrypted values come from
  * @param clientTls how https URLs of clients are protected; empty when there is none
  * @param peerTls the same for members
  * @param warnings one line for each flag that was given and does nothing
@@ -44,6 +46,7 @@ public record ServerOptions(
     Limits limits,
     IntegrityOptions integrity,
     AuthOptions auth,
+    Optional<KeySource> encryptionKeys,
     Optional<TlsOptions> clientTls,
     Optional<TlsOptions> peerTls,
     Pages pages,

@@ -6,6 +6,7 @@ import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.app.flag.GoDuration;
 import io.holdfast.server.app.flag.TlsFlags;
 import io.holdfast.server.app.flag.UsageException;
+import io.holdfast.server.encryption.KeySource;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.input.NamedUrls;
 import io.holdfast.server.member.config.AutoCompaction;
@@ -81,6 +82,7 @@ public final class ServerOptionsReader {
         limits(),
         integrity(),
         new AuthOptionsReader(values, this::path).read(),
+        encryptionKeys(),
         clientTls,
         peerTls,
         new ServerOptions.Pages(accessControl(), values.bool(Flags.ENABLE_GRPC_GATEWAY)),
@@ -89,6 +91,17 @@ public final class ServerOptionsReader {
         values.bool(Flags.FORCE_NEW_CLUSTER),
         reportedEtcdVersion(),
         Stream.of(values.warnings(), warnings, tls.warnings()).flatMap(List::stream).toList());
+  }
+
+  private Optional<KeySource> encryptionKeys() {
+    String command = values.text(Flags.ENCRYPTION_KEY_COMMAND);
+    Optional<Path> file = optionalPath(Flags.ENCRYPTION_KEY_FILE);
+    if (file.isPresent() && !command.isBlank()) {
+      throw values.unusable(Flags.ENCRYPTION_KEY_COMMAND, "give a file or a command, not both");
+    }
+    return command.isBlank()
+        ? file.map(KeySource.KeyFile::new)
+        : Optional.of(new KeySource.KeyCommand(command));
   }
 
   /** Every URL that clients and scrapers reach this member at, with one certificate for all. */

@@ -8,7 +8,7 @@ import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.ops.WorkTimings;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditTrail;
 import io.quarkus.runtime.Quarkus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -5,6 +5,8 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.AuthStore;
 import io.holdfast.server.auth.TokenBook;
 import io.holdfast.server.backend.Backend;
+import io.holdfast.server.encryption.EncryptionBook;
+import io.holdfast.server.encryption.EncryptionRules;
 import io.holdfast.server.error.InvariantViolation;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.lease.Lessor;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -77,6 +80,7 @@ public final class Applier implements StateMachine {
   private final List<AppliedListener> listeners = new ArrayList<>();
   private ApplyObserver observer = ApplyObserver.NOBODY;
   private AppliedTrail trail = AppliedTrail.NOBODY;
+  private EncryptionBook encryption;
   private boolean removing;
   private long removalStartNanos;
   private final List<Answer> answers = new ArrayList<>();
@@ -117,6 +121,7 @@ public final class Applier implements StateMachine {
     this.pending = pending;
     this.nanoTime = nanoTime;
     this.installer = installer;
+    this.encryption = new EncryptionBook(backend.bucket(EncryptionBook.BUCKET), rules -> {});
     adopt(backend, store);
     store.forEachLeasedKey(lessor::attach);
   }
@@ -134,6 +139,14 @@ public final class Applier implements StateMachine {
   /** Says who is told of commands and their callers; before the first entry is applied. */
   public void follow(AppliedTrail told) {
     trail = told;
+  }
+
+  /**
+   * Says who is told whose values are to be encrypted; before the first entry is applied. What it
+   * throws ends the member.
+   */
+  public void encrypt(Consumer<EncryptionRules> told) {
+    encryption = new EncryptionBook(backend.bucket(EncryptionBook.BUCKET), told);
   }
 
   /** The store as it is now; a snapshot may replace it. Any thread. */
@@ -284,6 +297,7 @@ public final class Applier implements StateMachine {
     members.load(state.backend().bucket(MemberDirectory.BUCKET));
     alarms.load(state.backend().bucket(ALARM_BUCKET));
     auth.load(state.backend().bucket(AuthStore.BUCKET));
+    encryption.load(state.backend().bucket(EncryptionBook.BUCKET));
     // Which users were deleted in between, or have another password, the snapshot does not tell.
     tokens.endAll();
     adopt(state.backend(), state.store());
@@ -438,6 +452,9 @@ public final class Applier implements StateMachine {
       members.apply(attributes);
       membershipApplied();
       return new CommandResult.MemberAttributes(store.currentRevision());
+    } else if (command instanceof Command.EncryptionChange change) {
+      encryption.change(change.marked(), change.unmarked(), change.keyId());
+      return new CommandResult.EncryptionChange(store.currentRevision());
     }
     return executeAuth(command);
   }

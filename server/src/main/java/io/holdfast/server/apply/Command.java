@@ -276,6 +276,21 @@ public sealed interface Command {
   record TenantDelete(String name) implements ExtendedAuthChange {}
 
   /**
+   * Changes whose values are encrypted on disks, and with which key. Members of an earlier release
+   * cannot read it.
+   *
+   * @param marked prefixes whose new values are encrypted from now on
+   * @param unmarked prefixes whose new values no longer are
+   * @param keyId the key for new values, which all members have; empty for the present one
+   */
+  record EncryptionChange(List<Key> marked, List<Key> unmarked, String keyId) implements Command {
+    public EncryptionChange {
+      marked = List.copyOf(marked);
+      unmarked = List.copyOf(unmarked);
+    }
+  }
+
+  /**
    * Signs a user in on all members, whose password was checked before proposing.
    *
    * @param tokenDigest of the token's secret, which only the member that proposes it knows

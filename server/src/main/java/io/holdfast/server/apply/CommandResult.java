@@ -55,6 +55,8 @@ public sealed interface CommandResult {
 
   record AuthChange(long revision) implements CommandResult {}
 
+  record EncryptionChange(long revision) implements CommandResult {}
+
   /**
    * @param index the entry's, which is a part of the token
    */

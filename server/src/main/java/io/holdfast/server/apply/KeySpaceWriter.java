@@ -113,8 +113,10 @@ final class KeySpaceWriter {
     for (Key key : keys) {
       txn.deleteRange(KeyRange.single(key));
     }
+    long revision = txn.end();
+    // Last, so that nobody who sees that the lease has gone still finds its keys.
     lessor.remove(leaseId);
-    return new CommandResult.LeaseRevoke(txn.end());
+    return new CommandResult.LeaseRevoke(revision);
   }
 
   private List<CommandResult.OperationResult> execute(

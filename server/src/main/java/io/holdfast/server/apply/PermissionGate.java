@@ -18,9 +18,6 @@ import java.util.function.LongFunction;
  * command answers beside its effect (previous pairs) needs the right to read.
  */
 public final class PermissionGate {
-  /** Before a command is proposed nobody knows which keys a lease will have when it is applied. */
-  private static final LongFunction<List<Key>> LEASES_UNKNOWN = leaseId -> List.of();
-
   private final AuthState state;
   private final Caller caller;
   private final LongFunction<List<Key>> keysOfLease;
@@ -37,7 +34,8 @@ public final class PermissionGate {
    * @throws io.holdfast.server.error.StoreException as {@link AuthState} refuses
    */
   public static void check(AuthState state, Caller caller, Command command) {
-    check(state, caller, command, LEASES_UNKNOWN);
+    // Nobody knows yet which keys a lease will have when the command is applied.
+    check(state, caller, command, leaseId -> List.of());
   }
 
   /**

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Users, roles and permissions as of one auth revision, with the answers to what is asked of them.
@@ -33,9 +34,13 @@ public final class AuthState {
   private final SortedMap<String, Role> roles;
   private final Tenants tenants;
   private final RoleGraph graph;
+  private final List<String> ofAll;
   private final Rights ofGuests;
   private final Map<String, Rights> rightsByUser;
   private final boolean companionsCount;
+
+  /** Of callers who have more roles than their users. */
+  private final Map<Caller.SignedIn, Rights> rightsFromOutside = new ConcurrentHashMap<>();
 
   /** What {@link #withoutExtensions} has made; threads that make it twice make the same. */
   private volatile AuthState plain;
@@ -55,7 +60,7 @@ public final class AuthState {
     this.graph = new RoleGraph(this.roles);
     Role guest = roles.get(Role.GUEST);
     boolean guestsHaveIt = guest != null && guest.extension().forGuests();
-    List<String> ofAll = guestsHaveIt ? List.of(Role.GUEST) : List.of();
+    this.ofAll = guestsHaveIt ? List.of(Role.GUEST) : List.of();
     this.ofGuests = Rights.of(false, graph.withIncluded(ofAll));
     this.rightsByUser = new HashMap<>();
     for (User user : users.values()) {
@@ -72,6 +77,7 @@ public final class AuthState {
     this.roles = other.roles;
     this.tenants = other.tenants;
     this.graph = other.graph;
+    this.ofAll = other.ofAll;
     this.ofGuests = other.ofGuests;
     this.rightsByUser = other.rightsByUser;
     this.companionsCount = companionsCount;
@@ -123,7 +129,7 @@ public final class AuthState {
   public Optional<Tenant> tenantOf(Caller caller) {
     return caller instanceof Caller.SignedIn known && !tenants.isEmpty()
         ? tenants.byName().values().stream()
-            .filter(tenant -> hasRole(known.user(), tenant.owner()))
+            .filter(tenant -> hasRole(known, tenant.owner()))
             .findFirst()
         : Optional.empty();
   }
@@ -150,11 +156,23 @@ public final class AuthState {
     return role;
   }
 
-  /** Whether a user has a role, perhaps by way of another that includes it. */
-  public boolean hasRole(String userName, String roleName) {
-    User user = users.get(userName);
-    return user != null
-        && graph.withIncluded(user.roles()).stream().anyMatch(role -> role.name().equals(roleName));
+  /** Whether a caller has a role, perhaps by way of another that includes it. */
+  public boolean hasRole(Caller caller, String roleName) {
+    return graph.withIncluded(rolesOf(caller)).stream()
+        .anyMatch(role -> role.name().equals(roleName));
+  }
+
+  /** Without what they include; none for who is no user here and brings none along. */
+  private List<String> rolesOf(Caller caller) {
+    if (!(caller instanceof Caller.SignedIn known)) {
+      return List.of();
+    }
+    List<String> names = new ArrayList<>(known.roles());
+    User user = users.get(known.user());
+    if (user != null) {
+      names.addAll(user.roles());
+    }
+    return names;
   }
 
   /**
@@ -183,10 +201,29 @@ public final class AuthState {
     return known;
   }
 
-  /** Whether somebody who was recognized once is that user now: not deleted, same password. */
+  /**
+   * Whether somebody who was recognized once is that user now: not deleted, same password. Of whom
+   * another issuer names nothing is known here.
+   */
   public boolean isStill(Caller.SignedIn known) {
     User user = users.get(known.user());
-    return user != null && known.authRevision() >= user.credentialRevision();
+    return user == null
+        ? !known.roles().isEmpty()
+        : known.authRevision() >= user.credentialRevision();
+  }
+
+  /** The same caller by today's users. */
+  public Caller.SignedIn renewed(Caller.SignedIn known) {
+    return known.at(revision);
+  }
+
+  /**
+   * Whom a token of another issuer names, as of now.
+   *
+   * @param given what the user may do beside what a user of that name may here
+   */
+  public Caller.SignedIn fromOutside(String name, List<String> given) {
+    return new Caller.SignedIn(name, revision, Origin.UNKNOWN, given);
   }
 
   /**
@@ -204,9 +241,26 @@ public final class AuthState {
   }
 
   private Rights rightsOf(Caller caller) {
-    return caller instanceof Caller.SignedIn known
+    if (!(caller instanceof Caller.SignedIn known)) {
+      return ofGuests;
+    }
+    return known.roles().isEmpty()
         ? rightsByUser.getOrDefault(known.user(), ofGuests)
-        : ofGuests;
+        : rightsFromOutside.computeIfAbsent(
+            // Many may have the same roles, and no others here.
+            new Caller.SignedIn(
+                users.containsKey(known.user()) ? known.user() : "",
+                0,
+                Origin.UNKNOWN,
+                known.roles()),
+            this::rightsFromOutside);
+  }
+
+  private Rights rightsFromOutside(Caller.SignedIn known) {
+    List<String> names = rolesOf(known);
+    boolean root = names.contains(Role.ROOT);
+    names.addAll(ofAll);
+    return Rights.of(root, graph.withIncluded(names));
   }
 
   /**
@@ -237,7 +291,8 @@ public final class AuthState {
   }
 
   private boolean isUser(Caller caller) {
-    return caller instanceof Caller.SignedIn known && users.containsKey(known.user());
+    return caller instanceof Caller.SignedIn known
+        && (users.containsKey(known.user()) || !known.roles().isEmpty());
   }
 
   /**
@@ -277,7 +332,10 @@ public final class AuthState {
     if (name.isEmpty()) {
       throw EtcdError.USER_NAME_IS_EMPTY.asException();
     }
-    if (!user(name).isRoot()) {
+    if (!isRoot(caller)) {
+      if (!isUser(caller)) {
+        throw EtcdError.USER_NAME_NOT_FOUND.asException();
+      }
       throw EtcdError.PERMISSION_DENIED.asException();
     }
   }
@@ -298,9 +356,7 @@ public final class AuthState {
     if (isUnrestricted(caller)) {
       return true;
     }
-    return caller instanceof Caller.SignedIn known
-        && users.containsKey(known.user())
-        && users.get(known.user()).isRoot();
+    return rightsOf(caller).root();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.holdfast.server.auth;
 
+import java.util.List;
+
 /**
  * On whose behalf something is done: what wire adapters hand to the use cases, and what a command
  * carries through the log. Immutable.
@@ -47,15 +49,26 @@ public sealed interface Caller {
    *
    * @param authRevision of the users and permissions when the caller was recognized: what was
    *     admitted by older permissions than those in force is refused
+   * @param roles those that a token of another issuer gives, beside the user's own
    */
-  record SignedIn(String user, long authRevision, Origin origin) implements Caller {
+  record SignedIn(String user, long authRevision, Origin origin, List<String> roles)
+      implements Caller {
+    public SignedIn {
+      roles = List.copyOf(roles);
+    }
+
     public SignedIn(String user, long authRevision) {
-      this(user, authRevision, Origin.UNKNOWN);
+      this(user, authRevision, Origin.UNKNOWN, List.of());
     }
 
     @Override
     public Caller from(Origin other) {
-      return new SignedIn(user, authRevision, other);
+      return new SignedIn(user, authRevision, other, roles);
+    }
+
+    /** The same, recognized at another revision. */
+    SignedIn at(long revision) {
+      return new SignedIn(user, revision, origin, roles);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.server.cli;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.DeleteResult;
+import io.holdfast.driver.OperationResult;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
     name = "del",
     description = "Delete keys; shows how many there were.",
     footer = {"", "Examples:", "  holdfast del greeting", "  holdfast del --prefix config/old/"})
-public final class DelCommand implements Callable<Integer> {
+public final class DelCommand implements Callable<Integer>, Step {
   @Mixin private ConnectionOptions connection;
   @Mixin private RangeOptions keys;
   @Mixin private FormOption form;
@@ -33,29 +34,32 @@ public final class DelCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    DeleteRequest request = operation();
+    return connection.access().use(keys.action("delete", "write"), store -> delete(store, request));
+  }
+
+  @Override
+  public DeleteRequest operation() {
     DeleteRequest request = DeleteRequest.of(keys.range());
-    return connection
-        .access()
-        .use(
-            keys.action("delete", "write"),
-            store -> delete(store, previous ? request.withPrevious() : request));
+    return previous ? request.withPrevious() : request;
   }
 
   private int delete(Connection store, DeleteRequest request) {
     DeleteResult result = store.delete(request);
     try (Output output = new Output()) {
       if (form.isJson()) {
-        output.line(
-            "{"
-                + Json.header(result.revision())
-                + Json.number("deleted", result.deleted())
-                + (previous ? ",\"prev_kvs\":" + Json.keyValues(result.previous()) : "")
-                + "}");
+        output.line(Json.deletion(result));
         return 0;
       }
-      output.line(Long.toString(result.deleted()));
-      result.previous().forEach(output::lines);
+      print(result, output);
       return 0;
     }
+  }
+
+  @Override
+  public void print(OperationResult result, Output output) {
+    DeleteResult deletion = (DeleteResult) result;
+    output.line(Long.toString(deletion.deleted()));
+    deletion.previous().forEach(output::lines);
   }
 }

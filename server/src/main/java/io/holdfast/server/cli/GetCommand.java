@@ -3,6 +3,7 @@ package io.holdfast.server.cli;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Consistency;
 import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.RangeResult;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit code 1 when a single KEY does not exist."
     })
-public final class GetCommand implements Callable<Integer> {
+public final class GetCommand implements Callable<Integer>, Step {
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private RangeOptions keys;
@@ -76,10 +77,30 @@ public final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    checkNumbers();
+    return connection.access().use(keys.action("read", "read"), this::read);
+  }
+
+  private void checkNumbers() {
     if (limit < 0 || revision < 0) {
       throw new ParameterException(spec.commandLine(), "--limit and --rev cannot be negative");
     }
-    return connection.access().use(keys.action("read", "read"), this::read);
+  }
+
+  @Override
+  public RangeRequest operation() {
+    checkNumbers();
+    return countOnly ? request().countOnly() : request();
+  }
+
+  @Override
+  public void print(OperationResult result, Output output) {
+    RangeResult found = (RangeResult) result;
+    if (countOnly) {
+      output.line(Long.toString(found.count()));
+    } else {
+      found.keyValues().forEach(keyValue -> print(keyValue, output));
+    }
   }
 
   private int read(Connection store) {

@@ -1,7 +1,12 @@
 package io.holdfast.server.cli;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.DeleteResult;
 import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.OperationResult;
+import io.holdfast.driver.PutResult;
+import io.holdfast.driver.RangeResult;
+import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.WatchEvent;
 import java.util.Base64;
 import java.util.List;
@@ -48,6 +53,55 @@ final class Json {
         + "\"kv\":"
         + keyValue(event.keyValue())
         + event.previous().map(before -> ",\"prev_kv\":" + keyValue(before)).orElse("")
+        + "}";
+  }
+
+  static String txn(TxnResult result) {
+    String responses =
+        result.results().stream()
+            .map(one -> "{\"Response\":{" + response(one) + "}}")
+            .collect(Collectors.joining(",", ",\"responses\":[", "]"));
+    return "{"
+        + header(result.revision())
+        + (result.succeeded() ? ",\"succeeded\":true" : "")
+        + (result.results().isEmpty() ? "" : responses)
+        + "}";
+  }
+
+  private static String response(OperationResult result) {
+    if (result instanceof PutResult put) {
+      return "\"ResponsePut\":" + put(put);
+    }
+    if (result instanceof DeleteResult deletion) {
+      return "\"ResponseDeleteRange\":" + deletion(deletion);
+    }
+    if (result instanceof RangeResult range) {
+      return "\"ResponseRange\":" + range(range);
+    }
+    return "\"ResponseTxn\":" + txn((TxnResult) result);
+  }
+
+  static String put(PutResult result) {
+    return "{"
+        + header(result.revision())
+        + result.previous().map(found -> ",\"prev_kv\":" + keyValue(found)).orElse("")
+        + "}";
+  }
+
+  static String deletion(DeleteResult result) {
+    return "{"
+        + header(result.revision())
+        + number("deleted", result.deleted())
+        + (result.previous().isEmpty() ? "" : ",\"prev_kvs\":" + keyValues(result.previous()))
+        + "}";
+  }
+
+  private static String range(RangeResult result) {
+    return "{"
+        + header(result.revision())
+        + (result.keyValues().isEmpty() ? "" : ",\"kvs\":" + keyValues(result.keyValues()))
+        + (result.more() ? ",\"more\":true" : "")
+        + number("count", result.count())
         + "}";
   }
 

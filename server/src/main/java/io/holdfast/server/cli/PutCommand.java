@@ -2,6 +2,7 @@ package io.holdfast.server.cli;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.PutResult;
 import io.holdfast.server.cli.access.Access;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  holdfast put -- temperature -3         a value that begins with a dash",
       "  holdfast put motd < motd.txt           the value from standard input"
     })
-public final class PutCommand implements Callable<Integer> {
+public final class PutCommand implements Callable<Integer>, Step {
   private static final int VALUE_BYTES_MAX = 64 << 20;
   private static final int HEXADECIMAL = 16;
 
@@ -74,27 +75,42 @@ public final class PutCommand implements Callable<Integer> {
     long leaseId = lease == null ? 0 : leaseId();
     // First, since standard input may begin with the password.
     Access access = connection.access();
-    PutRequest request = PutRequest.of(Bytes.utf8(key), valueToWrite());
+    PutRequest request = request(valueToWrite(), leaseId);
+    return access.use(new Action("write", key, "write " + key), store -> put(store, request));
+  }
+
+  private PutRequest request(Bytes content, long leaseId) {
+    PutRequest request = PutRequest.of(Bytes.utf8(key), content);
     if (lease != null) {
       request = request.withLease(leaseId);
     }
-    PutRequest wanted = previous ? request.withPrevious() : request;
-    return access.use(new Action("write", key, "write " + key), store -> put(store, wanted));
+    return previous ? request.withPrevious() : request;
+  }
+
+  @Override
+  public PutRequest operation() {
+    if (key.isEmpty() || value == null) {
+      throw new ParameterException(spec.commandLine(), "give a KEY and a VALUE");
+    }
+    return request(Bytes.utf8(value), lease == null ? 0 : leaseId());
   }
 
   private int put(Connection store, PutRequest request) {
     PutResult result = store.put(request);
     try (Output output = new Output()) {
       if (form.isJson()) {
-        String before =
-            result.previous().map(found -> ",\"prev_kv\":" + Json.keyValue(found)).orElse("");
-        output.line("{" + Json.header(result.revision()) + before + "}");
+        output.line(Json.put(result));
         return 0;
       }
-      output.line("OK");
-      result.previous().ifPresent(output::lines);
+      print(result, output);
       return 0;
     }
+  }
+
+  @Override
+  public void print(OperationResult result, Output output) {
+    output.line("OK");
+    ((PutResult) result).previous().ifPresent(output::lines);
   }
 
   private Bytes valueToWrite() throws IOException {

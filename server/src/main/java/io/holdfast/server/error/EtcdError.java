@@ -117,6 +117,19 @@ public enum EtcdError {
       StatusCode.FAILED_PRECONDITION,
       "holdfast: a member still runs an earlier release, which does not know this: upgrade all"
           + " members first"),
+  /** This and the next have no counterparts in etcd, which encrypts nothing. */
+  NO_ENCRYPTION_KEY(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: this member has no encryption key: start it with --encryption-key-file=FILE"),
+  ENCRYPTION_KEY_IS_MISSING(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: another member does not have this member's first encryption key, or cannot be"
+          + " asked: this member's log names it"),
+  PREFIX_IS_NOT_ENCRYPTED(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: this is no prefix whose values are encrypted; the status lists them"),
+  TOO_MANY_ENCRYPTED_PREFIXES(
+      StatusCode.FAILED_PRECONDITION, "holdfast: at most 100 prefixes can be encrypted"),
   /** Has no counterpart in etcd, which keeps none. */
   NO_AUDIT(
       StatusCode.FAILED_PRECONDITION,

@@ -8,6 +8,7 @@ import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
+import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
@@ -102,7 +103,9 @@ final class AuthRules {
         RolesGrpc.getGrantPrivilegesMethod(),
         RolesGrpc.getRevokePrivilegesMethod(),
         TenantsGrpc.getSetMethod(),
-        TenantsGrpc.getDeleteMethod());
+        TenantsGrpc.getDeleteMethod(),
+        EncryptionGrpc.getStatusMethod(),
+        EncryptionGrpc.getChangeMethod());
     privilege(Privilege.COMPACT, KVGrpc.getCompactMethod());
     privilege(
         Privilege.CHANGE_MEMBERS,

@@ -11,10 +11,10 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.holdfast.server.grpc.audit.AuditGate;
 import io.holdfast.server.ops.RpcMetrics;
 import io.holdfast.server.ops.SlowWork;
-import io.holdfast.server.service.AuditTrail;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.ClusterService;
 import io.holdfast.server.service.ElectionService;
+import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.HealthFacts;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
@@ -22,6 +22,7 @@ import io.holdfast.server.service.LockService;
 import io.holdfast.server.service.MaintenanceService;
 import io.holdfast.server.service.TenantService;
 import io.holdfast.server.service.WatchService;
+import io.holdfast.server.service.audit.AuditTrail;
 import io.quarkus.grpc.reflection.service.ReflectionServiceV1;
 import io.quarkus.grpc.reflection.service.ReflectionServiceV1alpha;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class ClientApi implements AutoCloseable {
       ElectionService elections,
       AuthService auth,
       TenantService tenants,
+      EncryptionService encryption,
       Supplier<HealthFacts> health) {}
 
   /**
@@ -155,6 +157,7 @@ public final class ClientApi implements AutoCloseable {
         new AuthGrpcService(useCases.auth()),
         new RolesGrpcService(useCases.auth()),
         new TenantsGrpcService(useCases.tenants()),
+        new EncryptionGrpcService(useCases.encryption()),
         audit,
         new LockGrpcService(useCases.locks()),
         new ElectionGrpcService(useCases.elections()));

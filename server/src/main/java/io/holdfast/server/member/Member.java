@@ -19,6 +19,7 @@ import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.BackupCounters;
 import io.holdfast.server.service.ClusterService;
 import io.holdfast.server.service.ElectionService;
+import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.HealthFacts;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
@@ -27,6 +28,7 @@ import io.holdfast.server.service.MaintenanceService;
 import io.holdfast.server.service.MemberCounters;
 import io.holdfast.server.service.TenantService;
 import io.holdfast.server.service.WatchService;
+import io.holdfast.server.token.OpenIdTokens;
 import io.holdfast.server.token.SignedTokens;
 import io.holdfast.server.transport.PeerSecurity;
 import java.util.Optional;
@@ -87,9 +89,14 @@ public final class Member implements AutoCloseable {
     try {
       // Before a file is touched: whoever has to correct a flag starts again with the same files.
       Optional<SignedTokens> tokens = config.auth().signedTokens().map(SignedTokens::open);
+      Optional<OpenIdTokens> outside =
+          config
+              .auth()
+              .issuer()
+              .map(options -> OpenIdTokens.open(options, environment.clock()::nanoTime));
       OpenedStorage storage = OpenedStorage.open(config, environment, resources);
       Replica replica = new Replica(storage, resources);
-      UseCases useCases = new UseCases(replica, tokens, resources);
+      UseCases useCases = new UseCases(replica, tokens, outside, resources);
       Duties duties = new Duties(replica, useCases, resources);
       return new Member(resources, replica, useCases, duties);
     } catch (RuntimeException | Error e) {
@@ -129,6 +136,10 @@ public final class Member implements AutoCloseable {
 
   public TenantService tenants() {
     return useCases.tenants();
+  }
+
+  public EncryptionService encryption() {
+    return useCases.encryption();
   }
 
   public LockService locks() {

@@ -16,8 +16,10 @@ final class HistoryReader {
   private final MvccStore store;
   private final KeyTree tree;
   private final RevisionMap revisions;
+  private final ValueSeal seal;
 
-  HistoryReader(MvccStore store, KeyTree tree, RevisionMap revisions) {
+  HistoryReader(MvccStore store, KeyTree tree, RevisionMap revisions, ValueSeal seal) {
+    this.seal = seal;
     this.store = store;
     this.tree = tree;
     this.revisions = revisions;
@@ -36,7 +38,7 @@ final class HistoryReader {
     private final long toRevision;
     private final KeyRange range;
     private final long bytesMax;
-    private final RecordCodec codec = new RecordCodec();
+    private final RecordCodec codec = new RecordCodec(seal);
     private final List<CommittedRevision> found = new ArrayList<>();
     private List<Event> events = new ArrayList<>();
     private long revision;

@@ -7,9 +7,10 @@ package io.holdfast.server.mvcc;
  * @param checkpointRecordsMin the index of keys is not written down as long as fewer records have
  *     to be read at a start; an eighth of it when nobody writes
  * @param checkpointStepKeys about how many keys are written down in one step
+ * @param seal encrypts values in the store's file
  */
 public record MvccOptions(
-    long valueCacheBytesMax, long checkpointRecordsMin, int checkpointStepKeys) {
+    long valueCacheBytesMax, long checkpointRecordsMin, int checkpointStepKeys, ValueSeal seal) {
   private static final long DEFAULT_VALUE_CACHE_BYTES = 64L << 20;
 
   /** Fewer are read in a tenth of a second. */
@@ -33,6 +34,11 @@ public record MvccOptions(
     }
   }
 
+  /** Without encrypted values. */
+  public MvccOptions(long valueCacheBytesMax, long checkpointRecordsMin, int checkpointStepKeys) {
+    this(valueCacheBytesMax, checkpointRecordsMin, checkpointStepKeys, ValueSeal.NONE);
+  }
+
   /** With the usual checkpoints. */
   public MvccOptions(long valueCacheBytesMax) {
     this(valueCacheBytesMax, CHECKPOINT_RECORDS_MIN, CHECKPOINT_STEP_KEYS);
@@ -45,6 +51,10 @@ public record MvccOptions(
   }
 
   public MvccOptions withCheckpoints(long recordsMin, int stepKeys) {
-    return new MvccOptions(valueCacheBytesMax, recordsMin, stepKeys);
+    return new MvccOptions(valueCacheBytesMax, recordsMin, stepKeys, seal);
+  }
+
+  public MvccOptions withSeal(ValueSeal other) {
+    return new MvccOptions(valueCacheBytesMax, checkpointRecordsMin, checkpointStepKeys, other);
   }
 }

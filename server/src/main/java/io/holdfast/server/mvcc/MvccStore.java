@@ -70,11 +70,11 @@ public final class MvccStore {
     this.tree = tree;
     this.cache = new ValueCache(tree, options.valueCacheBytesMax());
     this.doubt = backend::distrustIndexFile;
-    this.reader = new StoreReader(tree, backend.revisions(), cache, doubt);
-    this.history = new HistoryReader(this, tree, backend.revisions());
+    this.reader = new StoreReader(tree, backend.revisions(), cache, options.seal(), doubt);
+    this.history = new HistoryReader(this, tree, backend.revisions(), options.seal());
     this.compactor = new Compactor(tree, cache, backend.revisions(), totals);
     this.keeper = new IndexKeeper(tree, backend, options);
-    this.writeTxn = new WriteTxn(this, tree, cache, reader, backend.revisions());
+    this.writeTxn = new WriteTxn(this, tree, cache, reader, backend.revisions(), options.seal());
   }
 
   /**
@@ -377,10 +377,7 @@ public final class MvccStore {
     for (KeyVersion orphan : orphans) {
       long main = orphan.modRevision;
       codec.read(main, backend.revisions().get(main, orphan.sub));
-      byte[] freed =
-          RecordCodec.encodePut(
-              orphan.key, main, codec.createRevision(), codec.version(), 0, codec.value());
-      backend.revisions().append(main, orphan.sub, freed);
+      backend.revisions().append(main, orphan.sub, codec.withoutLease(main));
     }
     return orphans.size();
   }

@@ -8,7 +8,8 @@ import java.util.zip.CRC32C;
  * The form of a key's version in the revision map; the revision itself is the map's key.
  *
  * <pre>
- *   1 byte   layout (1) in the high half; flags: 1 tombstone, 2 has a lease
+ *   1 byte   layout (1, or 2 if the value is encrypted) in the high half;
+ *            flags: 1 tombstone, 2 has a lease
  *   varint   modRevision - createRevision   (not in a tombstone)
  *   varint   version                        (not in a tombstone)
  *   8 bytes  lease id                       (if flagged)
@@ -20,12 +21,15 @@ import java.util.zip.CRC32C;
  */
 final class RecordCodec {
   private static final int LAYOUT = 1 << 4;
+  private static final int SEALED_LAYOUT = 2 << 4;
   private static final int LAYOUT_MASK = 0xf0;
   private static final int TOMBSTONE = 1;
   private static final int LEASED = 2;
   private static final int VARLONG_BYTES_MAX = 10;
 
+  private final ValueSeal seal;
   private byte[] record;
+  private boolean sealed;
   private int at;
   private long createRevision;
   private long version;
@@ -33,8 +37,36 @@ final class RecordCodec {
   private int keyStart;
   private int keyLength;
 
+  /** For records whose values are not asked for, or were never encrypted. */
+  RecordCodec() {
+    this(ValueSeal.NONE);
+  }
+
+  RecordCodec(ValueSeal seal) {
+    this.seal = seal;
+  }
+
   static byte[] encodePut(
       byte[] key, long modRevision, long createRevision, long version, long leaseId, byte[] value) {
+    return encode(LAYOUT, key, modRevision, createRevision, version, leaseId, value);
+  }
+
+  /**
+   * @param value as a {@link ValueSeal} made it
+   */
+  static byte[] encodeSealedPut(
+      byte[] key, long modRevision, long createRevision, long version, long leaseId, byte[] value) {
+    return encode(SEALED_LAYOUT, key, modRevision, createRevision, version, leaseId, value);
+  }
+
+  private static byte[] encode(
+      int layout,
+      byte[] key,
+      long modRevision,
+      long createRevision,
+      long version,
+      long leaseId,
+      byte[] value) {
     long age = modRevision - createRevision;
     int size =
         1
@@ -45,7 +77,7 @@ final class RecordCodec {
             + key.length
             + value.length;
     byte[] record = new byte[size];
-    record[0] = (byte) (leaseId == 0 ? LAYOUT : LAYOUT | LEASED);
+    record[0] = (byte) (leaseId == 0 ? layout : layout | LEASED);
     int position = putVarLong(record, 1, age);
     position = putVarLong(record, position, version);
     if (leaseId != 0) {
@@ -74,7 +106,9 @@ final class RecordCodec {
    */
   RecordCodec read(long modRevision, byte[] bytes) {
     record = bytes;
-    if (bytes.length == 0 || (bytes[0] & LAYOUT_MASK) != LAYOUT) {
+    int layout = bytes.length == 0 ? 0 : bytes[0] & LAYOUT_MASK;
+    sealed = layout == SEALED_LAYOUT;
+    if (layout != LAYOUT && !sealed) {
       throw new IllegalArgumentException(
           "revision " + modRevision + " has a record of an unknown layout");
     }
@@ -132,14 +166,28 @@ final class RecordCodec {
             || Arrays.compareUnsigned(record, keyStart, end, rangeEnd, 0, rangeEnd.length) < 0);
   }
 
+  /** As it is stored, encrypted or not. */
   int valueLength() {
     return record.length - keyStart - keyLength;
   }
 
+  /**
+   * @throws IllegalArgumentException when it is encrypted and cannot be decrypted
+   */
   byte[] value() {
+    return sealed ? seal.open(key(), storedValue()) : storedValue();
+  }
+
+  private byte[] storedValue() {
     return valueLength() == 0
         ? KeyValue.NO_VALUE
         : Arrays.copyOfRange(record, keyStart + keyLength, record.length);
+  }
+
+  /** The same record for a key that has no lease. */
+  byte[] withoutLease(long modRevision) {
+    return encode(
+        record[0] & LAYOUT_MASK, key(), modRevision, createRevision, version, 0, storedValue());
   }
 
   KeyValue toKeyValue(long modRevision) {

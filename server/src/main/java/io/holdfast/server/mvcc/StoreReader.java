@@ -32,12 +32,15 @@ final class StoreReader {
   private final KeyTree tree;
   private final RevisionMap revisions;
   private final ValueCache cache;
+  private final ValueSeal seal;
   private final Runnable doubt;
 
   /**
    * @param doubt told when the index is found to be wrong
    */
-  StoreReader(KeyTree tree, RevisionMap revisions, ValueCache cache, Runnable doubt) {
+  StoreReader(
+      KeyTree tree, RevisionMap revisions, ValueCache cache, ValueSeal seal, Runnable doubt) {
+    this.seal = seal;
     this.doubt = doubt;
     this.tree = tree;
     this.revisions = revisions;
@@ -291,7 +294,7 @@ final class StoreReader {
     if (record == null) {
       throw new Overtaken();
     }
-    RecordCodec codec = new RecordCodec().read(main, record);
+    RecordCodec codec = new RecordCodec(seal).read(main, record);
     if (!codec.hasKey(key)) {
       doubt.run();
       throw new IllegalStateException("revision " + main + "." + sub + " holds another key");

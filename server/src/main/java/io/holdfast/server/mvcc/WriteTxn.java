@@ -23,6 +23,7 @@ public final class WriteTxn {
   private final ValueCache cache;
   private final StoreReader reader;
   private final RevisionMap revisions;
+  private final ValueSeal seal;
 
   private boolean open;
   private boolean recordEvents;
@@ -36,7 +37,13 @@ public final class WriteTxn {
   private List<Event> events = List.of();
 
   WriteTxn(
-      MvccStore store, KeyTree tree, ValueCache cache, StoreReader reader, RevisionMap revisions) {
+      MvccStore store,
+      KeyTree tree,
+      ValueCache cache,
+      StoreReader reader,
+      RevisionMap revisions,
+      ValueSeal seal) {
+    this.seal = seal;
     this.store = store;
     this.tree = tree;
     this.cache = cache;
@@ -165,8 +172,7 @@ public final class WriteTxn {
     long createRevision = alive ? before.createRevision : main;
     long version = alive ? before.version + 1 : 1;
     int sub = nextSub();
-    revisions.append(
-        main, sub, RecordCodec.encodePut(key, main, createRevision, version, leaseId, value));
+    revisions.append(main, sub, record(key, main, sub, createRevision, version, leaseId, value));
     byte[] cached = cache.admit(value) ? value : null;
     KeyVersion after =
         before == null
@@ -180,6 +186,21 @@ public final class WriteTxn {
     if (recordEvents) {
       record(EventType.PUT, KeyValue.of(after, value), alive ? before : null, valueBefore);
     }
+  }
+
+  private byte[] record(
+      byte[] key,
+      long main,
+      int sub,
+      long createRevision,
+      long version,
+      long leaseId,
+      byte[] value) {
+    if (!seal.covers(KeyRange.single(key))) {
+      return RecordCodec.encodePut(key, main, createRevision, version, leaseId, value);
+    }
+    byte[] sealed = seal.seal(key, main ^ Long.rotateLeft(sub, Integer.SIZE), value);
+    return RecordCodec.encodeSealedPut(key, main, createRevision, version, leaseId, sealed);
   }
 
   private void deleteAll(List<KeyVersion> living) {

@@ -2,12 +2,12 @@ package io.holdfast.server.ops;
 
 import io.holdfast.server.admission.Admission;
 import io.holdfast.server.admission.Door;
-import io.holdfast.server.service.AuditTrail;
 import io.holdfast.server.service.BackupCounters;
 import io.holdfast.server.service.IntegrityCounters;
 import io.holdfast.server.service.MemberCounters;
 import io.holdfast.server.service.TimesToLive;
 import io.holdfast.server.service.UsageCounters;
+import io.holdfast.server.service.audit.AuditTrail;
 import io.holdfast.server.watch.WatchFigures;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.prometheus.client.Collector;
@@ -39,6 +39,7 @@ public class MemberMetrics extends Collector {
     this.member = member;
   }
 
+  @SuppressWarnings("deprecation") // Quarkus has no registry of a newer type.
   void register(@Observes StartupEvent started, PrometheusMeterRegistry registry) {
     register(registry.getPrometheusRegistry());
   }
@@ -97,13 +98,11 @@ public class MemberMetrics extends Collector {
     member.backups().ifPresent(backups -> backups(families, backups));
     if (audit.isOn()) {
       families.counter(
-          "holdfast_audit_records_total",
-          "Records written to the audit.",
-          (double) audit.writtenTotal());
+          "holdfast_audit_records_total", "Records written to the audit.", audit.writtenTotal());
       families.counter(
           "holdfast_audit_lost_total",
           "Records of the audit that found no room or could not be written.",
-          (double) audit.lostTotal());
+          audit.lostTotal());
     }
     timings.addTo(families);
     families.oddCounter(

@@ -7,9 +7,9 @@ import io.holdfast.server.service.DutyCounters;
 import io.holdfast.server.service.PeerCounters;
 import io.holdfast.server.service.PromotionCounters;
 import io.holdfast.server.service.TenantFigures;
+import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
-import io.prometheus.client.Collector.Type;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,11 @@ final class MetricFamilies {
   }
 
   void gauge(String name, String help, double value) {
-    families.add(one(name, Type.GAUGE, help, value));
+    families.add(one(name, Collector.Type.GAUGE, help, value));
+  }
+
+  void gauge(String name, String help, long value) {
+    gauge(name, help, (double) value);
   }
 
   void gauge(String name, String help, boolean value) {
@@ -44,18 +48,22 @@ final class MetricFamilies {
    * @param name ends with {@code _total}
    */
   void counter(String name, String help, double value) {
-    families.add(one(name, Type.COUNTER, help, value));
+    families.add(one(name, Collector.Type.COUNTER, help, value));
+  }
+
+  void counter(String name, String help, long value) {
+    counter(name, help, (double) value);
   }
 
   /** A counter whose name does not end as those of counters do. */
-  void oddCounter(String name, String help, double value) {
-    families.add(one(name, Type.UNKNOWN, help, value));
+  void oddCounter(String name, String help, long value) {
+    families.add(one(name, Collector.Type.UNKNOWN, help, (double) value));
   }
 
   /** A gauge of the value 1 that carries a text as its label. */
   void info(String name, String help, String label, String text) {
     Sample sample = new Sample(name, List.of(label), List.of(text), 1);
-    families.add(new MetricFamilySamples(name, Type.GAUGE, help, List.of(sample)));
+    families.add(new MetricFamilySamples(name, Collector.Type.GAUGE, help, List.of(sample)));
   }
 
   /** Of learners, under etcd's names. */
@@ -78,7 +86,7 @@ final class MetricFamilies {
     families.add(
         new MetricFamilySamples(
             "etcd_server_learner_promote_failures",
-            Type.UNKNOWN,
+            Collector.Type.UNKNOWN,
             "Learners that were not promoted while this member led.",
             failures));
   }
@@ -93,7 +101,7 @@ final class MetricFamilies {
     }
     families.add(
         new MetricFamilySamples(
-            "etcd_debugging_server_alarms", Type.GAUGE, "Standing alarms.", samples));
+            "etcd_debugging_server_alarms", Collector.Type.GAUGE, "Standing alarms.", samples));
   }
 
   void histogram(String name, String help, DurationHistogram histogram) {
@@ -129,7 +137,7 @@ final class MetricFamilies {
         });
     families.add(
         new MetricFamilySamples(
-            name, Type.HISTOGRAM, "How long commands of the log took.", samples));
+            name, Collector.Type.HISTOGRAM, "How long commands of the log took.", samples));
   }
 
   private static List<Sample> samples(
@@ -167,7 +175,7 @@ final class MetricFamilies {
     }
     samples.add(new Sample(name + "_count", List.of(), List.of(), counts[counts.length - 1]));
     samples.add(new Sample(name + "_sum", List.of(), List.of(), sum));
-    families.add(new MetricFamilySamples(name, Type.HISTOGRAM, help, samples));
+    families.add(new MetricFamilySamples(name, Collector.Type.HISTOGRAM, help, samples));
   }
 
   /** Traffic with the other members, under etcd's labels. */
@@ -210,37 +218,43 @@ final class MetricFamilies {
     }
     families.add(
         new MetricFamilySamples(
-            "etcd_network_known_peers", Type.GAUGE, "The other members, as known here.", known));
+            "etcd_network_known_peers",
+            Collector.Type.GAUGE,
+            "The other members, as known here.",
+            known));
     families.add(
         new MetricFamilySamples(
             "etcd_network_active_peers",
-            Type.GAUGE,
+            Collector.Type.GAUGE,
             "Whether the connection to another member stands.",
             active));
     families.add(
         new MetricFamilySamples(
             "etcd_network_disconnected_peers_total",
-            Type.COUNTER,
+            Collector.Type.COUNTER,
             "Connections to another member that were lost.",
             disconnected));
     families.add(
         new MetricFamilySamples(
-            "etcd_network_peer_sent_bytes_total", Type.COUNTER, "Bytes sent to peers.", sent));
+            "etcd_network_peer_sent_bytes_total",
+            Collector.Type.COUNTER,
+            "Bytes sent to peers.",
+            sent));
     families.add(
         new MetricFamilySamples(
             "etcd_network_peer_received_bytes_total",
-            Type.COUNTER,
+            Collector.Type.COUNTER,
             "Bytes received from peers.",
             received));
     families.add(
         new MetricFamilySamples(
             "etcd_network_peer_sent_failures_total",
-            Type.COUNTER,
+            Collector.Type.COUNTER,
             "Messages to peers that could not be sent.",
             failures));
     families.add(
         new MetricFamilySamples(
-            tripName, Type.HISTOGRAM, "From a question to a peer to its answer.", trips));
+            tripName, Collector.Type.HISTOGRAM, "From a question to a peer to its answer.", trips));
   }
 
   /** By the kind of port. */
@@ -255,7 +269,7 @@ final class MetricFamilies {
     families.add(
         new MetricFamilySamples(
             name,
-            Type.COUNTER,
+            Collector.Type.COUNTER,
             "Connections turned away because the process can open few files more.",
             samples));
   }
@@ -279,7 +293,7 @@ final class MetricFamilies {
                     new Sample(
                         name, List.of("duty"), List.of(duty.name()), value.applyAsDouble(duty)))
             .toList();
-    families.add(new MetricFamilySamples(name, Type.COUNTER, help, samples));
+    families.add(new MetricFamilySamples(name, Collector.Type.COUNTER, help, samples));
   }
 
   /** By tenant, of which a store has a limited number; none without tenants. */
@@ -287,29 +301,35 @@ final class MetricFamilies {
     if (tenants.isEmpty()) {
       return;
     }
-    byTenant("holdfast_tenant_keys", Type.GAUGE, "Live keys.", tenants, TenantFigures::keys);
+    byTenant(
+        "holdfast_tenant_keys", Collector.Type.GAUGE, "Live keys.", tenants, TenantFigures::keys);
     byTenant(
         "holdfast_tenant_bytes",
-        Type.GAUGE,
+        Collector.Type.GAUGE,
         "Size of live keys and their values.",
         tenants,
         TenantFigures::bytes);
-    byTenant("holdfast_tenant_watches", Type.GAUGE, "Watches.", tenants, TenantFigures::watches);
+    byTenant(
+        "holdfast_tenant_watches",
+        Collector.Type.GAUGE,
+        "Watches.",
+        tenants,
+        TenantFigures::watches);
     byTenant(
         "holdfast_tenant_leases",
-        Type.GAUGE,
+        Collector.Type.GAUGE,
         "Leases that this member granted.",
         tenants,
         TenantFigures::leases);
     byTenant(
         "holdfast_tenant_requests_total",
-        Type.COUNTER,
+        Collector.Type.COUNTER,
         "Requests about the tenant's keys.",
         tenants,
         TenantFigures::requestsTotal);
     byTenant(
         "holdfast_tenant_refusals_total",
-        Type.COUNTER,
+        Collector.Type.COUNTER,
         "Requests beyond a quota.",
         tenants,
         TenantFigures::refusalsTotal);
@@ -317,7 +337,7 @@ final class MetricFamilies {
 
   private void byTenant(
       String name,
-      Type type,
+      Collector.Type type,
       String help,
       List<TenantFigures> tenants,
       ToDoubleFunction<TenantFigures> value) {
@@ -345,7 +365,7 @@ final class MetricFamilies {
     families.add(
         new MetricFamilySamples(
             name,
-            Type.GAUGE,
+            Collector.Type.GAUGE,
             "When the first certificate expires that this member shows.",
             samples));
   }
@@ -365,7 +385,10 @@ final class MetricFamilies {
     }
     families.add(
         new MetricFamilySamples(
-            "grpc_server_handled_total", Type.COUNTER, "Calls that ended, by outcome.", handled));
+            "grpc_server_handled_total",
+            Collector.Type.COUNTER,
+            "Calls that ended, by outcome.",
+            handled));
     handlingTimes(calls);
     clientRequests(calls);
     counter(
@@ -390,7 +413,8 @@ final class MetricFamilies {
                     new Sample(
                         name, labels, List.of(client.apiVersion(), client.type()), count.sum())));
     families.add(
-        new MetricFamilySamples(name, Type.COUNTER, "Calls by the client's API version.", samples));
+        new MetricFamilySamples(
+            name, Collector.Type.COUNTER, "Calls by the client's API version.", samples));
   }
 
   private void byMethod(String name, String help, List<RpcMetrics.Count> counts) {
@@ -398,7 +422,7 @@ final class MetricFamilies {
     for (RpcMetrics.Count count : counts) {
       samples.add(new Sample(name, METHOD, valuesOf(count.method()), count.calls()));
     }
-    families.add(new MetricFamilySamples(name, Type.COUNTER, help, samples));
+    families.add(new MetricFamilySamples(name, Collector.Type.COUNTER, help, samples));
   }
 
   private void handlingTimes(RpcMetrics calls) {
@@ -418,14 +442,16 @@ final class MetricFamilies {
               samples.add(new Sample(name + "_count", METHOD, values, counts[counts.length - 1]));
               samples.add(new Sample(name + "_sum", METHOD, values, times.sumSeconds()));
             });
-    families.add(new MetricFamilySamples(name, Type.HISTOGRAM, "How long calls took.", samples));
+    families.add(
+        new MetricFamilySamples(name, Collector.Type.HISTOGRAM, "How long calls took.", samples));
   }
 
   private static List<String> valuesOf(RpcMetrics.Method method) {
     return List.of(method.method(), method.service(), method.type());
   }
 
-  private static MetricFamilySamples one(String name, Type type, String help, double value) {
+  private static MetricFamilySamples one(
+      String name, Collector.Type type, String help, double value) {
     Sample sample = new Sample(name, List.of(), List.of(), value);
     return new MetricFamilySamples(name, type, help, List.of(sample));
   }

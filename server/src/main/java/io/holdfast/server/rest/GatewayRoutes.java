@@ -8,6 +8,7 @@ import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
+import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
@@ -100,5 +101,7 @@ final class GatewayRoutes {
     routes.put("/v3/holdfast/tenant/set", TenantsGrpc.getSetMethod());
     routes.put("/v3/holdfast/tenant/delete", TenantsGrpc.getDeleteMethod());
     routes.put("/v3/holdfast/tenant/list", TenantsGrpc.getListMethod());
+    routes.put("/v3/holdfast/encryption/status", EncryptionGrpc.getStatusMethod());
+    routes.put("/v3/holdfast/encryption/change", EncryptionGrpc.getChangeMethod());
   }
 }

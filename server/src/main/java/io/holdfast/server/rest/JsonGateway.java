@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.holdfast.server.grpc.CallerAddress;
+import io.holdfast.server.grpc.audit.CallerAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -98,7 +98,7 @@ final class JsonGateway {
   private void handle(
       HttpServerRequest request, MethodDescriptor<Message, Message> method, Message prototype) {
     boolean socket = isWebSocket(request);
-    if (!socket && request.method() != HttpMethod.POST) {
+    if (!socket && !HttpMethod.POST.equals(request.method())) {
       PlainText.methodNotAllowed(request, "POST");
       return;
     }
@@ -135,7 +135,7 @@ final class JsonGateway {
   }
 
   private static boolean isWebSocket(HttpServerRequest request) {
-    return request.method() == HttpMethod.GET
+    return HttpMethod.GET.equals(request.method())
         && "websocket".equalsIgnoreCase(request.getHeader(HttpHeaders.UPGRADE));
   }
 

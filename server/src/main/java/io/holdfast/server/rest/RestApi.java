@@ -76,6 +76,7 @@ public final class RestApi {
     health.addTo(router);
     variables.addTo(router);
     forPeople.addTo(router);
+    new ConsolePages().addTo(router);
     // Hosts that are none are refused before any route, escapes that are none between two routes.
     router.route().order(Integer.MIN_VALUE).failureHandler(this::failed);
     router.errorHandler(400, call -> malformed(call.request()));

@@ -28,7 +28,7 @@ public final class SignedTokens {
 
   private final JwtOptions options;
   private final SigningKeys keys;
-  private final VerifiedTokens known = new VerifiedTokens(KNOWN_MAX);
+  private final VerifiedTokens<Claims> known = new VerifiedTokens<>(KNOWN_MAX);
 
   private SignedTokens(JwtOptions options, SigningKeys keys) {
     this.options = options;

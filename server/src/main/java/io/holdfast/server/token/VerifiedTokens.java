@@ -14,15 +14,15 @@ import java.util.Optional;
  * verifying one on a curve takes as long as some puts. Tokens are known by their digests; beyond a
  * number of them the one that was not shown for the longest time is forgotten. Thread-safe.
  */
-final class VerifiedTokens {
+final class VerifiedTokens<C extends Lasting> {
   private final int sizeMax;
-  private final Map<ByteBuffer, Claims> tokens = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<ByteBuffer, C> tokens = new LinkedHashMap<>(16, 0.75f, true);
 
   VerifiedTokens(int sizeMax) {
     this.sizeMax = sizeMax;
   }
 
-  synchronized void add(String token, Claims claims) {
+  synchronized void add(String token, C claims) {
     tokens.put(digest(token), claims);
     if (tokens.size() > sizeMax) {
       Iterator<ByteBuffer> oldest = tokens.keySet().iterator();
@@ -32,9 +32,9 @@ final class VerifiedTokens {
   }
 
   /** Empty also for one whose time is over: it is forgotten. */
-  synchronized Optional<Claims> find(String token, long nowMillis) {
+  synchronized Optional<C> find(String token, long nowMillis) {
     ByteBuffer digest = digest(token);
-    Claims claims = tokens.get(digest);
+    C claims = tokens.get(digest);
     if (claims != null && claims.endMillis() <= nowMillis) {
       tokens.remove(digest);
       return Optional.empty();

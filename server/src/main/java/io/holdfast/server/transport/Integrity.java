@@ -1,6 +1,7 @@
 package io.holdfast.server.transport;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,8 +23,9 @@ public interface Integrity {
    * @param hash empty when the member cannot hash up to that revision: it has not reached it, or
    *     has compacted it
    * @param repairing whether its log was lost and is not whole again
+   * @param encryptionKeys the ids of those that it has
    */
-  record Report(Optional<StateHash> hash, boolean repairing) {}
+  record Report(Optional<StateHash> hash, boolean repairing, Set<String> encryptionKeys) {}
 
   /** Comparable with another one of the same revisions. */
   record StateHash(int hash, long revision, long compactRevision) {}

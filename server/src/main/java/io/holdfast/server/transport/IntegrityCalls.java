@@ -12,6 +12,7 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.transport.wire.PeerIntegrityRequest;
 import io.holdfast.server.transport.wire.PeerIntegrityResponse;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,9 @@ final class IntegrityCalls implements Integrity {
 
   private static PeerIntegrityResponse encode(Report report) {
     PeerIntegrityResponse.Builder response =
-        PeerIntegrityResponse.newBuilder().setRepairing(report.repairing());
+        PeerIntegrityResponse.newBuilder()
+            .setRepairing(report.repairing())
+            .addAllEncryptionKeys(report.encryptionKeys());
     report
         .hash()
         .ifPresent(
@@ -101,6 +104,7 @@ final class IntegrityCalls implements Integrity {
                 new StateHash(
                     response.getHash(), response.getRevision(), response.getCompactRevision()))
             : Optional.empty(),
-        response.getRepairing());
+        response.getRepairing(),
+        Set.copyOf(response.getEncryptionKeysList()));
   }
 }

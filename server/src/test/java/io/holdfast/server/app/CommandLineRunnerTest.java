@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +42,13 @@ class CommandLineRunnerTest {
         "gte a|unknown command gte; did you mean get? (see --help)",
         "versoin|unknown command versoin; did you mean version? (see --help)",
         "snapshot sav x|unknown command sav; did you mean save? (see --help)",
-        "lock x|there is no command lock here: use etcdctl lock",
-        "lease|say what to do: grant, list, revoke, timetolive (see --help)",
+        "downgrade x|there is no command downgrade here: use etcdctl downgrade",
+        "lock x --ttl 5|--ttl stands behind the NAME: put options before it (see --help)",
+        "elect x|PROPOSAL is missing: what the leader says of itself, such as its address (see"
+            + " --help)",
+        "completion|SHELL is missing, as in \"holdfast completion bash >"
+            + " ~/.local/share/bash-completion/completions/holdfast\" (see --help)",
+        "lease|say what to do: grant, keep-alive, list, revoke, timetolive (see --help)",
         "--endpoints a get|KEY is missing, as in \"holdfast get greeting\" (see --help)",
         "get a --limit few|--limit few: give a number (see --help)",
         "get a -w yaml|--write-out yaml: give one of simple, json (see --help)",
@@ -89,9 +97,11 @@ class CommandLineRunnerTest {
 
   @Test
   void helpOfEveryCommandHasAnExample() {
-    for (String command :
-        "server,put,get,del,watch,snapshot,snapshot save,snapshot status,snapshot restore,bench,demo"
-            .split(",", -1)) {
+    String commands =
+        "server,put,get,del,watch,txn,edit,export,import,copy,make-mirror,history,rollback,lock,elect,"
+            + "completion,snapshot,snapshot save,snapshot status,snapshot restore,bench,"
+            + "doctor,demo";
+    for (String command : commands.split(",", -1)) {
       out.getBuffer().setLength(0);
       assertEquals(0, run(("help " + command).split(" ")));
       assertTrue(out.toString().replace("./", "").contains("\n  holdfast " + command), command);
@@ -109,7 +119,23 @@ class CommandLineRunnerTest {
         translated("--user", "role", "lease", "list", "-w", "table"));
     assertArrayEquals(
         new String[] {"get", "--user", "user", "a"}, translated("--user", "user", "get", "a"));
+    assertArrayEquals(
+        new String[] {"tenant", "list", "--user", "ann"},
+        translated("--user", "ann", "tenant", "list"));
+    assertArrayEquals(
+        new String[] {"compact", "--user", "ann", "7"},
+        translated("--user", "ann", "compact", "7"));
     assertArrayEquals(new String[] {"put", "version", "x"}, translated("put", "version", "x"));
+  }
+
+  @Test
+  void whatHasCommandsOfItsOwnIsAGroup() {
+    Set<String> groups =
+        CommandLineRunner.commandLine().getSubcommands().entrySet().stream()
+            .filter(command -> !command.getValue().getSubcommands().isEmpty())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    assertEquals(groups, FamiliarForms.GROUPS);
   }
 
   private static String[] translated(String... given) {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.ops.WorkTimings;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditTrail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -54,10 +54,10 @@ class RoleExtensionTest {
     store.grantRole("alice", "role1");
     assertTrue(allows("far", AccessKind.READ));
     assertFalse(allows("far", AccessKind.WRITE));
-    assertTrue(store.state().hasRole("alice", "role4"));
+    assertTrue(store.state().hasRole(new Caller.SignedIn("alice", 1), "role4"));
     store.exclude("role2", "role3");
     assertFalse(allows("far", AccessKind.READ));
-    assertFalse(store.state().hasRole("alice", "role4"));
+    assertFalse(store.state().hasRole(new Caller.SignedIn("alice", 1), "role4"));
   }
 
   @Test

@@ -70,6 +70,7 @@ class FailureMappingTest {
                 failing(io.holdfast.server.service.ElectionService.class),
                 failing(io.holdfast.server.service.AuthService.class),
                 failing(io.holdfast.server.service.TenantService.class),
+                failing(io.holdfast.server.service.EncryptionService.class),
                 () -> facts),
             new ClientApi.Options(1024, ELECTION_TIMEOUT_MILLIS));
     String name = InProcessServerBuilder.generateName();

@@ -7,7 +7,7 @@ import io.holdfast.server.grpc.listener.ListenerOptions;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.rest.RestApi;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditTrail;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
@@ -61,6 +61,7 @@ public final class LiveMember implements AutoCloseable {
             member.elections(),
             member.auth(),
             member.tenants(),
+            member.encryption(),
             member::health);
     api = new ClientApi(useCases, new ClientApi.Options(requestBytesMax, 200, audit));
     vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(1));
@@ -124,6 +125,13 @@ public final class LiveMember implements AutoCloseable {
   /** A gRPC connection through the client port. */
   public ManagedChannel channel() {
     return channel;
+  }
+
+  /** What it offers, by the names that are in the paths of calls. */
+  public List<String> serviceNames() {
+    return api.services().stream()
+        .map(service -> service.getServiceDescriptor().getName())
+        .toList();
   }
 
   /** What a member does with its clients first when it stops. */

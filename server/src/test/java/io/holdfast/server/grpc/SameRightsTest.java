@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.holdfast.api.authpb.Permission.Type;
+import io.holdfast.api.authpb.Permission;
 import io.holdfast.api.etcdserverpb.DeleteRangeRequest;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.PutRequest;
@@ -67,6 +67,10 @@ class SameRightsTest {
       Map.ofEntries(
           Map.entry("GET /api/v1/keys", Action.LIST),
           Map.entry("HEAD /api/v1/keys", Action.LIST),
+          Map.entry("GET /api/v1/folders", Action.LIST),
+          Map.entry("HEAD /api/v1/folders", Action.LIST),
+          Map.entry("GET /api/v1/search", Action.LIST),
+          Map.entry("HEAD /api/v1/search", Action.LIST),
           Map.entry("GET /api/v1/keys/{key}", Action.READ),
           Map.entry("HEAD /api/v1/keys/{key}", Action.READ),
           Map.entry("PUT /api/v1/keys/{key}", Action.PUT),
@@ -80,23 +84,33 @@ class SameRightsTest {
    * @param end empty when the right is for one key alone
    * @param allowed every other action is refused
    */
-  private record Right(Type type, String start, String end, String key, List<Action> allowed) {}
+  private record Right(
+      Permission.Type type, String start, String end, String key, List<Action> allowed) {}
 
   private static final List<Right> RIGHTS =
       List.of(
           new Right(
-              Type.READWRITE,
+              Permission.Type.READWRITE,
               "one",
               "",
               "one",
               List.of(Action.READ, Action.PUT, Action.DELETE, Action.WATCH)),
-          new Right(Type.READ, "two", "", "two", List.of(Action.READ, Action.WATCH)),
-          new Right(Type.WRITE, "three", "", "three", List.of(Action.PUT, Action.DELETE)),
-          new Right(Type.READWRITE, "a/", "a0", "a/key", List.of(Action.values())),
+          new Right(Permission.Type.READ, "two", "", "two", List.of(Action.READ, Action.WATCH)),
           new Right(
-              Type.READ, "b/", "b0", "b/key", List.of(Action.READ, Action.LIST, Action.WATCH)),
+              Permission.Type.WRITE, "three", "", "three", List.of(Action.PUT, Action.DELETE)),
+          new Right(Permission.Type.READWRITE, "a/", "a0", "a/key", List.of(Action.values())),
           new Right(
-              Type.WRITE, "c/", "c0", "c/key", List.of(Action.PUT, Action.DELETE, Action.MERGE)));
+              Permission.Type.READ,
+              "b/",
+              "b0",
+              "b/key",
+              List.of(Action.READ, Action.LIST, Action.WATCH)),
+          new Right(
+              Permission.Type.WRITE,
+              "c/",
+              "c0",
+              "c/key",
+              List.of(Action.PUT, Action.DELETE, Action.MERGE)));
 
   @TempDir static Path directory;
   private static LiveMember member;
@@ -306,7 +320,8 @@ class SameRightsTest {
               token,
               method,
               switch (path) {
-                case "/api/v1/keys" -> path + "?prefix=" + key;
+                case "/api/v1/keys", "/api/v1/folders" -> path + "?prefix=" + key;
+                case "/api/v1/search" -> path + "?text=x&prefix=" + key;
                 case "/api/v1/watch" -> path + "?key=" + key;
                 default -> path;
               },

@@ -158,6 +158,7 @@ class SnapshotInstallCrashTest {
                 return disk;
               }
             },
+            MvccOptions.defaults(),
             disk,
             WalOptions.defaults().withDisk(disk),
             received);

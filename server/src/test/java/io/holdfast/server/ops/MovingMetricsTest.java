@@ -501,6 +501,7 @@ class MovingMetricsTest {
             member.elections(),
             member.auth(),
             member.tenants(),
+            member.encryption(),
             member::health),
         new ClientApi.Options(1 << 20, 500),
         first.metrics.calls(),

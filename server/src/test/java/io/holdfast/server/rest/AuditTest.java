@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.service.AuditRecord;
 import io.holdfast.server.service.RecordedAudit;
+import io.holdfast.server.service.audit.AuditRecord;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,6 +109,40 @@ class AuditTest {
     List<AuditRecord> noted = since(before);
     assertEquals("ann", noted.get(0).user(), noted::toString);
     assertEquals("etcdserver: permission denied", noted.get(0).refusal());
+  }
+
+  @Test
+  void whoeverExceedsAQuotaIsNoted() throws Exception {
+    // "t/" and "t/k" in base64.
+    String tenant = "{\"tenant\":{\"name\":\"t\",\"prefix\":\"dC8=\",\"owner\":\"t\",";
+    String put = "{\"key\":\"dC9r\",\"value\":\"dg==\"}";
+    doors.ask("/v3/auth/role/add", "{\"name\":\"t\"}", root);
+    doors.ask("/v3/holdfast/tenant/set", tenant + "\"keys\":1}}", root);
+    int before = AUDIT.records().size();
+    int puts = 0;
+    while (refusals(before).isEmpty() && puts < 1_000) {
+      doors.byGrpc(KVGrpc.getPutMethod(), put, root);
+      puts++;
+    }
+    AuditRecord noted = refusals(before).get(0);
+    assertEquals(EtcdError.QUOTA_OF_KEYS.text(), noted.refusal());
+    assertEquals("root", noted.user());
+    assertEquals("t/k", Key.of(noted.keys().get(0).range().start()).toString());
+
+    doors.ask("/v3/holdfast/tenant/set", tenant + "\"requests_per_second\":1}}", root);
+    int hurried = AUDIT.records().size();
+    long start = System.nanoTime();
+    for (int asked = 0; asked < 50; asked++) {
+      doors.byGrpc(KVGrpc.getPutMethod(), put, root);
+    }
+    long seconds = (System.nanoTime() - start) / 1_000_000_000;
+    assertTrue(!refusals(hurried).isEmpty(), "nothing was noted");
+    assertTrue(refusals(hurried).size() <= seconds + 2, refusals(hurried)::toString);
+    doors.ask("/v3/holdfast/tenant/delete", "{\"name\":\"t\"}", root);
+  }
+
+  private static List<AuditRecord> refusals(int before) {
+    return since(before).stream().filter(record -> !record.refusal().isEmpty()).toList();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
+import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
@@ -59,6 +60,7 @@ class EveryCallTest {
           AuditGrpc.getServiceDescriptor(),
           RolesGrpc.getServiceDescriptor(),
           TenantsGrpc.getServiceDescriptor(),
+          EncryptionGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());
 
   @TempDir static Path directory;
@@ -77,6 +79,19 @@ class EveryCallTest {
   @AfterAll
   static void stop() throws Exception {
     member.close();
+  }
+
+  /** Everybody may ask whether a member is healthy, and what it offers. */
+  @Test
+  void noServiceIsForgotten() {
+    Set<String> served = new TreeSet<>(member.serviceNames());
+    SERVICES.forEach(service -> served.remove(service.getName()));
+    assertEquals(
+        Set.of(
+            "grpc.health.v1.Health",
+            "grpc.reflection.v1.ServerReflection",
+            "grpc.reflection.v1alpha.ServerReflection"),
+        served);
   }
 
   @Test

@@ -234,6 +234,7 @@ final class SampleRequests {
     add("holdfastpb.Tenants", tenant, "Set");
     add("holdfastpb.Tenants", "{\"name\":\"none\"}", "Delete");
     add("holdfastpb.Tenants", "{}", "List");
+    add("holdfastpb.Encryption", "{}", "Status", "Change");
   }
 
   private String someone() {
@@ -249,6 +250,8 @@ final class SampleRequests {
             "PUT /api/v1/keys/own/key",
             "DELETE /api/v1/keys/own/key",
             "GET /api/v1/keys?prefix=own/",
+            "GET /api/v1/folders?prefix=own/",
+            "GET /api/v1/search?text=x&prefix=own/",
             "GET /api/v1/history/own/key",
             "GET /api/v1/watch?key=own/key")) {
       String method = address.substring(0, address.indexOf(' '));

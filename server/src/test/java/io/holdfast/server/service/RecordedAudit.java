@@ -1,6 +1,10 @@
 package io.holdfast.server.service;
 
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.audit.AuditPage;
+import io.holdfast.server.service.audit.AuditQuery;
+import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.AuditTrail;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;

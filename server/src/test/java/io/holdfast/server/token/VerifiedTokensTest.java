@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class VerifiedTokensTest {
   private static final Claims CLAIMS = new Claims("alice", 7, 1000);
 
-  private final VerifiedTokens tokens = new VerifiedTokens(2);
+  private final VerifiedTokens<Claims> tokens = new VerifiedTokens<>(2);
 
   @Test
   void aTokenIsKnownUntilItsTimeIsOver() {

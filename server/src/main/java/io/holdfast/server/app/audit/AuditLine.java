@@ -2,9 +2,9 @@ package io.holdfast.server.app.audit;
 
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.service.AuditRecord;
-import io.holdfast.server.service.AuditRecord.Deed;
-import io.holdfast.server.service.AuditRecord.Touched;
+import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.AuditRecord.Deed;
+import io.holdfast.server.service.audit.AuditRecord.Touched;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -1,9 +1,9 @@
 package io.holdfast.server.app.audit;
 
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.service.AuditPage;
-import io.holdfast.server.service.AuditQuery;
-import io.holdfast.server.service.AuditRecord;
+import io.holdfast.server.service.audit.AuditPage;
+import io.holdfast.server.service.audit.AuditQuery;
+import io.holdfast.server.service.audit.AuditRecord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -238,6 +238,70 @@ public final class Flags {
           new FlagType.Whole(4, 31, "number"),
           "10",
           "The work of hashing a password; each step doubles it.");
+  public static final Flag OIDC_ISSUER_URL =
+      used(
+          Group.SECURITY,
+          "oidc-issuer-url",
+          new FlagType.Text("url"),
+          "",
+          "An issuer of OpenID Connect tokens whose users are let in, as its tokens name it.");
+  public static final Flag OIDC_CLIENT_ID =
+      used(
+          Group.SECURITY,
+          "oidc-client-id",
+          TEXT,
+          "",
+          "What its tokens have to be meant for (their audience).");
+  public static final Flag OIDC_GROUP_ROLES =
+      used(
+          Group.SECURITY,
+          "oidc-group-roles",
+          new FlagType.Text("group=role,..."),
+          "",
+          "Which role of this store a group's users have; other groups give nothing.");
+  public static final Flag OIDC_GROUPS_CLAIM =
+      used(
+          Group.SECURITY,
+          "oidc-groups-claim",
+          TEXT,
+          "groups",
+          "The claim with a user's groups; realm_access.roles leads into another one.");
+  public static final Flag OIDC_USERNAME_CLAIM =
+      used(
+          Group.SECURITY,
+          "oidc-username-claim",
+          TEXT,
+          "sub",
+          "The claim with a user's name, such as email.");
+  public static final Flag OIDC_USERNAME_PREFIX =
+      used(
+          Group.SECURITY,
+          "oidc-username-prefix",
+          TEXT,
+          "oidc:",
+          "Stands before that name here, so that nobody is taken for one of the store's users.");
+  public static final Flag OIDC_CA_FILE =
+      used(
+          Group.SECURITY,
+          "oidc-ca-file",
+          PATH,
+          "",
+          "Authorities that sign the issuer's certificate; those that Java trusts without.");
+  public static final Flag ENCRYPTION_KEY_FILE =
+      used(
+          Group.SECURITY,
+          "encryption-key-file",
+          PATH,
+          "",
+          "Keys for values that lie encrypted on disks, one in a line; the first is for new values."
+              + " Whose values those are, \"holdfast encryption\" says.");
+  public static final Flag ENCRYPTION_KEY_COMMAND =
+      used(
+          Group.SECURITY,
+          "encryption-key-command",
+          TEXT,
+          "",
+          "A command line for the shell that prints these keys, instead of a file.");
 
   public static final Flag CORS =
       used(

@@ -10,6 +10,7 @@ import io.holdfast.server.apply.codec.log.LogHeader;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.InvariantViolation;
+import io.holdfast.server.mvcc.ValueSeal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -29,10 +30,24 @@ public final class CommandCodec implements CommandFormat {
   private static final int HEADER_TAG = LogEntry.HEADER_FIELD_NUMBER << 3 | LENGTH_DELIMITED;
   private static final int ID_TAG = LogHeader.ID_FIELD_NUMBER << 3;
 
+  private final ValueSeal seal;
+
+  /** For commands without encrypted values. */
+  public CommandCodec() {
+    this(ValueSeal.NONE);
+  }
+
+  /**
+   * @param seal encrypts values in entries
+   */
+  public CommandCodec(ValueSeal seal) {
+    this.seal = seal;
+  }
+
   @Override
   public byte[] encode(long requestId, Caller caller, Command command) {
     LogHeader header = header(requestId, caller);
-    MessageLite body = CommandWriter.message(command);
+    MessageLite body = new CommandWriter(seal, requestId).message(command);
     int number = CommandWriter.fieldNumber(command);
     byte[] entry =
         new byte
@@ -52,7 +67,10 @@ public final class CommandCodec implements CommandFormat {
   private static LogHeader header(long requestId, Caller caller) {
     LogHeader.Builder header = LogHeader.newBuilder().setId(requestId);
     if (caller instanceof Caller.SignedIn known) {
-      header.setUsername(known.user()).setAuthRevision(known.authRevision());
+      header
+          .setUsername(known.user())
+          .setAuthRevision(known.authRevision())
+          .addAllRoles(known.roles());
     } else if (caller instanceof Caller.Cluster) {
       header.setByCluster(true);
     }
@@ -76,7 +94,11 @@ public final class CommandCodec implements CommandFormat {
       Caller caller =
           header.getUsername().isEmpty()
               ? Caller.ANONYMOUS
-              : new Caller.SignedIn(header.getUsername(), header.getAuthRevision());
+              : new Caller.SignedIn(
+                  header.getUsername(),
+                  header.getAuthRevision(),
+                  Origin.UNKNOWN,
+                  header.getRolesList());
       return header.getTimeMillis() == 0
           ? caller
           : caller.from(new Origin(header.getAddress(), header.getCall(), header.getTimeMillis()));
@@ -101,7 +123,7 @@ public final class CommandCodec implements CommandFormat {
       in.setRecursionLimit(NESTING_MAX);
       LogEntry message = LogEntry.parseFrom(in);
       in.checkLastTagWas(0);
-      return CommandReader.command(message);
+      return new CommandReader(seal).command(message);
     } catch (IOException | IllegalArgumentException e) {
       throw new InvariantViolation(
           READABLE, "an entry of " + entry.length + " bytes is malformed: " + e.getMessage());

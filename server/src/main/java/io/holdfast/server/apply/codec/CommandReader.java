@@ -11,6 +11,7 @@ import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.codec.log.LogAlarm;
 import io.holdfast.server.apply.codec.log.LogCompare;
 import io.holdfast.server.apply.codec.log.LogDeleteRange;
+import io.holdfast.server.apply.codec.log.LogEncryptionChange;
 import io.holdfast.server.apply.codec.log.LogEntry;
 import io.holdfast.server.apply.codec.log.LogFounding;
 import io.holdfast.server.apply.codec.log.LogLeaseCheckpoints;
@@ -26,16 +27,19 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.SortOrder;
 import io.holdfast.server.mvcc.SortTarget;
+import io.holdfast.server.mvcc.ValueSeal;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns messages back into commands; what it cannot understand is an IllegalArgumentException. */
-final class CommandReader {
+/**
+ * Turns messages back into commands; what it cannot understand is an IllegalArgumentException.
+ *
+ * @param seal decrypts values
+ */
+record CommandReader(ValueSeal seal) {
   private static final byte[] EMPTY = {};
 
-  private CommandReader() {}
-
-  static Command command(LogEntry entry) {
+  Command command(LogEntry entry) {
     return switch (entry.getCommandCase()) {
       case PUT -> put(entry.getPut());
       case DELETE_RANGE -> deleteRange(entry.getDeleteRange());
@@ -84,15 +88,19 @@ final class CommandReader {
       case ROLE_PRIVILEGES -> AuthReader.rolePrivileges(entry.getRolePrivileges());
       case TENANT_SET -> AuthReader.tenantSet(entry.getTenantSet());
       case TENANT_DELETE -> new Command.TenantDelete(entry.getTenantDelete().getName());
+      case ENCRYPTION_CHANGE -> encryptionChange(entry.getEncryptionChange());
       case COMMAND_NOT_SET ->
           throw new IllegalArgumentException("it holds no command that this version knows");
     };
   }
 
-  private static Command.Put put(LogPut put) {
+  private Command.Put put(LogPut put) {
+    byte[] key = put.getKey().toByteArray();
     return new Command.Put(
-        Key.of(put.getKey().toByteArray()),
-        put.getValue().toByteArray(),
+        Key.of(key),
+        put.getSealedValue().isEmpty()
+            ? put.getValue().toByteArray()
+            : seal.open(key, put.getSealedValue().toByteArray()),
         put.getLease(),
         put.getPrevKv(),
         put.getIgnoreValue(),
@@ -104,18 +112,18 @@ final class CommandReader {
         range(delete.getKey(), delete.getRangeEnd()), delete.getPrevKv());
   }
 
-  private static Command.Txn txn(LogTxn txn) {
+  private Command.Txn txn(LogTxn txn) {
     return new Command.Txn(
-        txn.getCompareList().stream().map(CommandReader::compare).toList(),
+        txn.getCompareList().stream().map(this::compare).toList(),
         operations(txn.getSuccessList()),
         operations(txn.getFailureList()));
   }
 
-  private static List<Operation> operations(List<LogOperation> operations) {
-    return operations.stream().map(CommandReader::operation).toList();
+  private List<Operation> operations(List<LogOperation> operations) {
+    return operations.stream().map(this::operation).toList();
   }
 
-  private static Operation operation(LogOperation operation) {
+  private Operation operation(LogOperation operation) {
     return switch (operation.getOperationCase()) {
       case RANGE -> range(operation.getRange());
       case PUT -> put(operation.getPut());
@@ -126,7 +134,7 @@ final class CommandReader {
     };
   }
 
-  private static Compare compare(LogCompare compare) {
+  private Compare compare(LogCompare compare) {
     Compare.Target target = constant(Compare.Target.values(), compare.getTarget());
     long number =
         switch (target) {
@@ -136,13 +144,19 @@ final class CommandReader {
           case LEASE -> compare.getLease();
           case VALUE -> 0;
         };
-    byte[] value = target == Compare.Target.VALUE ? compare.getValue().toByteArray() : EMPTY;
+    byte[] value = target == Compare.Target.VALUE ? value(compare) : EMPTY;
     return new Compare(
         range(compare.getKey(), compare.getRangeEnd()),
         target,
         constant(Compare.Relation.values(), compare.getResult()),
         number,
         value);
+  }
+
+  private byte[] value(LogCompare compare) {
+    return compare.hasSealedValue()
+        ? seal.open(compare.getKey().toByteArray(), compare.getSealedValue().toByteArray())
+        : compare.getValue().toByteArray();
   }
 
   private static Operation.Range range(LogRange range) {
@@ -214,6 +228,15 @@ final class CommandReader {
       case UNKNOWN, UNRECOGNIZED ->
           throw new IllegalArgumentException("an unknown change of the membership");
     };
+  }
+
+  private static Command.EncryptionChange encryptionChange(LogEncryptionChange message) {
+    return new Command.EncryptionChange(
+        keys(message.getMarkedList()), keys(message.getUnmarkedList()), message.getKeyId());
+  }
+
+  private static List<Key> keys(List<ByteString> keys) {
+    return keys.stream().map(key -> Key.of(key.toByteArray())).toList();
   }
 
   static KeyRange range(ByteString key, ByteString rangeEnd) {

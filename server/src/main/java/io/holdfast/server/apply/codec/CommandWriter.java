@@ -15,6 +15,7 @@ import io.holdfast.server.apply.codec.log.LogCompare;
 import io.holdfast.server.apply.codec.log.LogCompareTarget;
 import io.holdfast.server.apply.codec.log.LogDeleteRange;
 import io.holdfast.server.apply.codec.log.LogDowngrade;
+import io.holdfast.server.apply.codec.log.LogEncryptionChange;
 import io.holdfast.server.apply.codec.log.LogEntry;
 import io.holdfast.server.apply.codec.log.LogFounding;
 import io.holdfast.server.apply.codec.log.LogLeaseCheckpoint;
@@ -34,12 +35,16 @@ import io.holdfast.server.apply.codec.log.LogTxn;
 import io.holdfast.server.lease.LeaseCheckpoint;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.RangeQuery;
+import io.holdfast.server.mvcc.ValueSeal;
 
-/** Turns commands into messages. Arrays are wrapped, not copied: the messages are short-lived. */
-final class CommandWriter {
+/**
+ * Turns commands into messages. Arrays are wrapped, not copied: the messages are short-lived.
+ *
+ * @param seal encrypts values where that is wanted
+ * @param requestId of the entry, which no other one has
+ */
+record CommandWriter(ValueSeal seal, long requestId) {
   private static final ByteString FROM_KEY = ByteString.copyFrom(new byte[] {0});
-
-  private CommandWriter() {}
 
   static int fieldNumber(Command command) {
     if (command instanceof Command.Put) {
@@ -66,11 +71,13 @@ final class CommandWriter {
       return LogEntry.FOUNDING_FIELD_NUMBER;
     } else if (command instanceof Command.MembershipChange) {
       return LogEntry.MEMBERSHIP_CHANGE_FIELD_NUMBER;
+    } else if (command instanceof Command.EncryptionChange) {
+      return LogEntry.ENCRYPTION_CHANGE_FIELD_NUMBER;
     }
     return AuthWriter.fieldNumber(command);
   }
 
-  static MessageLite message(Command command) {
+  MessageLite message(Command command) {
     if (command instanceof Command.Put put) {
       return put(put);
     } else if (command instanceof Command.DeleteRange delete) {
@@ -101,19 +108,30 @@ final class CommandWriter {
       return founding(founding);
     } else if (command instanceof Command.MembershipChange change) {
       return membershipChange(change);
+    } else if (command instanceof Command.EncryptionChange change) {
+      return encryptionChange(change);
     }
     return AuthWriter.message(command);
   }
 
-  private static LogPut put(Command.Put put) {
-    return LogPut.newBuilder()
-        .setKey(bytes(put.key().bytes()))
-        .setValue(bytes(put.value()))
-        .setLease(put.leaseId())
-        .setPrevKv(put.previousWanted())
-        .setIgnoreValue(put.ignoreValue())
-        .setIgnoreLease(put.ignoreLease())
-        .build();
+  private LogPut put(Command.Put put) {
+    LogPut.Builder message =
+        LogPut.newBuilder()
+            .setKey(bytes(put.key().bytes()))
+            .setLease(put.leaseId())
+            .setPrevKv(put.previousWanted())
+            .setIgnoreValue(put.ignoreValue())
+            .setIgnoreLease(put.ignoreLease());
+    if (!put.ignoreValue() && seal.covers(KeyRange.single(put.key()))) {
+      message.setSealedValue(sealed(put.key().bytes(), put.value()));
+    } else {
+      message.setValue(bytes(put.value()));
+    }
+    return message.build();
+  }
+
+  private ByteString sealed(byte[] key, byte[] value) {
+    return bytes(seal.seal(key, requestId, value));
   }
 
   private static LogDeleteRange deleteRange(Command.DeleteRange delete) {
@@ -124,7 +142,7 @@ final class CommandWriter {
         .build();
   }
 
-  private static LogTxn txn(Command.Txn txn) {
+  private LogTxn txn(Command.Txn txn) {
     LogTxn.Builder builder = LogTxn.newBuilder();
     txn.compares().forEach(compare -> builder.addCompare(compare(compare)));
     txn.success().forEach(operation -> builder.addSuccess(operation(operation)));
@@ -132,7 +150,7 @@ final class CommandWriter {
     return builder.build();
   }
 
-  private static LogOperation operation(Operation operation) {
+  private LogOperation operation(Operation operation) {
     LogOperation.Builder builder = LogOperation.newBuilder();
     if (operation instanceof Operation.Range range) {
       builder.setRange(range(range));
@@ -148,7 +166,8 @@ final class CommandWriter {
     return builder.build();
   }
 
-  private static LogCompare compare(Compare compare) {
+  @SuppressWarnings("EnumOrdinal") // Messages number these as the domain does.
+  private LogCompare compare(Compare compare) {
     LogCompare.Builder builder =
         LogCompare.newBuilder()
             .setResult(LogRelation.forNumber(compare.relation().ordinal()))
@@ -160,11 +179,18 @@ final class CommandWriter {
       case CREATE -> builder.setCreateRevision(compare.number());
       case MOD -> builder.setModRevision(compare.number());
       case LEASE -> builder.setLease(compare.number());
-      case VALUE -> builder.setValue(bytes(compare.value()));
+      case VALUE -> {
+        if (seal.covers(compare.range())) {
+          builder.setSealedValue(sealed(compare.range().start(), compare.value()));
+        } else {
+          builder.setValue(bytes(compare.value()));
+        }
+      }
     }
     return builder.build();
   }
 
+  @SuppressWarnings("EnumOrdinal") // Messages number these as the domain does.
   private static LogRange range(Operation.Range range) {
     RangeQuery query = range.query();
     return LogRange.newBuilder()
@@ -246,6 +272,14 @@ final class CommandWriter {
       message.setKind(LogMembershipChange.Kind.JOINED);
     }
     return message.build();
+  }
+
+  private static LogEncryptionChange encryptionChange(Command.EncryptionChange change) {
+    return LogEncryptionChange.newBuilder()
+        .addAllMarked(change.marked().stream().map(key -> bytes(key.bytes())).toList())
+        .addAllUnmarked(change.unmarked().stream().map(key -> bytes(key.bytes())).toList())
+        .setKeyId(change.keyId())
+        .build();
   }
 
   static ByteString rangeEnd(KeyRange range) {

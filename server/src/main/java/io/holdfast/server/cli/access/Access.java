@@ -179,6 +179,11 @@ public record Access(
     return new Explanation(this, action).of(failure);
   }
 
+  /** Why the store refused a request of the driver's, in words for whoever gave the command. */
+  public CommandFailure explain(Action action, HoldfastException failure) {
+    return new Explanation(this, action).of(failure);
+  }
+
   private static void set(Properties properties, DriverProperty property, String value) {
     properties.setProperty(property.propertyName(), value);
   }

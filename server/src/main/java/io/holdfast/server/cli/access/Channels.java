@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 public final class Channels {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  private static final String USERS_ARE_OFF = "etcdserver: authentication is not enabled";
+  static final String USERS_ARE_OFF = "etcdserver: authentication is not enabled";
 
   private final Access access;
   // Null in plain text.

@@ -135,7 +135,7 @@ record Explanation(Access access, Action action) {
           case SPACE_EXCEEDED ->
               told.contains("the tenant's quota")
                   ? "holdfast tenant list shows what the tenant has, and may have."
-                  : "Delete keys and compact (etcdctl compact REVISION), then etcdctl alarm disarm;"
+                  : "Delete keys and compact (holdfast compaction REVISION), then holdfast alarm disarm;"
                       + " or raise --quota-backend-bytes.";
           case COMPACTED ->
               "That revision is no longer kept: leave out --rev, or give a later one.";

@@ -6,10 +6,10 @@ import java.nio.file.NoSuchFileException;
 /**
  * Why a file could not be used: the file system's own exceptions often say no more than its name.
  */
-final class Reasons {
+public final class Reasons {
   private Reasons() {}
 
-  static String of(Exception failure) {
+  public static String of(Exception failure) {
     if (failure instanceof NoSuchFileException) {
       return "there is no such file";
     }

@@ -17,7 +17,9 @@ public final class AdministrationCommands {
     commands.put("role", RoleCommand::new);
     commands.put("tenant", TenantCommand::new);
     commands.put("auth", AuthCommand::new);
+    commands.put("encryption", EncryptionCommand::new);
     commands.put("lease", LeaseCommand::new);
+    commands.put("compaction", CompactionCommand::new);
     commands.put("alarm", AlarmCommand::new);
     commands.put("defrag", DefragCommand::new);
     commands.put("move-leader", MoveLeaderCommand::new);

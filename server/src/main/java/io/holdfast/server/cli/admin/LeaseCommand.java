@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lease",
     mixinStandardHelpOptions = true,
-    description = "Grant, look at and end leases.",
+    description = "Grant, renew, look at and end leases.",
     footer = {
       "",
       "Examples:",
@@ -74,6 +74,23 @@ public final class LeaseCommand extends Group {
               "lease " + HexId.text(lease.id()) + " granted with TTL(" + ttl + "s)",
               JsonText.object("id", lease.id(), "ttl", ttl));
         });
+  }
+
+  @Command(
+      name = "keep-alive",
+      description = "Renew a lease until Ctrl-C, or once.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast lease keep-alive 694d5765fc71500b",
+        "",
+        "Exit code 1 when there is no such lease, or no longer."
+      })
+  int keepAlive(
+      @Mixin StoreOptions store,
+      @Parameters(paramLabel = ID, description = ID_HELP) String given,
+      @Option(names = "--once", description = "Renew it once.") boolean once) {
+    return new LeaseRenewal(store, HexId.of(given)).run(once);
   }
 
   @Command(

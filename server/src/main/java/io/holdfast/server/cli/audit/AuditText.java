@@ -3,10 +3,10 @@ package io.holdfast.server.cli.audit;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.AuditRecord;
 import io.holdfast.api.holdfastpb.AuditedKeys;
+import io.holdfast.server.cli.Visible;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A record of the audit as a line for people. */
 final class AuditText {
@@ -32,7 +32,7 @@ final class AuditText {
     if (!record.getRefusal().isEmpty()) {
       words.add("refused: " + record.getRefusal());
     }
-    return visible(String.join("  ", words));
+    return Visible.line(String.join("  ", words));
   }
 
   private static String who(AuditRecord record) {
@@ -62,16 +62,5 @@ final class AuditText {
         + (isOpen ? "..." : keys.getRangeEnd().toStringUtf8())
         + ")"
         + count;
-  }
-
-  /** A line stays one, and a terminal is not told to do anything, whatever a key holds. */
-  private static String visible(String text) {
-    return text.codePoints()
-        .mapToObj(
-            one ->
-                Character.isISOControl(one)
-                    ? String.format("\\u%04x", one)
-                    : Character.toString(one))
-        .collect(Collectors.joining());
   }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class RehearsingMember {
   private static final String MAIN_CLASS = "io.holdfast.server.app.Main";
   private static final String READY = "ready to serve client requests";
-  private static final long READY_SECONDS_MAX = 60;
+  private static final long READY_SECONDS_MAX = 180;
   private static final long LOOK_MILLIS = 100;
 
   /** Ending includes writing down what was recorded. */

@@ -9,15 +9,17 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.service.AuditRecord;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.AuditTrail;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Notes calls that are refused for want of a right, and an operator's work that is in no log. What
- * changes the state is noted where it is executed, by every member.
+ * Notes calls that are refused for want of a right or of room, and an operator's work that is in no
+ * log. What changes the state is noted where it is executed, by every member.
  */
 public final class AuditGate implements ServerInterceptor {
   private static final Set<String> REFUSALS =
@@ -25,11 +27,18 @@ public final class AuditGate implements ServerInterceptor {
           EtcdError.USER_NAME_IS_EMPTY.text(),
           EtcdError.PERMISSION_DENIED.text(),
           EtcdError.INVALID_AUTH_TOKEN.text(),
-          EtcdError.AUTHENTICATION_FAILED.text());
+          EtcdError.AUTHENTICATION_FAILED.text(),
+          EtcdError.QUOTA_OF_KEYS.text(),
+          EtcdError.QUOTA_OF_BYTES.text(),
+          EtcdError.QUOTA_OF_LEASES.text(),
+          EtcdError.QUOTA_OF_REQUESTS.text());
 
   private final AuditTrail trail;
   private final Callers callers;
   private final Predicate<String> onlySeenHere;
+
+  /** In which second who was last noted for having asked too often. */
+  private final Map<String, Long> hurried = new ConcurrentHashMap<>();
 
   /** Knows whose a call is. */
   public interface Callers {
@@ -59,6 +68,12 @@ public final class AuditGate implements ServerInterceptor {
     };
   }
 
+  /** Whoever asks too often does so thousands of times, which would push out all else. */
+  private boolean isFirstOfSecond(String user, long timeMillis) {
+    Long second = timeMillis / 1_000;
+    return !second.equals(hurried.put(user, second));
+  }
+
   private final class NotedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Supplier<Caller> caller;
     private volatile Object request;
@@ -81,17 +96,15 @@ public final class AuditGate implements ServerInterceptor {
 
     private void note(String refusal) {
       Caller known = caller.get();
+      String user = known instanceof Caller.SignedIn signedIn ? signedIn.user() : "";
+      if (refusal.equals(EtcdError.QUOTA_OF_REQUESTS.text())
+          && !isFirstOfSecond(user, known.origin().timeMillis())) {
+        return;
+      }
       RequestSubject subject = RequestSubject.of(request);
       trail.note(
           new AuditRecord(
-              known.origin(),
-              known instanceof Caller.SignedIn user ? user.user() : "",
-              false,
-              subject.keys(),
-              subject.names(),
-              0,
-              0,
-              refusal));
+              known.origin(), user, false, subject.keys(), subject.names(), 0, 0, refusal));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.member.config;
 
 import io.holdfast.server.token.JwtOptions;
+import io.holdfast.server.token.OpenIdOptions;
 import java.util.Optional;
 
 /**
@@ -9,8 +10,13 @@ import java.util.Optional;
  * @param tokenTtlSeconds how long a simple token lives after its last use
  * @param bcryptCost the work of hashing a password, as a power of two; 4 to 31
  * @param signedTokens how tokens are signed; empty for simple ones
+ * @param issuer whose tokens are taken beside the store's own
  */
-public record AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOptions> signedTokens) {
+public record AuthOptions(
+    long tokenTtlSeconds,
+    int bcryptCost,
+    Optional<JwtOptions> signedTokens,
+    Optional<OpenIdOptions> issuer) {
   /** The bounds of bcrypt itself. */
   public static final int BCRYPT_COST_MIN = 4;
 
@@ -24,6 +30,11 @@ public record AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOpti
     if (bcryptCost < BCRYPT_COST_MIN || bcryptCost > BCRYPT_COST_MAX) {
       throw new IllegalArgumentException("bcrypt has no cost of " + bcryptCost);
     }
+  }
+
+  /** With the store's own tokens only. */
+  public AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOptions> signedTokens) {
+    this(tokenTtlSeconds, bcryptCost, signedTokens, Optional.empty());
   }
 
   /** etcd's: simple tokens of 300 seconds, cost 10. */

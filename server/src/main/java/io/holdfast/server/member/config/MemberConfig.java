@@ -1,7 +1,9 @@
 package io.holdfast.server.member.config;
 
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.encryption.KeyRing;
+import io.holdfast.server.encryption.SealedValues;
 import io.holdfast.server.service.MemberTimings;
+import io.holdfast.server.service.audit.AuditTrail;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +50,7 @@ import java.util.TreeMap;
  * @param forceNewCluster whether the member becomes the only one of its cluster at this start
  * @param timings told how long work takes
  * @param audit told who did what
+ * @param encryption encrypts values on disks
  */
 public record MemberConfig(
     String name,
@@ -80,7 +83,8 @@ public record MemberConfig(
     Optional<BackupSchedule> backupSchedule,
     boolean forceNewCluster,
     MemberTimings timings,
-    AuditTrail audit) {
+    AuditTrail audit,
+    SealedValues encryption) {
 
   /** 2 GiB, as in etcd. */
   public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
@@ -140,6 +144,7 @@ public record MemberConfig(
     private boolean forceNewCluster;
     private MemberTimings timings = MemberTimings.NONE;
     private AuditTrail audit = AuditTrail.OFF;
+    private KeyRing encryptionKeys = KeyRing.empty();
 
     private Builder(String name, Path dataDirectory) {
       this.name = Objects.requireNonNull(name, "name");
@@ -293,6 +298,12 @@ public record MemberConfig(
       return this;
     }
 
+    /** With which keys values are encrypted. */
+    public Builder encryptionKeys(KeyRing keys) {
+      encryptionKeys = keys;
+      return this;
+    }
+
     /** The settings, not yet checked: the start of a member does that. */
     public MemberConfig build() {
       SortedMap<String, List<String>> cluster = new TreeMap<>(initialCluster);
@@ -330,7 +341,8 @@ public record MemberConfig(
           backupSchedule,
           forceNewCluster,
           timings,
-          audit);
+          audit,
+          new SealedValues(encryptionKeys));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.server.member.duty;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.backend.CorruptRecordException;
+import io.holdfast.server.encryption.KeyRing;
 import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.IntegrityOptions;
@@ -85,15 +86,15 @@ public final class DataComparison implements Duty {
   public CompletionStage<Integrity.Report> report(long revision) {
     boolean repairing = member.node().status().repairing();
     CompletableFuture<Integrity.Report> answer = new CompletableFuture<>();
-    if (revision == 0) {
-      answer.complete(new Integrity.Report(Optional.empty(), repairing));
+    if (revision == 0 && !member.config().encryption().keys().isGiven()) {
+      answer.complete(new Integrity.Report(Optional.empty(), repairing, Set.of()));
       return answer;
     }
     try {
       workers.execute(
           () -> {
             try {
-              answer.complete(new Integrity.Report(hash(revision), repairing));
+              answer.complete(new Integrity.Report(hash(revision), repairing, encryptionKeys()));
             } catch (RuntimeException | Error e) {
               answer.completeExceptionally(e);
             }
@@ -104,7 +105,17 @@ public final class DataComparison implements Duty {
     return answer;
   }
 
+  /** Whoever asks may be about to use one that was added a moment ago. */
+  private Set<String> encryptionKeys() {
+    KeyRing keys = member.config().encryption().keys();
+    keys.refresh();
+    return keys.ids();
+  }
+
   private Optional<Integrity.StateHash> hash(long revision) {
+    if (revision == 0) {
+      return Optional.empty();
+    }
     MvccStore store = member.store();
     try {
       HashKv hash = store.hashKv(revision);

@@ -45,6 +45,7 @@ public record MemberFiles(
             identity,
             config.initialCluster().size(),
             environment,
+            environment.mvccOptions().withSeal(config.encryption()),
             space.disk(),
             PartOptions.walOptions(
                 environment.walOptions(),

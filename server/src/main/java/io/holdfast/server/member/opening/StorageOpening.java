@@ -9,6 +9,7 @@ import io.holdfast.server.error.DamagedStorageException;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.member.config.MemberEnvironment;
+import io.holdfast.server.mvcc.MvccOptions;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.raft.HardState;
 import io.holdfast.server.raft.Restored;
@@ -51,6 +52,7 @@ public final class StorageOpening {
   private final WalIdentity self;
   private final int configuredMembers;
   private final MemberEnvironment environment;
+  private final MvccOptions mvccOptions;
   private final Disk spaceDisk;
   private final WalOptions walOptions;
   private final Optional<SnapshotMetadata> received;
@@ -102,6 +104,7 @@ public final class StorageOpening {
       MemberIdentity identity,
       int configuredMembers,
       MemberEnvironment environment,
+      MvccOptions mvccOptions,
       Disk spaceDisk,
       WalOptions walOptions,
       Optional<SnapshotMetadata> received) {
@@ -109,6 +112,7 @@ public final class StorageOpening {
     this.self = new WalIdentity(identity.memberId(), identity.clusterId());
     this.configuredMembers = configuredMembers;
     this.environment = environment;
+    this.mvccOptions = mvccOptions;
     this.spaceDisk = spaceDisk;
     this.walOptions = walOptions;
     this.received = received;
@@ -125,12 +129,20 @@ public final class StorageOpening {
       MemberIdentity identity,
       int configuredMembers,
       MemberEnvironment environment,
+      MvccOptions mvccOptions,
       Disk spaceDisk,
       WalOptions walOptions,
       Optional<SnapshotMetadata> received) {
     StorageOpening opening =
         new StorageOpening(
-            directory, identity, configuredMembers, environment, spaceDisk, walOptions, received);
+            directory,
+            identity,
+            configuredMembers,
+            environment,
+            mvccOptions,
+            spaceDisk,
+            walOptions,
+            received);
     // Log and store can be bad each, and a repair can have been cut short.
     for (int attempt = 0; attempt < 4; attempt++) {
       try {
@@ -202,10 +214,7 @@ public final class StorageOpening {
     try {
       storeFile =
           OpenStoreFile.open(
-              spaceDisk,
-              directory.store(),
-              environment.backendOptions(),
-              environment.mvccOptions());
+              spaceDisk, directory.store(), environment.backendOptions(), mvccOptions);
     } catch (DamagedStorageException e) {
       throw Unusable.store(e.what(), e, logFromStart);
     }
@@ -244,7 +253,7 @@ public final class StorageOpening {
 
   private MvccStore openStore(Backend backend, boolean logFromStart) throws Unusable {
     try {
-      return MvccStore.open(backend, environment.mvccOptions());
+      return MvccStore.open(backend, mvccOptions);
     } catch (CorruptRecordException e) {
       throw Unusable.store(
           "store file " + directory.store() + " is damaged (" + e.getMessage() + ")",

@@ -10,10 +10,10 @@ import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.service.AuditRecord;
-import io.holdfast.server.service.AuditRecord.Deed;
-import io.holdfast.server.service.AuditRecord.Touched;
-import io.holdfast.server.service.AuditTrail;
+import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.AuditRecord.Deed;
+import io.holdfast.server.service.audit.AuditRecord.Touched;
+import io.holdfast.server.service.audit.AuditTrail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +132,10 @@ public final class AuditedCommands implements AppliedTrail {
       names.add(alarm.alarm().type().name());
     } else if (command instanceof Command.SetDowngrade downgrade) {
       downgrade.targetVersion().ifPresent(names::add);
+    } else if (command instanceof Command.EncryptionChange change) {
+      change.marked().forEach(prefix -> names.add(prefix.toString()));
+      change.unmarked().forEach(prefix -> names.add(prefix.toString()));
+      names.add(change.keyId());
     } else if (command instanceof Command.MembershipChange change) {
       names.add(Long.toHexString(change.memberId()));
     } else if (command instanceof Command.AuthChange change) {

@@ -72,7 +72,10 @@ public final class Replica {
     StorageOpening.Opened files = storage.files().storage();
     pending =
         new PendingRequests(
-            new CommandCodec(), memberId, environment.wallMillis(), REQUESTS_PENDING_MAX);
+            new CommandCodec(config.encryption()),
+            memberId,
+            environment.wallMillis(),
+            REQUESTS_PENDING_MAX);
     tokens = new TokenBook(config.auth().tokenTtlSeconds());
     lessor =
         new Lessor(
@@ -84,10 +87,11 @@ public final class Replica {
             files.store(),
             lessor,
             tokens,
-            new CommandCodec(),
+            new CommandCodec(config.encryption()),
             pending,
             environment.clock()::nanoTime,
             files.storeFile());
+    applier.encrypt(config.encryption()::follow);
     applier.observe(new MeasuredWork(config.timings()));
     if (config.audit().isOn()) {
       applier.follow(

@@ -21,7 +21,13 @@ public final class SharedRules {
    * Roles have {@link io.holdfast.server.auth.RoleExtension}s. A mark stands before those that are
    * older than itself: earlier releases look for theirs at the end.
    */
-  private static final String ALL = "+roles" + COMPANIONS;
+  private static final String ROLES = "+roles" + COMPANIONS;
+
+  /**
+   * Values may be encrypted, and callers bring roles along. Earlier releases take no version of
+   * more than 32 characters.
+   */
+  private static final String ALL = "+seal" + ROLES;
 
   private final MemberContext member;
   private final Lessor lessor;
@@ -47,8 +53,14 @@ public final class SharedRules {
    */
   void check(Caller caller, Command command) {
     AuthState state = member.applier().auth();
-    boolean isExtension = command instanceof Command.ExtendedAuthChange;
-    if (state.isRoot(caller) && !isExtension || areKnownToAll(ALL)) {
+    if (caller instanceof Caller.SignedIn known
+        && !known.roles().isEmpty()
+        && !areKnownToAll(ALL)) {
+      throw EtcdError.UPGRADE_ALL_MEMBERS.asException();
+    }
+    boolean isEncryption = command instanceof Command.EncryptionChange;
+    boolean isExtension = isEncryption || command instanceof Command.ExtendedAuthChange;
+    if (state.isRoot(caller) && !isExtension || areKnownToAll(isEncryption ? ALL : ROLES)) {
       return;
     }
     if (isExtension) {

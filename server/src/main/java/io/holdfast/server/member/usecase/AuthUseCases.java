@@ -81,7 +81,7 @@ public final class AuthUseCases implements AuthService {
   @Override
   public Optional<Caller.SignedIn> renewed(Caller.SignedIn known) {
     AuthState state = state();
-    return state.isStill(known) ? Optional.of(state.certified(known.user())) : Optional.empty();
+    return state.isStill(known) ? Optional.of(state.renewed(known)) : Optional.empty();
   }
 
   @Override
@@ -91,7 +91,7 @@ public final class AuthUseCases implements AuthService {
 
   @Override
   public CompletionStage<Long> catchUp() {
-    return reads.confirm();
+    return tokens.settled().thenCompose(fetched -> reads.confirm());
   }
 
   @Override
@@ -144,8 +144,11 @@ public final class AuthUseCases implements AuthService {
 
   @Override
   public CompletionStage<Response<String>> authenticate(String user, String password) {
-    return reads
-        .read(true, false, store -> state())
+    // A token in place of the password may need a key that is being fetched.
+    CompletionStage<Void> settled =
+        tokens.isAhead(password) ? tokens.settled() : CompletableFuture.completedStage(null);
+    return settled
+        .thenCompose(fetched -> reads.read(true, false, store -> state()))
         .thenCompose(confirmed -> signIn(user, password, SIGN_IN_ATTEMPTS_MAX));
   }
 
@@ -153,6 +156,9 @@ public final class AuthUseCases implements AuthService {
     AuthState state = state();
     if (!state.isEnabled()) {
       return refused(EtcdError.AUTHENTICATION_IS_NOT_ENABLED);
+    }
+    if (tokens.isTokenOf(name, password)) {
+      return CompletableFuture.completedStage(new Response<>(member.header(), password));
     }
     User user = state.users().get(name);
     return passwords
@@ -275,7 +281,7 @@ public final class AuthUseCases implements AuthService {
 
   /** Everybody may ask about the roles they have. */
   private static void checkMayAsk(AuthState state, Caller caller, String role) {
-    if (!(caller instanceof Caller.SignedIn known) || !state.hasRole(known.user(), role)) {
+    if (!state.hasRole(caller, role)) {
       state.checkRoot(caller);
     }
   }

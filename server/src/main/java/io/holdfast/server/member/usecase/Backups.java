@@ -77,16 +77,16 @@ public final class Backups {
   }
 
   private StateFile file(BackupForm form, SnapshotContent content) {
-    return switch (form) {
-      case ETCD -> new EtcdSnapshot(content);
-      case HOLDFAST ->
-          BackupWriter.file(
-              content,
-              new BackupAbout(
-                  member.config().product(),
-                  member.identity().clusterId(),
-                  member.identity().memberId(),
-                  member.environment().wallMillis()));
-    };
+    boolean isEncrypted = !member.config().encryption().rules().keyIds().isEmpty();
+    // An etcd could not read encrypted values, and nobody wants them in the clear.
+    return form == BackupForm.ETCD && !isEncrypted
+        ? new EtcdSnapshot(content)
+        : BackupWriter.file(
+            content,
+            new BackupAbout(
+                member.config().product(),
+                member.identity().clusterId(),
+                member.identity().memberId(),
+                member.environment().wallMillis()));
   }
 }

@@ -16,11 +16,8 @@ import io.holdfast.server.mvcc.EventType;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.mvcc.RangeQuery;
-import io.holdfast.server.mvcc.RangeResult;
 import io.holdfast.server.service.TenantFigures;
 import io.holdfast.server.watch.WatcherObserver;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +34,7 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>Any thread asks; what has changed is told on the loop thread.
  */
 final class TenantGate implements AppliedListener, WatcherObserver {
-  private static final int PAGE_KEYS = 1_000;
+  private static final System.Logger LOGGER = System.getLogger(TenantGate.class.getName());
 
   private final MemberContext member;
   private final Lessor lessor;
@@ -241,12 +238,9 @@ final class TenantGate implements AppliedListener, WatcherObserver {
     Optional<KeyValue> before = event.previous();
     boolean isPut = event.type() == EventType.PUT;
     long keys = (isPut ? 1L : 0L) - (before.isPresent() ? 1L : 0L);
-    long bytes = (isPut ? size(event.keyValue()) : 0) - before.map(TenantGate::size).orElse(0L);
+    long bytes =
+        (isPut ? TenantCount.size(event.keyValue()) : 0) - before.map(TenantCount::size).orElse(0L);
     usage.changed(revision, keys, bytes);
-  }
-
-  private static long size(KeyValue pair) {
-    return (long) pair.key().length + pair.value().length;
   }
 
   @Override
@@ -272,38 +266,29 @@ final class TenantGate implements AppliedListener, WatcherObserver {
 
   private void count(Tenant tenant, MvccStore store) {
     TenantUsage usage = usage(tenant);
-    usage.beginCount();
+    int number = usage.beginCount();
     try {
-      workers.execute(() -> count(tenant, store, usage));
+      workers.execute(() -> count(tenant, store, usage, number));
     } catch (RejectedExecutionException closing) {
       // The member ends, and with it the quotas.
-      usage.counted(store.currentRevision(), 0, 0);
+      usage.giveUp(number);
     }
   }
 
-  /** Page by page at one revision; begins anew when that is compacted meanwhile. */
-  private void count(Tenant tenant, MvccStore store, TenantUsage usage) {
-    long revision = store.currentRevision();
-    long keys = 0;
-    long bytes = 0;
-    KeyRange left = tenant.keys();
+  private static void count(Tenant tenant, MvccStore store, TenantUsage usage, int number) {
     try {
-      while (true) {
-        RangeResult page =
-            store.range(RangeQuery.builder(left).revision(revision).limit(PAGE_KEYS).build());
-        for (KeyValue pair : page.keyValues()) {
-          keys++;
-          bytes += size(pair);
-        }
-        if (!page.more()) {
-          usage.counted(revision, keys, bytes);
-          return;
-        }
-        byte[] last = page.keyValues().get(page.keyValues().size() - 1).key();
-        left = KeyRange.of(Arrays.copyOf(last, last.length + 1), tenant.keys().rangeEnd());
+      usage.counted(number, TenantCount.of(tenant.keys(), store::currentRevision, store::range));
+    } catch (RuntimeException failure) {
+      // A store that was replaced may be closed: its count is no longer wanted.
+      if (usage.giveUp(number)) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            "the keys of tenant "
+                + tenant.name()
+                + " could not be counted: its quotas of keys and bytes do not hold until this"
+                + " member starts again",
+            failure);
       }
-    } catch (StoreException compacted) {
-      count(tenant, store, usage);
     }
   }
 }

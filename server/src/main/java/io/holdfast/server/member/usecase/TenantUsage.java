@@ -10,13 +10,21 @@ import java.util.concurrent.atomic.AtomicLong;
  * What a tenant has, and what it asks this member for. Thread-safe.
  *
  * <p>Keys and bytes are counted once, at some revision; from then on every change is added. Changes
- * that come while it is counted wait until it is known which of them the count has seen.
+ * that come meanwhile wait until it is known which of them the count has seen. A new count makes an
+ * older one void: it may have read another store, or other keys.
  */
 final class TenantUsage {
   private static final long SECOND_NANOS = 1_000_000_000;
 
+  private enum State {
+    UNKNOWN,
+    COUNTING,
+    KNOWN
+  }
+
   private final List<Change> waiting = new ArrayList<>();
-  private boolean counting = true;
+  private State state = State.UNKNOWN;
+  private int counts;
   private long countedRevision;
   private long keys;
   private long bytes;
@@ -31,38 +39,60 @@ final class TenantUsage {
 
   /** Something changed at a revision. */
   synchronized void changed(long revision, long keysMore, long bytesMore) {
-    if (counting) {
+    if (state == State.COUNTING) {
       waiting.add(new Change(revision, keysMore, bytesMore));
-    } else if (revision > countedRevision) {
+    } else if (state == State.KNOWN && revision > countedRevision) {
       keys += keysMore;
       bytes += bytesMore;
     }
   }
 
-  /** Everything is counted anew: changes are kept until {@link #counted}. */
-  synchronized void beginCount() {
-    counting = true;
+  /**
+   * Everything is counted anew: changes are kept until {@link #counted}.
+   *
+   * @return the number of this count
+   */
+  synchronized int beginCount() {
+    state = State.COUNTING;
     waiting.clear();
+    return ++counts;
   }
 
-  /** So many there were at a revision. */
-  synchronized void counted(long revision, long keysThen, long bytesThen) {
-    keys = keysThen;
-    bytes = bytesThen;
-    countedRevision = revision;
-    counting = false;
+  /** A count has ended. */
+  synchronized void counted(int number, TenantCount found) {
+    if (number != counts) {
+      return;
+    }
+    state = State.KNOWN;
+    keys = found.keys();
+    bytes = found.bytes();
+    countedRevision = found.revision();
     waiting.forEach(change -> changed(change.revision(), change.keys(), change.bytes()));
     waiting.clear();
   }
 
+  /**
+   * A count ends without a result.
+   *
+   * @return whether no other has begun since
+   */
+  synchronized boolean giveUp(int number) {
+    if (number != counts) {
+      return false;
+    }
+    state = State.UNKNOWN;
+    waiting.clear();
+    return true;
+  }
+
   /** How many keys there are; 0 until they are counted. */
   synchronized long keys() {
-    return counting ? 0 : keys;
+    return state == State.KNOWN ? keys : 0;
   }
 
   /** What they take, with their values; 0 until they are counted. */
   synchronized long bytes() {
-    return counting ? 0 : bytes;
+    return state == State.KNOWN ? bytes : 0;
   }
 
   /**

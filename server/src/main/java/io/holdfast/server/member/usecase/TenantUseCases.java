@@ -53,8 +53,6 @@ final class TenantUseCases implements TenantService {
   }
 
   private static boolean maySee(AuthState state, Caller caller, Tenant tenant) {
-    return !state.isEnabled()
-        || state.isRoot(caller)
-        || caller instanceof Caller.SignedIn known && state.hasRole(known.user(), tenant.owner());
+    return !state.isEnabled() || state.isRoot(caller) || state.hasRole(caller, tenant.owner());
   }
 }

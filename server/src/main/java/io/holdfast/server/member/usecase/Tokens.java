@@ -2,6 +2,7 @@ package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.service.Response;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What users get when they sign in, and who shows it afterwards. Thread-safe. */
@@ -23,4 +24,17 @@ public interface Tokens {
 
   /** Whether a token is of a change that this member has not applied yet. Cheap. */
   boolean isAhead(String token);
+
+  /**
+   * Whether a user may show this password as a token. Clients that know only passwords sign in with
+   * a token of another issuer that way.
+   */
+  default boolean isTokenOf(String user, String password) {
+    return false;
+  }
+
+  /** Completes when what is being fetched to check tokens is there; never fails. */
+  default CompletionStage<Void> settled() {
+    return CompletableFuture.completedStage(null);
+  }
 }

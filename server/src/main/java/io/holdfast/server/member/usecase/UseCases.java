@@ -10,6 +10,7 @@ import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.ClusterService;
 import io.holdfast.server.service.ElectionService;
+import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
 import io.holdfast.server.service.LockService;
@@ -19,6 +20,7 @@ import io.holdfast.server.service.WatchService;
 import io.holdfast.server.service.recipe.Elections;
 import io.holdfast.server.service.recipe.Locks;
 import io.holdfast.server.service.recipe.RecipeTools;
+import io.holdfast.server.token.OpenIdTokens;
 import io.holdfast.server.token.SignedTokens;
 import io.holdfast.server.transport.LeaseAuthority;
 import io.holdfast.server.transport.Peers;
@@ -35,6 +37,7 @@ public final class UseCases {
 
   private final TenantGate tenantGate;
   private final TenantService tenants;
+  private final EncryptionService encryption;
   private final GuardedWatches watches;
   private final LeaseAuthority localLeases;
   private final MembershipChanges memberships;
@@ -49,9 +52,14 @@ public final class UseCases {
 
   /**
    * @param signedTokens how tokens are signed; empty for tokens that only the cluster knows
+   * @param outside the tokens of another issuer, if they are taken too
    * @param resources where what is open is noted
    */
-  public UseCases(Replica replica, Optional<SignedTokens> signedTokens, Resources resources) {
+  public UseCases(
+      Replica replica,
+      Optional<SignedTokens> signedTokens,
+      Optional<OpenIdTokens> outside,
+      Resources resources) {
     MemberContext member = replica.context();
     CommandPath commands = replica.commands();
     ReadPath reads = replica.reads();
@@ -60,6 +68,8 @@ public final class UseCases {
     tenantGate = tenantGate(replica, resources);
     AuthChanges changes = new AuthChanges(member, commands);
     tenants = new TenantUseCases(member, changes, reads, tenantGate);
+    encryption =
+        new EncryptionUseCases(member, changes, reads, peers::integrity, replica.workers());
     watches =
         new GuardedWatches(
             replica.watches(),
@@ -89,14 +99,16 @@ public final class UseCases {
     maintenance =
         new MaintenanceUseCases(
             member, commands, reads, timer, replica.workers(), backups, peers::version);
+    Tokens own =
+        signedTokens
+            .<Tokens>map(signed -> new CheckableTokens(member, signed))
+            .orElseGet(() -> new SimpleTokens(member, commands, replica.tokens()));
     auth =
         new AuthUseCases(
             member,
             changes,
             reads,
-            signedTokens
-                .<Tokens>map(signed -> new CheckableTokens(member, signed))
-                .orElseGet(() -> new SimpleTokens(member, commands, replica.tokens())),
+            outside.<Tokens>map(issuer -> new OutsideTokens(member, issuer, own)).orElse(own),
             passwords(member, resources));
     RecipeTools tools =
         new RecipeTools(
@@ -144,6 +156,10 @@ public final class UseCases {
 
   public TenantService tenants() {
     return tenants;
+  }
+
+  public EncryptionService encryption() {
+    return encryption;
   }
 
   public KeyValueService keyValues() {

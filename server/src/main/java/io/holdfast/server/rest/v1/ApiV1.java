@@ -107,6 +107,14 @@ public final class ApiV1 {
       if (allowed(exchange, ListResource.ALLOW)) {
         new ListResource(exchange).handle();
       }
+    } else if (path.equals("/folders")) {
+      if (allowed(exchange, FolderResource.ALLOW)) {
+        new FolderResource(exchange).handle();
+      }
+    } else if (path.equals("/search")) {
+      if (allowed(exchange, SearchResource.ALLOW)) {
+        new SearchResource(exchange).handle();
+      }
     } else if (path.startsWith("/keys/")) {
       KeyName key = KeyName.fromPath(path.substring("/keys/".length()));
       if (allowed(exchange, KeyResource.ALLOW)) {
@@ -138,7 +146,7 @@ public final class ApiV1 {
 
   /** Whether the resource is to answer; OPTIONS is answered here. */
   private static boolean allowed(Exchange exchange, String methods) {
-    if (exchange.method() == HttpMethod.OPTIONS) {
+    if (HttpMethod.OPTIONS.equals(exchange.method())) {
       exchange.response().putHeader(HttpHeaders.ALLOW, methods);
       exchange.empty(204);
       return false;
@@ -160,7 +168,8 @@ public final class ApiV1 {
         404,
         "no-such-address",
         "There is nothing at this address",
-        "Addresses begin with /api/v1/keys, /history, /watch or /tree; see /api/v1/openapi.json.");
+        "Addresses begin with /api/v1/keys, /folders, /search, /history, /watch or /tree; see"
+            + " /api/v1/openapi.json.");
   }
 
   private static void checkHost(HttpServerRequest request) {

@@ -14,7 +14,7 @@ import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.etcdserverpb.TxnResponse;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.grpc.CallerAddress;
+import io.holdfast.server.grpc.audit.CallerAddress;
 import io.holdfast.server.grpc.listener.HttpExchanges;
 import io.holdfast.server.rest.UnreadBody;
 import io.vertx.core.Context;
@@ -67,11 +67,11 @@ final class Exchange {
   }
 
   boolean isHead() {
-    return request.method() == HttpMethod.HEAD;
+    return HttpMethod.HEAD.equals(request.method());
   }
 
   boolean isWrite() {
-    return request.method() != HttpMethod.GET && !isHead();
+    return !HttpMethod.GET.equals(request.method()) && !isHead();
   }
 
   /** Null when absent. */

@@ -28,7 +28,7 @@ final class Commands {
   }
 
   Command command() {
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(17)) {
       case 0 -> put();
       case 1 -> deleteRange();
       case 2 -> txn(3);
@@ -40,9 +40,7 @@ final class Commands {
               list(5, () -> new LeaseCheckpoint(random.nextLong(), random.nextLong())));
       case 7 ->
           new Command.SetAlarm(
-              new Alarm(
-                  AlarmType.values()[random.nextInt(AlarmType.values().length)], random.nextLong()),
-              random.nextBoolean());
+              new Alarm(one(AlarmType.values()), random.nextLong()), random.nextBoolean());
       case 8 -> new Command.MemberAdd(random.nextLong(), list(3, this::text), random.nextBoolean());
       case 9 -> new Command.MemberRemove(random.nextLong());
       case 10 -> new Command.MemberUpdate(random.nextLong(), list(3, this::text));
@@ -50,6 +48,9 @@ final class Commands {
       case 13 -> new Command.MemberJoined(random.nextLong());
       case 14 ->
           new Command.SetDowngrade(random.nextBoolean() ? Optional.of(text()) : Optional.empty());
+      case 15 ->
+          new Command.EncryptionChange(
+              list(3, () -> Key.of(bytes(9))), list(3, () -> Key.of(bytes(9))), text());
       case 12 -> new Command.Founding(list(3, this::founder));
       default -> new Command.MemberAttributes(random.nextLong(), text(), list(3, this::text));
     };
@@ -94,8 +95,8 @@ final class Commands {
             range(),
             random.nextLong(),
             random.nextLong(),
-            SortOrder.values()[random.nextInt(3)],
-            SortTarget.values()[random.nextInt(5)],
+            one(SortOrder.values()),
+            one(SortTarget.values()),
             random.nextBoolean(),
             random.nextBoolean(),
             random.nextLong(),
@@ -106,8 +107,8 @@ final class Commands {
   }
 
   private Compare compare() {
-    Compare.Target target = Compare.Target.values()[random.nextInt(5)];
-    Compare.Relation relation = Compare.Relation.values()[random.nextInt(4)];
+    Compare.Target target = one(Compare.Target.values());
+    Compare.Relation relation = one(Compare.Relation.values());
     return target == Compare.Target.VALUE
         ? Compare.value(range(), relation, bytes(20))
         : Compare.number(range(), target, relation, random.nextLong());
@@ -127,6 +128,10 @@ final class Commands {
     byte[] bytes = new byte[random.nextInt(lengthMax + 1)];
     random.nextBytes(bytes);
     return bytes;
+  }
+
+  private <T> T one(T[] values) {
+    return values[random.nextInt(values.length)];
   }
 
   private String text() {

@@ -125,8 +125,12 @@ class AdministrationCommandsTest {
         "tenant set t --prefix t/ --owner r --bytes 2k --default-ttl 1m | Set tenant { name: \"t\""
             + " prefix: \"t/\" owner: \"r\" bytes: 2048 default_ttl: 60 } | Tenant t set",
         "tenant delete t | Delete name: \"t\" | Tenant t deleted",
+        "encryption add s/ | Change marked: \"s/\" | New values of s/ are encrypted",
+        "encryption remove s/ | Change unmarked: \"s/\" | New values of s/ are not encrypted",
         "auth enable | AuthEnable | Authentication Enabled",
         "auth disable | AuthDisable | Authentication Disabled",
+        "compaction 7 | Compact revision: 7 | compacted revision 7",
+        "compact 7 --physical | Compact revision: 7 physical: true | compacted revision 7",
         "lease revoke 1F | LeaseRevoke ID: 31 | lease 1f revoked",
         "member remove fa964bbf6a90c35e | MemberRemove ID: 18056703041487291230"
             + " | Member fa964bbf6a90c35e removed from cluster c1",
@@ -352,7 +356,7 @@ class AdministrationCommandsTest {
       String example = "(?s).*\n  " + name + "[ \n].*";
       assertTrue(command.getUsageMessage().matches(example), name);
     }
-    assertEquals(10 + 38, commands.size());
+    assertEquals(13 + 45, commands.size());
   }
 
   private void shows(String line, String expected) {

@@ -17,6 +17,7 @@ import io.holdfast.api.etcdserverpb.ClusterGrpc;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
+import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import java.io.ByteArrayInputStream;
@@ -46,6 +47,7 @@ final class ScriptedStore implements AutoCloseable {
             KVGrpc.getServiceDescriptor(),
             LeaseGrpc.getServiceDescriptor(),
             MaintenanceGrpc.getServiceDescriptor(),
+            EncryptionGrpc.getServiceDescriptor(),
             RolesGrpc.getServiceDescriptor(),
             TenantsGrpc.getServiceDescriptor())) {
       ServerServiceDefinition.Builder definition =

@@ -80,8 +80,8 @@ class HashComparisonTest {
   @Test
   void membersInRepairOrWithoutThatRevisionAreNotCompared() {
     hash(1, 7);
-    reports.put(2L, new Report(Optional.of(new StateHash(99, 10, 2)), true));
-    reports.put(3L, new Report(Optional.empty(), false));
+    reports.put(2L, new Report(Optional.of(new StateHash(99, 10, 2)), true, Set.of()));
+    reports.put(3L, new Report(Optional.empty(), false, Set.of()));
     assertEquals(Set.of(), twoRounds());
     assertEquals(2, comparison.incompleteRoundsTotal());
   }
@@ -89,7 +89,7 @@ class HashComparisonTest {
   @Test
   void otherCompactRevisionsAreNotCompared() {
     hash(1, 7);
-    reports.put(2L, new Report(Optional.of(new StateHash(99, 10, 5)), false));
+    reports.put(2L, new Report(Optional.of(new StateHash(99, 10, 5)), false, Set.of()));
     hash(3, 7);
     assertEquals(Set.of(), twoRounds());
     assertEquals(2, comparison.incompleteRoundsTotal());
@@ -124,7 +124,7 @@ class HashComparisonTest {
   }
 
   private void hash(long id, int hash) {
-    reports.put(id, new Report(Optional.of(new StateHash(hash, 10, 2)), false));
+    reports.put(id, new Report(Optional.of(new StateHash(hash, 10, 2)), false, Set.of()));
   }
 
   private static Alarm corrupt(long id) {

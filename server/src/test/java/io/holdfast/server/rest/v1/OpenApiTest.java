@@ -29,7 +29,7 @@ class OpenApiTest {
       JsonObject description = http.json("/api/v1/openapi.json");
       assertEquals("3.1.0", description.getString("openapi"));
       JsonObject paths = description.getJsonObject("paths");
-      assertEquals(6, paths.size());
+      assertEquals(8, paths.size());
       for (String path : paths.fieldNames()) {
         String address = path.replaceAll("\\{.*}", "some/key");
         Set<String> described = new TreeSet<>();
@@ -70,7 +70,7 @@ class OpenApiTest {
     String text = ApiV1.description();
     JsonObject components = new JsonObject(text).getJsonObject("components");
     for (String part : List.of(text.split("\"#/components/")).subList(1, 8)) {
-      String[] names = part.substring(0, part.indexOf('"')).split("/");
+      String[] names = part.substring(0, part.indexOf('"')).split("/", -1);
       assertTrue(components.getJsonObject(names[0]).containsKey(names[1]), names[1]);
     }
   }

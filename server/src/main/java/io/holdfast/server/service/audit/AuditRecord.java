@@ -1,4 +1,4 @@
-package io.holdfast.server.service;
+package io.holdfast.server.service.audit;
 
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.mvcc.KeyRange;

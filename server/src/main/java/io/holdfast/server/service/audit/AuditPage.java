@@ -1,4 +1,4 @@
-package io.holdfast.server.service;
+package io.holdfast.server.service.audit;
 
 import java.util.List;
 

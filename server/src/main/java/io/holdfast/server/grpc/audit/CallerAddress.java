@@ -1,4 +1,4 @@
-package io.holdfast.server.grpc;
+package io.holdfast.server.grpc.audit;
 
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -24,7 +24,7 @@ public final class CallerAddress {
   }
 
   /** Empty when it is not known. */
-  static String of(ServerCall<?, ?> call, Metadata headers) {
+  public static String of(ServerCall<?, ?> call, Metadata headers) {
     SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     if (address instanceof InProcessSocketAddress) {
       String told = headers.get(ADDRESS);

@@ -1,0 +1,15 @@
+package io.holdfast.config;
+
+import io.holdfast.driver.testing.PublicApi;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("unit")
+class ReleasedApiTest {
+  @Test
+  void everythingReleasedIsStillThere() throws Exception {
+    PublicApi.assertKept(
+        HoldfastConfigSourceProvider.class, "inject", Path.of("src", "test", "released-api.txt"));
+  }
+}

@@ -1,0 +1,42 @@
+# Packages, where there are no sources: built, unpacked, and used.
+
+# runs_from FOLDER: a member and a command from an unpacked program, told to a listener as systemd has one
+runs_from() {
+  root=$1
+  python3 -c '
+import os, socket, sys
+told = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+told.bind("notify")
+print(told.recv(4096).decode(), flush=True)' >told &
+  echo $! >>"$work/pids"
+  await 10 test -S notify
+  NOTIFY_SOCKET=$PWD/notify start_member h
+  await 20 grep -q READY=1 told
+  export HOLDFAST_ENDPOINTS=$H HOLDFAST_DIAL_TIMEOUT=20s HOLDFAST_COMMAND_TIMEOUT=20s
+  "$root/holdfast" put greeting hello
+  restart_member h
+  expect '^hello$' "$("$root/holdfast" get greeting --print-value-only)"
+}
+
+archive() {
+  tar -xzf "$("$root/packaging/build" archive)"
+  mv holdfast-* "unpacked here"
+  runs_from "$PWD/unpacked here"
+  expect 'the demo is built from the sources' "$("$root/holdfast" demo 2>&1 || true)"
+}
+row 'an archive runs wherever it is unpacked' archive
+
+deb() {
+  local file
+  file=$("$root/packaging/build" deb)
+  dpkg-deb --extract "$file" installed
+  expect '^ Depends: java17-runtime-headless' "$(dpkg-deb --info "$file")"
+  "$PWD/installed/usr/bin/holdfast" --version
+  if command -v systemd-analyze; then
+    # As if the program were installed.
+    sed "s:/usr/bin/holdfast:$PWD/installed/usr/bin/holdfast:" installed/usr/lib/systemd/system/holdfast.service >holdfast.service
+    [ -z "$(systemd-analyze verify ./holdfast.service 2>&1 | grep 'holdfast.service')" ]
+  fi
+  runs_from "$PWD/installed/usr/share/holdfast"
+}
+row 'a Debian package holds a program that runs, and a unit that systemd takes' deb

@@ -1,0 +1,293 @@
+# promtool test rules monitoring/alerts-test.yaml: what each alert is for makes it fire, and a member that is well makes none.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+
+tests:
+  - name: a cluster that is well
+    interval: 1m
+    input_series: &well
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x300'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x300'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x300'}
+      - {series: 'etcd_server_has_leader{job="holdfast", instance="n1"}', values: '1x300'}
+      - {series: 'etcd_server_leader_changes_seen_total{job="holdfast", instance="n1"}', values: '1x300'}
+      - {series: 'etcd_server_proposals_failed_total{job="holdfast", instance="n1"}', values: '0x300'}
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="holdfast", instance="n1"}', values: '1000+1x300'}
+      - {series: 'etcd_server_quota_backend_bytes{job="holdfast", instance="n1"}', values: '2147483648x300'}
+      - {series: 'holdfast_disk_free_bytes{job="holdfast", instance="n1"}', values: '1e9x300'}
+      - {series: 'holdfast_disk_watermark_bytes{job="holdfast", instance="n1"}', values: '67108864x300'}
+      - {series: 'etcd_debugging_server_alarms{job="holdfast", instance="n1", alarm_type="NOSPACE"}', values: '0x300'}
+      - {series: 'holdfast_damage_found_total{job="holdfast", instance="n1"}', values: '0x300'}
+      - {series: 'holdfast_hash_mismatches_total{job="holdfast", instance="n1"}', values: '0x300'}
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{job="holdfast", instance="n1"}', values: '9e9x300'}
+      - {series: 'holdfast_connections_refused_total{job="holdfast", instance="n1"}', values: '0x300'}
+      - {series: 'holdfast_audit_lost_total{job="holdfast", instance="n1"}', values: '0x300'}
+      - {series: 'grpc_server_handled_total{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", grpc_code="OK"}', values: '0+600x300'}
+      - {series: 'grpc_server_handled_total{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", grpc_code="Unavailable"}', values: '0+6x300'}
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", le="0.1"}', values: '0+600x300'}
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", le="+Inf"}', values: '0+600x300'}
+    # No quota is a negative one, and never used up.
+    alert_rule_test:
+      - {eval_time: 4h, alertname: HoldfastNoQuorum}
+      - {eval_time: 4h, alertname: HoldfastMemberDown}
+      - {eval_time: 4h, alertname: HoldfastNoLeader}
+      - {eval_time: 4h, alertname: HoldfastLeaderChanges}
+      - {eval_time: 4h, alertname: HoldfastCallsFail}
+      - {eval_time: 4h, alertname: HoldfastCallsSlow}
+      - {eval_time: 4h, alertname: HoldfastProposalsFail}
+      - {eval_time: 4h, alertname: HoldfastQuotaUsed}
+      - {eval_time: 4h, alertname: HoldfastGrowsFast}
+      - {eval_time: 4h, alertname: HoldfastDiskFull}
+      - {eval_time: 4h, alertname: HoldfastAlarm}
+      - {eval_time: 4h, alertname: HoldfastDamage}
+      - {eval_time: 4h, alertname: HoldfastCertificateExpires}
+      - {eval_time: 4h, alertname: HoldfastConnectionsRefused}
+      - {eval_time: 4h, alertname: HoldfastAuditIncomplete}
+
+  - name: only one of three answers
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '0x30'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastNoQuorum
+        exp_alerts:
+          - exp_labels: {job: holdfast, severity: critical}
+            exp_annotations:
+              summary: 'holdfast: only 1 members answer, which is no majority: nothing can be written'
+              runbook: docs/alerts.md#holdfastnoquorum
+
+  - name: one of three does not answer
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastMemberDown
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n3, severity: warning}
+            exp_annotations:
+              summary: 'n3 has not answered for 5 minutes'
+              runbook: docs/alerts.md#holdfastmemberdown
+
+  - name: no leader is known
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{job="holdfast", instance="n1"}', values: '1x5 0x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastNoLeader
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: critical}
+            exp_annotations:
+              summary: 'n1 knows no leader'
+              runbook: docs/alerts.md#holdfastnoleader
+
+  - name: leaders come and go
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{job="holdfast", instance="n1"}', values: '0+1x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastLeaderChanges
+        exp_alerts:
+          - exp_labels: {job: holdfast, severity: warning}
+            exp_annotations:
+              summary: 'holdfast has changed its leader 15 times in 15 minutes'
+              runbook: docs/alerts.md#holdfastleaderchanges
+
+  - name: a tenth of the puts fails
+    interval: 1m
+    input_series:
+      - {series: 'grpc_server_handled_total{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", grpc_code="OK"}', values: '0+540x60'}
+      - {series: 'grpc_server_handled_total{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", grpc_code="Unavailable"}', values: '0+60x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastCallsFail
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, grpc_method: Put, severity: critical}
+            exp_annotations:
+              summary: '10 % of the Put calls fail at n1'
+              runbook: docs/alerts.md#holdfastcallsfail
+
+  - name: all puts take between 0.2 and 0.4 seconds
+    interval: 1m
+    input_series:
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", le="0.2"}', values: '0x60'}
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", le="0.4"}', values: '0+60x60'}
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Put", le="+Inf"}', values: '0+60x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastCallsSlow
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, grpc_method: Put, severity: warning}
+            exp_annotations:
+              summary: '1 in 100 Put calls takes more than 398m s at n1'
+              runbook: docs/alerts.md#holdfastcallsslow
+
+  - name: another member answers late
+    interval: 1m
+    input_series:
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="holdfast", instance="n1", To="a2", le="0.2"}', values: '0x60'}
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="holdfast", instance="n1", To="a2", le="0.4"}', values: '0+60x60'}
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{job="holdfast", instance="n1", To="a2", le="+Inf"}', values: '0+60x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastNetworkSlow
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, To: a2, severity: warning}
+            exp_annotations:
+              summary: 'n1 waits 398m s for answers of member a2'
+              runbook: docs/alerts.md#holdfastnetworkslow
+
+  - name: writes find no majority
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_proposals_failed_total{job="holdfast", instance="n1"}', values: '0+600x60'}
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: HoldfastProposalsFail
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: '10 writes a second fail at n1'
+              runbook: docs/alerts.md#holdfastproposalsfail
+
+  - name: every sync takes a second
+    interval: 1m
+    input_series:
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="holdfast", instance="n1", le="0.5"}', values: '0x60'}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="holdfast", instance="n1", le="1"}', values: '0+60x60'}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="holdfast", instance="n1", le="+Inf"}', values: '0+60x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastDiskSlow
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'the disk of n1 takes 995m s to make a write durable'
+              runbook: docs/alerts.md#holdfastdiskslow
+
+  - name: 96 of 100 bytes are used
+    interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="holdfast", instance="n1"}', values: '96x60'}
+      - {series: 'etcd_server_quota_backend_bytes{job="holdfast", instance="n1"}', values: '100x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastQuotaUsed
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: critical}
+            exp_annotations:
+              summary: 'n1 has used 96% of its quota: soon nothing can be put'
+              runbook: docs/alerts.md#holdfastquotaused
+
+  - name: it grows by a third of the quota in an hour
+    interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="holdfast", instance="n1"}', values: '0+5x400'}
+      - {series: 'etcd_server_quota_backend_bytes{job="holdfast", instance="n1"}', values: '1000x400'}
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: HoldfastGrowsFast
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 reaches its quota within 4 hours if it goes on growing so'
+              runbook: docs/alerts.md#holdfastgrowsfast
+
+  - name: the disk fills up
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_disk_free_bytes{job="holdfast", instance="n1"}', values: '104857600x30'}
+      - {series: 'holdfast_disk_watermark_bytes{job="holdfast", instance="n1"}', values: '67108864x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastDiskFull
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: critical}
+            exp_annotations:
+              summary: 'n1 has only 100MiB of disk left'
+              runbook: docs/alerts.md#holdfastdiskfull
+
+  - name: there is no space left
+    interval: 1m
+    input_series:
+      - {series: 'etcd_debugging_server_alarms{job="holdfast", instance="n1", alarm_type="NOSPACE"}', values: '1x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastAlarm
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, alarm_type: NOSPACE, severity: critical}
+            exp_annotations:
+              summary: 'n1 has the alarm NOSPACE: requests are refused'
+              runbook: docs/alerts.md#holdfastalarm
+
+  - name: something read was not what was written
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_damage_found_total{job="holdfast", instance="n1"}', values: '0x10 1x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastDamage
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: critical}
+            exp_annotations:
+              summary: 'n1 has met data that is not what was written'
+              runbook: docs/alerts.md#holdfastdamage
+
+  - name: ten days are left
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_certificate_expiry_timestamp_seconds{job="holdfast", instance="n1", port="peers"}', values: '864600x30'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: HoldfastCertificateExpires
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, port: peers, severity: warning}
+            exp_annotations:
+              summary: 'the certificate of n1 for peers expires in 10d 0h 0m 0s'
+              runbook: docs/alerts.md#holdfastcertificateexpires
+
+  - name: no backup has succeeded for two days
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast", instance="n1"}', values: '0x3000'}
+    alert_rule_test:
+      - eval_time: 48h
+        alertname: HoldfastBackupOld
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'the last backup of n1 is older than a day'
+              runbook: docs/alerts.md#holdfastbackupold
+
+  - name: clients are turned away
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_connections_refused_total{job="holdfast", instance="n1"}', values: '0x10 7x60'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: HoldfastConnectionsRefused
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 turns clients away: it may open too few files'
+              runbook: docs/alerts.md#holdfastconnectionsrefused
+
+  - name: records found no room
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_audit_lost_total{job="holdfast", instance="n1"}', values: '0+1x60'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: HoldfastAuditIncomplete
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 could not write 15 records of its audit'
+              runbook: docs/alerts.md#holdfastauditincomplete

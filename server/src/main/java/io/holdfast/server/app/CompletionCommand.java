@@ -1,0 +1,48 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.cli.Output;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast completion}: what makes a shell complete commands and options. */
+@Command(
+    name = "completion",
+    mixinStandardHelpOptions = true,
+    description = "Print what makes a shell complete commands and options.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast completion bash > ~/.local/share/bash-completion/completions/holdfast",
+      "  holdfast completion fish > ~/.config/fish/completions/holdfast.fish",
+      "  source <(holdfast completion zsh)             for this shell alone"
+    })
+final class CompletionCommand implements Callable<Integer> {
+  /** The shells by the name they have on the command line. */
+  enum Shell {
+    bash,
+    zsh,
+    fish
+  }
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "SHELL", description = "${COMPLETION-CANDIDATES}.")
+  private Shell shell;
+
+  @Override
+  public Integer call() {
+    CommandLine root = spec.root().commandLine();
+    Output.print(
+        switch (shell) {
+          // The script itself tells the two apart.
+          case bash, zsh -> AutoComplete.bash(root.getCommandName(), root);
+          case fish -> FishCompletion.of(root);
+        });
+    return 0;
+  }
+}

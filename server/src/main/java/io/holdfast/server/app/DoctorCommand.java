@@ -1,0 +1,76 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.UsageException;
+import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/**
+ * {@code holdfast doctor}: says what is wrong with a member, also with one that does not start. It
+ * takes the flags, variables and file that the member is started with.
+ */
+final class DoctorCommand implements Callable<Integer> {
+  private static final String HELP =
+      """
+      Usage: holdfast doctor [--flag=value ...]
+
+      Looks at what a member meets when it starts, and says what is wrong and what mends it: settings,
+      machine, data, certificates, ports, and the other members. Works while the member is down, and
+      changes nothing. Give it the flags, variables or configuration file of the member, and run it as
+      the member's user.
+
+      Examples:
+        holdfast doctor --data-dir /var/lib/holdfast
+        holdfast doctor --config-file /etc/holdfast.yaml
+
+      Exit code 1 when something is wrong.
+      """;
+
+  private final CommandSpec spec;
+
+  private DoctorCommand() {
+    spec = CommandSpec.wrapWithoutInspection(this);
+    spec.name("doctor");
+    spec.usageMessage().description("Say what is wrong with a member, also while it is down.");
+    spec.addOption(
+        OptionSpec.builder("-h", "--help", "-help")
+            .usageHelp(true)
+            .description("Show this help.")
+            .build());
+    FlagOptions.addTo(spec);
+  }
+
+  static CommandLine commandLine() {
+    CommandLine command = new CommandLine(new DoctorCommand().spec);
+    command.getHelpSectionMap().clear();
+    command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, help -> HELP);
+    return command;
+  }
+
+  @Override
+  public Integer call() {
+    List<Finding> findings = findings();
+    findings.forEach(finding -> Output.print(finding + "\n"));
+    return findings.stream().anyMatch(finding -> finding.weight() == Weight.WRONG)
+        ? ExitCodes.FAILED
+        : 0;
+  }
+
+  private List<Finding> findings() {
+    try {
+      FlagValues values = FlagOptions.given(spec);
+      ServerOptions options = ServerOptionsReader.read(values);
+      NamedFiles.check(values, options);
+      return new Examination(options).findings();
+    } catch (UsageException unusable) {
+      return List.of(new Finding(Weight.WRONG, "settings", unusable.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.admission.Admission;
+import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.error.StartupException;
+import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.TlsOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a member would meet if it started now, or meets if it runs. Changes nothing. */
+final class Examination {
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration EXPIRES_SOON = Duration.ofDays(30);
+  private static final long MIB = 1L << 20;
+  private static final int OK = 200;
+
+  private final ServerOptions options;
+  private final List<Finding> findings = new ArrayList<>();
+
+  Examination(ServerOptions options) {
+    this.options = options;
+  }
+
+  List<Finding> findings() {
+    settings();
+    machine();
+    DataExamination data = new DataExamination(options);
+    boolean isRunning = data.isInUse();
+    findings.addAll(data.findings());
+    certificates();
+    if (isRunning) {
+      runningMember();
+    } else {
+      ports();
+    }
+    otherMembers();
+    return findings;
+  }
+
+  private void add(Weight weight, String subject, String text) {
+    findings.add(new Finding(weight, subject, text));
+  }
+
+  private void settings() {
+    add(
+        Weight.FINE,
+        "settings",
+        "member " + options.name() + " of " + options.initialCluster().size());
+    options.warnings().forEach(warning -> add(Weight.NOTE, "settings", warning));
+  }
+
+  private void machine() {
+    add(
+        Weight.FINE,
+        "machine",
+        "Java "
+            + Runtime.version().feature()
+            + ", "
+            + Runtime.getRuntime().availableProcessors()
+            + " processors");
+    Stream.of(Admission.ofProcess().warning(), ThreadsAllowed.warning())
+        .flatMap(Optional::stream)
+        .forEach(warning -> add(Weight.NOTE, "machine", warning));
+  }
+
+  private void certificates() {
+    List<TlsOptions> sides =
+        Stream.of(options.clientTls(), options.peerTls()).flatMap(Optional::stream).toList();
+    // One that a member signs itself would be made here.
+    if (sides.isEmpty() || sides.stream().anyMatch(side -> side.own().isEmpty())) {
+      return;
+    }
+    try {
+      TlsSetup.load(options)
+          .expiries()
+          .forEach((door, expiry) -> certificate(door.name().toLowerCase(Locale.ROOT), expiry));
+    } catch (StartupException unusable) {
+      add(Weight.WRONG, "certificates", unusable.getMessage());
+    }
+  }
+
+  private void certificate(String side, Instant expiry) {
+    Instant now = Instant.now();
+    Weight weight =
+        expiry.isBefore(now)
+            ? Weight.WRONG
+            : expiry.isBefore(now.plus(EXPIRES_SOON)) ? Weight.NOTE : Weight.FINE;
+    add(
+        weight,
+        "certificates",
+        "the one for "
+            + side
+            + (weight == Weight.WRONG ? " has expired on " : " expires on ")
+            + expiry
+            + (weight == Weight.FINE ? "" : "; replace its file, a running member reads it anew"));
+  }
+
+  private void ports() {
+    try {
+      Ports.check(options);
+      add(Weight.FINE, "ports", "free");
+    } catch (StartupException taken) {
+      add(Weight.WRONG, "ports", taken.getMessage());
+    }
+  }
+
+  private void runningMember() {
+    Optional<MemberUrl> page =
+        options.listenClientUrls().stream()
+            .filter(url -> !url.isSecure() && !url.isUnixSocket())
+            .findFirst();
+    if (page.isEmpty()) {
+      add(Weight.FINE, "member", "runs; holdfast endpoint health asks it how it is");
+      return;
+    }
+    MemberUrl url = page.get();
+    try {
+      HttpResponse<String> answer =
+          HttpClient.newBuilder()
+              .connectTimeout(PATIENCE)
+              .build()
+              .send(
+                  HttpRequest.newBuilder(URI.create(url + "/readyz?verbose"))
+                      .timeout(PATIENCE)
+                      .build(),
+                  BodyHandlers.ofString());
+      if (answer.statusCode() == OK) {
+        add(Weight.FINE, "member", "runs and is ready at " + url);
+      } else {
+        String failed =
+            answer
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("[-]"))
+                .collect(Collectors.joining("; "));
+        add(Weight.WRONG, "member", "runs, but is not ready: " + failed + "; its log says more");
+      }
+    } catch (IOException silent) {
+      add(
+          Weight.WRONG,
+          "member",
+          "a process uses the data, but nothing answers at " + url + ": it may still be starting");
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void otherMembers() {
+    options
+        .initialCluster()
+        .forEach(
+            (name, urls) -> {
+              if (!name.equals(options.name())) {
+                urls.forEach(url -> otherMember(name, url));
+              }
+            });
+  }
+
+  private void otherMember(String name, MemberUrl url) {
+    InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
+    if (address.isUnresolved()) {
+      add(Weight.WRONG, "member " + name, "this machine does not know the name " + url.host());
+      return;
+    }
+    try (Socket socket = new Socket()) {
+      socket.connect(address, (int) PATIENCE.toMillis());
+      add(Weight.FINE, "member " + name, "listens at " + url);
+    } catch (IOException unreached) {
+      add(
+          Weight.WRONG,
+          "member " + name,
+          url
+              + " cannot be reached ("
+              + unreached.getMessage()
+              + "): is it running, and does a firewall let this machine in?");
+    }
+  }
+
+  /** A number of bytes for people. */
+  static String mebibytes(long bytes) {
+    return bytes / MIB + " MiB";
+  }
+}

@@ -1,0 +1,49 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.app.flag.Flag;
+import io.holdfast.server.app.flag.FlagType;
+import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.Flags;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The flags of a member as options of a command, with one or two dashes as etcd takes them. */
+final class FlagOptions {
+  private FlagOptions() {}
+
+  static void addTo(CommandSpec spec) {
+    for (Flag flag : Flags.all()) {
+      spec.addOption(option(flag));
+    }
+  }
+
+  private static OptionSpec option(Flag flag) {
+    boolean bare = flag.type() instanceof FlagType.Bool;
+    OptionSpec.Builder option =
+        OptionSpec.builder("--" + flag.name(), "-" + flag.name())
+            .type(String.class)
+            .paramLabel(flag.type().label())
+            .arity(bare ? "0..1" : "1");
+    return (bare ? option.fallbackValue("true") : option).build();
+  }
+
+  /**
+   * What the command line and the environment say together.
+   *
+   * @throws io.holdfast.server.app.flag.UsageException when a value is unusable
+   */
+  static FlagValues given(CommandSpec spec) {
+    Map<String, String> given = new LinkedHashMap<>();
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      given.put(option.longestName().substring(2), lastOf(option.stringValues()));
+    }
+    return FlagValues.of(given, System.getenv());
+  }
+
+  private static String lastOf(List<String> values) {
+    return values.get(values.size() - 1);
+  }
+}

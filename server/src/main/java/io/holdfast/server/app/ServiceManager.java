@@ -1,0 +1,37 @@
+package io.holdfast.server.app;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+
+/** Tells systemd how a member is doing that it has started with {@code Type=notify}. */
+final class ServiceManager {
+  private static final Logger LOG = System.getLogger(ServiceManager.class.getName());
+
+  /** Where systemd listens; Java itself cannot write to sockets of that kind. */
+  private static final String SOCKET = "NOTIFY_SOCKET";
+
+  private ServiceManager() {}
+
+  /**
+   * The member serves: whoever waits for it may go on.
+   *
+   * @param environment of this process
+   */
+  static void tellReady(Map<String, String> environment) {
+    if (environment.getOrDefault(SOCKET, "").isEmpty()) {
+      return;
+    }
+    try {
+      new ProcessBuilder("systemd-notify", "--ready", "--status=serves clients")
+          .redirectOutput(Redirect.DISCARD)
+          .redirectError(Redirect.DISCARD)
+          .start();
+    } catch (IOException absent) {
+      LOG.log(
+          Level.WARNING, "systemd waits for a word that cannot be given: " + absent.getMessage());
+    }
+  }
+}

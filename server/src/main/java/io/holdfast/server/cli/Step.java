@@ -1,0 +1,17 @@
+package io.holdfast.server.cli;
+
+import io.holdfast.driver.Operation;
+import io.holdfast.driver.OperationResult;
+
+/** A command that can also be a line of a transaction. */
+interface Step {
+  /** What it asks of the store. */
+  Operation operation();
+
+  /**
+   * Shows what came of it, for people.
+   *
+   * @param result the answer to {@link #operation()}
+   */
+  void print(OperationResult result, Output output);
+}

@@ -1,0 +1,143 @@
+package io.holdfast.server.cli;
+
+import io.holdfast.driver.Compare;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Operation;
+import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.TxnResult;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.Terminal;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast txn}: conditions, and what to do at once when they hold or do not. */
+@Command(
+    name = "txn",
+    description = "Do several things at once, if conditions hold.",
+    footer = {
+      "",
+      "Reads three groups of lines from standard input, each ended by an empty line: conditions,",
+      "what to do if all of them hold, and what to do if not.",
+      "",
+      "Examples:",
+      "  holdfast txn <<'END'",
+      "  mod(\"config/a\") = \"7\"",
+      "",
+      "  put config/a new",
+      "  del config/b",
+      "",
+      "  get config/a",
+      "  END",
+      "",
+      "Conditions look at version, create, mod, value or lease of a key, with =, !=, < or >; a key",
+      "that is missing has version 0. The lines below them are get, put and del with their options."
+    })
+public final class TxnCommand implements Callable<Integer> {
+  private static final Map<String, Supplier<Step>> STEPS =
+      Map.of("get", GetCommand::new, "put", PutCommand::new, "del", DelCommand::new);
+
+  @Spec private CommandSpec spec;
+  @Mixin private ConnectionOptions connection;
+  @Mixin private FormOption form;
+
+  @Option(
+      names = {"-i", "--interactive"},
+      description = "Say what to type next, also when nobody seems to type.")
+  private boolean interactive;
+
+  private int lineNumber;
+
+  @Override
+  public Integer call() throws IOException {
+    // First, since standard input may begin with the password.
+    Access access = connection.access();
+    BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    List<Compare> conditions = group(input, "compares:", Condition::of);
+    List<Step> success = group(input, "success requests (get, put, del):", this::step);
+    List<Step> failure = group(input, "failure requests (get, put, del):", this::step);
+    TxnRequest request = new TxnRequest(conditions, operations(success), operations(failure));
+    return access.use(
+        new Action("run", "this transaction", "readwrite KEY"),
+        store -> run(store, request, success, failure));
+  }
+
+  private static List<Operation> operations(List<Step> steps) {
+    return steps.stream().map(Step::operation).toList();
+  }
+
+  private <T> List<T> group(BufferedReader input, String title, Function<String, T> reader)
+      throws IOException {
+    if (interactive || Terminal.isThere()) {
+      spec.commandLine().getErr().println(title);
+    }
+    List<T> group = new ArrayList<>();
+    for (String line = input.readLine(); line != null && !line.isBlank(); line = input.readLine()) {
+      lineNumber++;
+      try {
+        group.add(reader.apply(line));
+      } catch (IllegalArgumentException wrong) {
+        throw wrongLine(line, wrong.getMessage());
+      }
+    }
+    lineNumber++;
+    return group;
+  }
+
+  private ParameterException wrongLine(String line, String why) {
+    return new ParameterException(
+        spec.commandLine(), "line " + lineNumber + ", " + line.strip() + ": " + why);
+  }
+
+  private Step step(String line) {
+    List<String> words = Words.of(line);
+    if (!STEPS.containsKey(words.get(0))) {
+      throw new IllegalArgumentException("a line begins with get, put or del");
+    }
+    Step step = STEPS.get(words.get(0)).get();
+    try {
+      new CommandLine(step)
+          .setOverwrittenOptionsAllowed(true)
+          .parseArgs(words.subList(1, words.size()).toArray(String[]::new));
+      // Only now are the options looked at together.
+      step.operation();
+    } catch (ParameterException wrong) {
+      throw wrongLine(line, wrong.getMessage());
+    }
+    return step;
+  }
+
+  private int run(Connection store, TxnRequest request, List<Step> success, List<Step> failure) {
+    TxnResult result = store.txn(request);
+    List<Step> steps = result.succeeded() ? success : failure;
+    try (Output output = new Output()) {
+      if (form.isJson()) {
+        output.line(Json.txn(result));
+        return 0;
+      }
+      output.line(result.succeeded() ? "SUCCESS" : "FAILURE");
+      for (int i = 0; i < steps.size(); i++) {
+        output.line("");
+        steps.get(i).print(result.results().get(i), output);
+      }
+      return 0;
+    }
+  }
+}

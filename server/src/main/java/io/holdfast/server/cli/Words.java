@@ -1,0 +1,74 @@
+package io.holdfast.server.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Splits lines into words as people write them in a shell, and takes their quotes off. */
+final class Words {
+  /** A part of a word: in double quotes, in single ones, or without. */
+  static final String PART = "\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^\\s\"']+";
+
+  private static final Pattern PARTS = Pattern.compile(PART);
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(u[0-9a-fA-F]{4}|.)");
+  private static final Map<String, String> ESCAPED =
+      Map.of("n", "\n", "t", "\t", "r", "\r", "\\", "\\", "\"", "\"", "'", "'");
+  private static final int HEXADECIMAL = 16;
+
+  private Words() {}
+
+  /**
+   * @throws IllegalArgumentException when a quote is not closed, or an escape unknown
+   */
+  static List<String> of(String line) {
+    List<String> words = new ArrayList<>();
+    Matcher part = PARTS.matcher(line);
+    int end = 0;
+    while (part.find()) {
+      String between = line.substring(end, part.start());
+      checkBlank(between);
+      String text = unquoted(part.group());
+      if (between.isEmpty() && !words.isEmpty()) {
+        words.set(words.size() - 1, words.get(words.size() - 1) + text);
+      } else {
+        words.add(text);
+      }
+      end = part.end();
+    }
+    checkBlank(line.substring(end));
+    return words;
+  }
+
+  private static void checkBlank(String between) {
+    if (!between.isBlank()) {
+      throw new IllegalArgumentException("a quote is not closed: " + between.strip());
+    }
+  }
+
+  /** Within double quotes a backslash stands before what would otherwise mean something else. */
+  static String unquoted(String part) {
+    if (part.startsWith("'")) {
+      return part.substring(1, part.length() - 1);
+    }
+    if (!part.startsWith("\"")) {
+      return part;
+    }
+    return ESCAPE
+        .matcher(part.substring(1, part.length() - 1))
+        .replaceAll(escape -> Matcher.quoteReplacement(meaning(escape.group(1))));
+  }
+
+  private static String meaning(String escaped) {
+    if (escaped.length() > 1) {
+      return Character.toString((char) Integer.parseInt(escaped.substring(1), HEXADECIMAL));
+    }
+    return Optional.ofNullable(ESCAPED.get(escaped))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "\\" + escaped + " is unknown; there are \\n \\t \\r \\\\ \\\" and \\u0041"));
+  }
+}

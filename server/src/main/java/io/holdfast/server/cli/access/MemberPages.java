@@ -1,0 +1,119 @@
+package io.holdfast.server.cli.access;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+
+/** What members of Holdfast answer in JSON over HTTP, on the port of the gRPC API. */
+public final class MemberPages {
+  private static final int OK = 200;
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
+
+  private final Access access;
+  private final Action action;
+  private final HttpClient client;
+
+  public MemberPages(Access access, Action action) {
+    this.access = access;
+    this.action = action;
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(access.dialTimeout());
+    if (access.secure()) {
+      builder.sslContext(((JdkSslContext) ClientTls.of(access)).context());
+    }
+    client = builder.build();
+  }
+
+  /**
+   * Asks one member after the other until one answers.
+   *
+   * @param path with its query
+   * @throws CommandFailure saying why there is no such page for this user
+   */
+  public JsonObject get(String path) {
+    String last = "";
+    for (Endpoint endpoint : access.endpoints()) {
+      try {
+        return page(endpoint, path);
+      } catch (IOException unreached) {
+        last = endpoint + ": " + Reasons.of(unreached);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        last = "interrupted";
+      }
+    }
+    throw new CommandFailure(ExitCodes.UNREACHED, "cannot " + task() + " at " + last, "");
+  }
+
+  private String task() {
+    return action.verb() + " " + action.object();
+  }
+
+  private JsonObject page(Endpoint endpoint, String path) throws IOException, InterruptedException {
+    HttpRequest.Builder request = request(endpoint, path).GET();
+    String token = access.login().isPresent() ? token(endpoint, access.login().get()) : "";
+    if (!token.isEmpty()) {
+      request.header("Authorization", token);
+    }
+    HttpResponse<String> answer = send(request);
+    if (answer.statusCode() == OK) {
+      return new JsonObject(answer.body());
+    }
+    boolean refused = answer.statusCode() == UNAUTHORIZED || answer.statusCode() == FORBIDDEN;
+    throw new CommandFailure(
+        refused ? ExitCodes.REFUSED : ExitCodes.FAILED,
+        "cannot " + task() + ": " + reason(answer),
+        answer.statusCode() == NOT_FOUND ? "Only members of Holdfast can tell." : "");
+  }
+
+  /** Empty for a store that does not know users. */
+  private String token(Endpoint endpoint, Login login) throws IOException, InterruptedException {
+    JsonObject words = new JsonObject().put("name", login.name()).put("password", login.password());
+    HttpResponse<String> answer =
+        send(
+            request(endpoint, "/v3/auth/authenticate")
+                .POST(BodyPublishers.ofString(words.encode(), StandardCharsets.UTF_8)));
+    if (answer.statusCode() == OK) {
+      return new JsonObject(answer.body()).getString("token", "");
+    }
+    if (answer.body().contains(Channels.USERS_ARE_OFF)) {
+      return "";
+    }
+    throw new CommandFailure(
+        ExitCodes.REFUSED,
+        "the store does not let user " + login.name() + " in: " + reason(answer),
+        "");
+  }
+
+  private HttpRequest.Builder request(Endpoint endpoint, String path) {
+    String scheme = access.secure() ? "https://" : "http://";
+    return HttpRequest.newBuilder(URI.create(scheme + endpoint + path))
+        .timeout(access.commandTimeout());
+  }
+
+  private HttpResponse<String> send(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    return client.send(request.build(), BodyHandlers.ofString(StandardCharsets.UTF_8));
+  }
+
+  /** In the words of the store, where it has some. */
+  private static String reason(HttpResponse<String> answer) {
+    String type = answer.headers().firstValue("Content-Type").orElse("");
+    if (!type.contains("json")) {
+      return "the member answers " + answer.statusCode();
+    }
+    JsonObject problem = new JsonObject(answer.body());
+    return problem.getString("detail", problem.getString("message", answer.body()));
+  }
+}

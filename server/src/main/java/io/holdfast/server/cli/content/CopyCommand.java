@@ -1,0 +1,55 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast copy}: makes a folder hold what another one holds. */
+@Command(
+    name = "copy",
+    description = "Copy what a folder holds to another one, and show what that changes.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast copy staging/shop production/shop --dry-run     how do they differ?",
+      "  holdfast copy staging/shop production/shop --replace     make them the same"
+    })
+public final class CopyCommand implements Callable<Integer> {
+  @Mixin private ConnectionOptions connection;
+  @Mixin private Undertaking undertaking;
+
+  @Parameters(index = "0", paramLabel = "FROM", description = "The folder to copy.")
+  private String from;
+
+  @Parameters(index = "1", paramLabel = "TO", description = "The folder to change.")
+  private String to;
+
+  @Option(names = "--replace", description = "Delete what only the second folder has.")
+  private boolean replace;
+
+  @Override
+  public Integer call() {
+    Folder source = Folder.of(from);
+    Folder target = Folder.of(to);
+    return connection
+        .access()
+        .use(
+            target.action("write", "readwrite"),
+            store -> {
+              SortedMap<Bytes, Held> wanted = source.read(store, 0);
+              if (wanted.isEmpty()) {
+                throw new CommandFailure(
+                    ExitCodes.FAILED, "there is nothing below " + source.path(), "");
+              }
+              return undertaking.run(
+                  store, Changes.between(target, target.read(store, 0), wanted, replace));
+            });
+  }
+}

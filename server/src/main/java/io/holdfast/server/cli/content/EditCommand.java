@@ -1,0 +1,113 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast edit}: a folder in an editor. */
+@Command(
+    name = "edit",
+    description = "Change a folder in your editor, and show what that changes.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast edit config/shop",
+      "  EDITOR='code --wait' holdfast edit config/shop",
+      "",
+      "The folder stands there as YAML, a key on a line; keys whose lines are gone are deleted.",
+      "Nothing that somebody else changes meanwhile is overwritten."
+    })
+public final class EditCommand implements Callable<Integer> {
+  @Mixin private ConnectionOptions connection;
+  @Mixin private Undertaking undertaking;
+
+  @Parameters(
+      paramLabel = "FOLDER",
+      description = "What keys begin with, up to a slash; \"\" for every key.")
+  private String name;
+
+  @Override
+  public Integer call() {
+    Folder folder = Folder.of(name);
+    Access access = connection.access();
+    Action action = folder.action("change", "readwrite");
+    return access.use(
+        action, store -> edit(store, folder, failure -> access.explain(action, failure)));
+  }
+
+  private int edit(
+      Connection store, Folder folder, Function<HoldfastException, CommandFailure> explain) {
+    SortedMap<Bytes, Held> now = folder.read(store, 0);
+    String text = KeyFile.yaml.write(folder, now);
+    try {
+      // Only its owner may read it.
+      Path file = Files.createTempFile("holdfast-", ".yaml");
+      Files.writeString(file, text);
+      open(file);
+      try {
+        apply(store, folder, now, file);
+      } catch (HoldfastException failed) {
+        throw kept(file, explain.apply(failed));
+      } catch (CommandFailure failed) {
+        throw kept(file, failed);
+      }
+      Files.delete(file);
+      return 0;
+    } catch (IOException unusable) {
+      throw new UncheckedIOException(unusable);
+    }
+  }
+
+  private void apply(Connection store, Folder folder, SortedMap<Bytes, Held> now, Path file) {
+    SortedMap<Bytes, Held> wanted = KeyFile.read(file.toString(), Optional.of(KeyFile.yaml));
+    Held.keepTypes(now, wanted);
+    undertaking.run(store, Changes.between(folder, now, wanted, true));
+  }
+
+  /** Nobody has to type it again. */
+  private static CommandFailure kept(Path file, CommandFailure failed) {
+    return new CommandFailure(
+        failed.exitCode(),
+        failed.getMessage(),
+        (failed.remedy() + " Your text is kept in " + file + ".").strip());
+  }
+
+  private static void open(Path file) throws IOException {
+    String editor =
+        Stream.of(System.getenv("VISUAL"), System.getenv("EDITOR"))
+            .filter(Objects::nonNull)
+            .filter(named -> !named.isBlank())
+            .findFirst()
+            .orElse("vi");
+    // The variable may hold options, too.
+    Process process =
+        new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString())
+            .inheritIO()
+            .start();
+    int code = process.onExit().join().exitValue();
+    if (code != 0) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "the editor " + editor + " ended with " + code + "; nothing was changed",
+          "Your text is kept in " + file + ". Another editor: EDITOR=nano holdfast edit ...");
+    }
+  }
+}

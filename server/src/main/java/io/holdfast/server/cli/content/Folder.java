@@ -1,0 +1,94 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.mvcc.CompanionKey;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * All keys below one name, or a single key.
+ *
+ * @param path what the keys have in common
+ * @param range the keys
+ */
+record Folder(String path, KeyRange range) {
+  /** A folder, whether or not its name was written with the slash at its end; "" is everything. */
+  static Folder of(String name) {
+    String path = name.isEmpty() || name.endsWith("/") ? name : name + "/";
+    return new Folder(path, KeyRange.prefix(path));
+  }
+
+  /** A folder if the name ends with a slash, otherwise the one key of that name. */
+  static Folder orKey(String name) {
+    return name.isEmpty() || name.endsWith("/")
+        ? of(name)
+        : new Folder(name, KeyRange.single(name));
+  }
+
+  Action action(String verb, String right) {
+    return range.isSingle()
+        ? new Action(verb, path, right + " " + path)
+        : new Action(
+            verb,
+            path.isEmpty() ? "every key" : "what lies below " + path,
+            "--prefix " + right + " " + (path.isEmpty() ? "''" : path));
+  }
+
+  Bytes key(Bytes name) {
+    return Bytes.utf8(path).concat(name);
+  }
+
+  /**
+   * What the keys hold, by the part of their names that they do not have in common.
+   *
+   * @param revision at which they did; 0 for now
+   */
+  SortedMap<Bytes, Held> read(Connection store, long revision) {
+    RangeRequest request = RangeRequest.of(range);
+    Map<Bytes, KeyValue> types = new TreeMap<>();
+    SortedMap<Bytes, Held> found = new TreeMap<>();
+    int common = Bytes.utf8(path).length();
+    try (Stream<KeyValue> keyValues =
+        store.stream(revision > 0 ? request.atRevision(revision) : request)) {
+      keyValues.forEach(
+          keyValue -> {
+            Optional<byte[]> owner = CompanionKey.owner(keyValue.key().toByteArray());
+            if (owner.isPresent()) {
+              types.put(Bytes.of(owner.get()).dropFirst(common), keyValue);
+            } else {
+              found.put(keyValue.key().dropFirst(common), held(keyValue));
+            }
+          });
+    }
+    if (range.isSingle()) {
+      store.get(typeKey(Bytes.utf8(path))).ifPresent(type -> types.put(Bytes.EMPTY, type));
+    }
+    types.forEach(
+        (name, type) ->
+            found.computeIfPresent(
+                name,
+                (same, held) ->
+                    // A value that was written without its type since has none.
+                    held.modRevision() == type.modRevision()
+                        ? held.withContentType(Optional.of(type.value()))
+                        : held));
+    return found;
+  }
+
+  private static Held held(KeyValue found) {
+    return new Held(found.value(), Optional.empty(), found.modRevision(), found.leaseId() != 0);
+  }
+
+  /** The key that says what the value of another one is. */
+  static Bytes typeKey(Bytes key) {
+    return key.concat(Bytes.of(CompanionKey.suffix()));
+  }
+}

@@ -1,0 +1,36 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * What a key holds, or is to hold.
+ *
+ * @param contentType what the value was said to be when it was stored; it goes where the value goes
+ * @param modRevision when it was written last; 0 for what is not in the store
+ * @param leased whether it goes with a lease
+ */
+record Held(Bytes value, Optional<Bytes> contentType, long modRevision, boolean leased) {
+  /** A value that nobody has stored yet, of the kind that stood there before. */
+  static Held of(Bytes value) {
+    return new Held(value, Optional.empty(), 0, false);
+  }
+
+  Held withContentType(Optional<Bytes> type) {
+    return new Held(value, type, modRevision, leased);
+  }
+
+  /** Leaves each value that somebody writes anew of the kind that it was. */
+  static void keepTypes(SortedMap<Bytes, Held> now, SortedMap<Bytes, Held> wanted) {
+    wanted.replaceAll(
+        (name, held) ->
+            Optional.ofNullable(now.get(name))
+                .map(before -> held.withContentType(before.contentType()))
+                .orElse(held));
+  }
+
+  boolean sameAs(Held other) {
+    return value.equals(other.value) && contentType.equals(other.contentType);
+  }
+}

@@ -1,0 +1,83 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.Visible;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.MemberPages;
+import io.vertx.core.json.JsonObject;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast history}: what a key held, and who changed it. */
+@Command(
+    name = "history",
+    description = "Show what a key held, the newest first, and who changed it.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast history config/shop/greeting",
+      "",
+      "It reaches back to the last compaction. Who it was is known to members with --audit-log.",
+      "`rollback` brings a version back."
+    })
+public final class HistoryCommand implements Callable<Integer> {
+  @Mixin private ConnectionOptions connection;
+
+  @Parameters(paramLabel = "KEY", description = "The key; also one that has been deleted.")
+  private String key;
+
+  @Override
+  public Integer call() {
+    MemberPages pages =
+        new MemberPages(
+            connection.access(), new Action("read", "the history of " + key, "read " + key));
+    List<JsonObject> versions = new ArrayList<>();
+    String next =
+        "/api/v1/history/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
+    while (next != null) {
+      JsonObject page = pages.get(next);
+      page.getJsonArray("versions").forEach(version -> versions.add((JsonObject) version));
+      next = page.getString("next");
+    }
+    if (versions.isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "no such key, as far as the history reaches back: " + key, "");
+    }
+    for (int i = versions.size() - 1; i >= 0; i--) {
+      JsonObject version = versions.get(i);
+      Optional<Bytes> before = i > 0 ? value(versions.get(i - 1)) : Optional.empty();
+      Output.print(title(version) + LineDifference.of(before, value(version)));
+    }
+    return 0;
+  }
+
+  private static String title(JsonObject version) {
+    String by = version.getString("by", "");
+    return "revision "
+        + version.getLong("modRevision")
+        + (by.isEmpty() ? "" : ", by " + Visible.line(by))
+        + (version.getBoolean("deleted", false) ? ", deleted" : "")
+        + "\n";
+  }
+
+  private static Optional<Bytes> value(JsonObject version) {
+    return Optional.ofNullable(version.getString("value"))
+        .map(Bytes::utf8)
+        .or(
+            () ->
+                Optional.ofNullable(version.getString("valueBase64"))
+                    .map(text -> Bytes.of(Base64.getDecoder().decode(text))));
+  }
+}

@@ -1,0 +1,50 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.server.cli.Visible;
+import java.util.List;
+import java.util.Optional;
+
+/** Two values, line by line: what both begin and end with is left out. */
+final class LineDifference {
+  private LineDifference() {}
+
+  /**
+   * @param before empty if there was none
+   * @param after empty if there is none any more
+   * @return lines with their ends: what went behind "- ", what came behind "+ "
+   */
+  static String of(Optional<Bytes> before, Optional<Bytes> after) {
+    List<String> old = before.map(LineDifference::lines).orElse(List.of());
+    List<String> now = after.map(LineDifference::lines).orElse(List.of());
+    int shorter = Math.min(old.size(), now.size());
+    int start = 0;
+    while (start < shorter && old.get(start).equals(now.get(start))) {
+      start++;
+    }
+    int end = 0;
+    while (end < shorter - start
+        && old.get(old.size() - 1 - end).equals(now.get(now.size() - 1 - end))) {
+      end++;
+    }
+    StringBuilder text = new StringBuilder();
+    if (start > 0) {
+      text.append("  (line ").append(start + 1).append(")\n");
+    }
+    old.subList(start, old.size() - end).forEach(line -> add(text, "- ", line));
+    now.subList(start, now.size() - end).forEach(line -> add(text, "+ ", line));
+    return text.toString();
+  }
+
+  private static void add(StringBuilder text, String sign, String line) {
+    text.append(sign).append(Visible.line(line)).append('\n');
+  }
+
+  /** A line end at the end makes one line more, so that it shows. */
+  private static List<String> lines(Bytes value) {
+    Optional<String> text = Utf8.text(value);
+    return text.isPresent()
+        ? List.of(text.get().split("\n", -1))
+        : List.of("(" + value.length() + " bytes that are no text)");
+  }
+}

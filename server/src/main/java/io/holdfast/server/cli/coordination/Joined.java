@@ -1,0 +1,21 @@
+package io.holdfast.server.cli.coordination;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Waits for what happens elsewhere. */
+final class Joined {
+  private Joined() {}
+
+  /** The value, or what went wrong as it was thrown there. */
+  static <T> T value(CompletableFuture<T> future) {
+    try {
+      return future.join();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof RuntimeException known) {
+        throw known;
+      }
+      throw failed;
+    }
+  }
+}

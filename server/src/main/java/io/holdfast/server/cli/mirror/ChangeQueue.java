@@ -1,0 +1,91 @@
+package io.holdfast.server.cli.mirror;
+
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchResync;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Hands changes from the watch to whoever writes them; a full queue holds the watch up. */
+final class ChangeQueue implements WatchListener {
+  private static final int BATCHES_MAX = 16;
+
+  private final BlockingQueue<List<WatchEvent>> batches = new ArrayBlockingQueue<>(BATCHES_MAX);
+  private final PrintWriter err;
+  private volatile RuntimeException end;
+
+  ChangeQueue(PrintWriter err) {
+    this.err = err;
+  }
+
+  /**
+   * The changes that come next; none if there are none for so long.
+   *
+   * @throws HoldfastException when there will be no more
+   */
+  List<WatchEvent> next(Duration patience) {
+    try {
+      List<WatchEvent> events = batches.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+      if (events == null && end != null) {
+        throw end;
+      }
+      return events == null ? List.of() : events;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return List.of();
+    }
+  }
+
+  @Override
+  public void onEvents(WatchBatch batch) {
+    put(batch.events());
+  }
+
+  /** What happened in between is compacted away: what differs now is all that matters here. */
+  @Override
+  public void onResync(WatchResync resync) {
+    if (resync.storeReplaced()) {
+      err.println("holdfast: the source is another store than before; its keys are copied anew");
+      err.flush();
+    }
+    if (!resync.complete()) {
+      err.println(
+          "holdfast: keys may have been deleted unseen; without --rev none would be missed");
+      err.flush();
+    }
+    put(resync.differences());
+  }
+
+  private void put(List<WatchEvent> events) {
+    try {
+      batches.put(events);
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void onDisconnected(HoldfastException cause) {
+    err.println("holdfast: the source is away, trying to go on: " + cause.getMessage());
+    err.flush();
+  }
+
+  @Override
+  public void onClosed(Optional<Throwable> cause) {
+    cause.ifPresent(
+        why ->
+            end =
+                why instanceof HoldfastException known
+                    ? known
+                    : new HoldfastException(ErrorState.CONNECTION_LOST, String.valueOf(why)));
+    put(List.of());
+  }
+}

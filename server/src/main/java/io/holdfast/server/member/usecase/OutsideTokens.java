@@ -1,0 +1,65 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.token.OpenIdTokens;
+import io.holdfast.server.token.OutsideUser;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Takes the tokens of an issuer outside beside the store's own. */
+final class OutsideTokens implements Tokens {
+  private final MemberContext member;
+  private final OpenIdTokens outside;
+  private final Tokens own;
+
+  OutsideTokens(MemberContext member, OpenIdTokens outside, Tokens own) {
+    this.member = member;
+    this.outside = outside;
+    this.own = own;
+  }
+
+  @Override
+  public CompletionStage<Response<String>> assign(String user, long checkedRevision) {
+    return own.assign(user, checkedRevision);
+  }
+
+  @Override
+  public Caller recognize(String token) {
+    long now = member.environment().wallMillis();
+    Optional<OutsideUser> known = outside.known(token, now);
+    if (known.isEmpty() && !outside.isOfIssuer(token)) {
+      return own.recognize(token);
+    }
+    OutsideUser user =
+        known
+            .or(() -> outside.verify(token, now))
+            .orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException);
+    return member.applier().auth().fromOutside(user.name(), user.roles());
+  }
+
+  @Override
+  public boolean isAhead(String token) {
+    if (outside.known(token, member.environment().wallMillis()).isPresent()) {
+      return false;
+    }
+    return outside.isOfIssuer(token) ? outside.isAhead(token) : own.isAhead(token);
+  }
+
+  /** The name may be given as the issuer has it. */
+  @Override
+  public boolean isTokenOf(String user, String password) {
+    return outside.isOfIssuer(password)
+        && outside
+            .verify(password, member.environment().wallMillis())
+            .filter(known -> known.name().equals(user) || known.name().equals(outside.named(user)))
+            .isPresent();
+  }
+
+  @Override
+  public CompletionStage<Void> settled() {
+    return outside.settled();
+  }
+}

@@ -1,0 +1,95 @@
+package io.holdfast.server.rest.v1;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.api.etcdserverpb.RangeResponse;
+import io.holdfast.api.mvccpb.KeyValue;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/**
+ * {@code /api/v1/folders?prefix=}: one level of the tree that the slashes in keys make. What lies
+ * in a folder is passed over, however much it is.
+ */
+final class FolderResource {
+  static final String ALLOW = "GET, HEAD, OPTIONS";
+  private static final int ENTRIES_MAX = 1000;
+  private static final int STEP_KEYS = 100;
+  private static final byte SLASH = '/';
+
+  private final Exchange exchange;
+  private final PagedRange range;
+  private final int limit;
+  private final int start;
+  private final JsonArray folders = new JsonArray();
+  private final JsonArray keys = new JsonArray();
+
+  FolderResource(Exchange exchange) {
+    this.exchange = exchange;
+    Parameters parameters =
+        Parameters.of(exchange.query(), List.of("prefix", "limit", "after", "revision"));
+    range = new PagedRange(exchange, parameters, false);
+    limit = (int) parameters.number("limit", 1, ENTRIES_MAX, ENTRIES_MAX);
+    start = ByteString.copyFromUtf8(range.prefix()).size();
+  }
+
+  void handle() {
+    ContentTypes.checkAcceptable(exchange.header(HttpHeaders.ACCEPT), ContentTypes.JSON);
+    range.step(STEP_KEYS, this::take);
+  }
+
+  private void take(RangeResponse part) {
+    ByteString folder = ByteString.EMPTY;
+    for (KeyValue pair : part.getKvsList()) {
+      ByteString key = pair.getKey();
+      if (!folder.isEmpty() && key.startsWith(folder) || KeyName.isCompanion(key)) {
+        continue;
+      }
+      if (folders.size() + keys.size() == limit) {
+        finish(true);
+        return;
+      }
+      folder = folderOf(key);
+      if (folder.isEmpty()) {
+        keys.add(Entries.of(pair));
+        range.skip(key);
+      } else {
+        folders.add(folder.toStringUtf8());
+        range.skipAll(folder);
+      }
+    }
+    if (part.getMore()) {
+      if (KeyName.isCompanion(part.getKvs(part.getKvsCount() - 1).getKey())) {
+        range.skip(part.getKvs(part.getKvsCount() - 1).getKey());
+      }
+      range.step(STEP_KEYS, this::take);
+    } else {
+      finish(false);
+    }
+  }
+
+  /** Empty for a key of this level. One that cannot be named in an address is shown itself. */
+  private ByteString folderOf(ByteString key) {
+    for (int i = start; i < key.size() - 1; i++) {
+      if (key.byteAt(i) == SLASH) {
+        ByteString folder = key.substring(0, i + 1);
+        return folder.isValidUtf8() ? folder : ByteString.EMPTY;
+      }
+    }
+    return ByteString.EMPTY;
+  }
+
+  private void finish(boolean more) {
+    JsonObject page =
+        new JsonObject()
+            .put("prefix", range.prefix())
+            .put("revision", range.revision())
+            .put("folders", folders)
+            .put("keys", keys);
+    if (more) {
+      page.put("after", range.after());
+    }
+    exchange.json(ContentTypes.JSON, 200, page.encode());
+  }
+}

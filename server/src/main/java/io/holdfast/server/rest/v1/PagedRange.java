@@ -1,0 +1,96 @@
+package io.holdfast.server.rest.v1;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.api.etcdserverpb.KVGrpc;
+import io.holdfast.api.etcdserverpb.RangeRequest;
+import io.holdfast.api.etcdserverpb.RangeResponse;
+import io.holdfast.server.mvcc.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.function.Consumer;
+
+/**
+ * The keys of a prefix, read in steps at one revision. Where a page ended is told to the caller in
+ * a form that leads on from there.
+ */
+final class PagedRange {
+  private static final ByteString NEXT = ByteString.copyFrom(new byte[1]);
+
+  private final Exchange exchange;
+  private final String prefix;
+  private final ByteString rangeEnd;
+  private final boolean values;
+  private ByteString from;
+  private long revision;
+
+  /**
+   * @param values whether they are read with the keys
+   */
+  PagedRange(Exchange exchange, Parameters parameters, boolean values) {
+    this.exchange = exchange;
+    this.prefix = parameters.text("prefix").orElse("");
+    KeyName.checkPrefix(prefix);
+    this.values = values;
+    this.revision = parameters.number("revision", 1, Parameters.REVISION_MAX, 0);
+    KeyRange range = KeyRange.prefix(prefix);
+    this.rangeEnd = range.isOpenEnded() ? NEXT : ByteString.copyFrom(range.end());
+    this.from =
+        parameters.text("after").map(this::decoded).orElse(ByteString.copyFrom(range.start()));
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /** That of all steps; 0 before the first one. */
+  long revision() {
+    return revision;
+  }
+
+  private ByteString decoded(String after) {
+    try {
+      byte[] key = Base64.getUrlDecoder().decode(after);
+      if (!new String(key, StandardCharsets.UTF_8).startsWith(prefix)) {
+        throw Parameters.invalid("after", "belongs to another prefix");
+      }
+      return ByteString.copyFrom(key);
+    } catch (IllegalArgumentException malformed) {
+      throw Parameters.invalid("after", "takes what the member \"after\" of a page said");
+    }
+  }
+
+  /** Where the next step begins, in the form that {@code after} takes. */
+  String after() {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(from.toByteArray());
+  }
+
+  /** Goes on behind a key. */
+  void skip(ByteString key) {
+    from = key.concat(NEXT);
+  }
+
+  /** Goes on behind all keys of a prefix within this one. */
+  void skipAll(ByteString folder) {
+    from = ByteString.copyFrom(KeyRange.prefix(folder.toByteArray()).end());
+  }
+
+  /** Reads some keys from where it stands. */
+  void step(int keys, Consumer<RangeResponse> next) {
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(from)
+            .setRangeEnd(rangeEnd)
+            .setRevision(revision)
+            .setLimit(keys)
+            .setKeysOnly(!values)
+            .build();
+    exchange.then(
+        exchange.call(KVGrpc.getRangeMethod(), request),
+        part -> {
+          if (revision == 0) {
+            revision = part.getHeader().getRevision();
+          }
+          next.accept(part);
+        });
+  }
+}

@@ -1,0 +1,209 @@
+package io.holdfast.server.token;
+
+import io.holdfast.server.error.StartupException;
+import io.holdfast.server.tls.PemFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Redirect;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.lang.JoseException;
+
+/**
+ * The public keys of an issuer, fetched from where its configuration says, and again when it signs
+ * with one that is not known, or after an hour. Nobody waits here: who needs a key that is being
+ * fetched may ask when that has ended. Thread-safe.
+ */
+final class OpenIdKeys {
+  private static final System.Logger LOGGER = System.getLogger(OpenIdKeys.class.getName());
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+  private static final int BYTES_MAX = 1 << 20;
+  private static final String CONFIGURATION = "/.well-known/openid-configuration";
+
+  private final URI issuer;
+  private final HttpClient client;
+  private final LongSupplier nanoTime;
+  private volatile List<JsonWebKey> keys = List.of();
+  private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
+  private long askedAtNanos;
+
+  private OpenIdKeys(URI issuer, HttpClient client, LongSupplier nanoTime) {
+    this.issuer = issuer;
+    this.client = client;
+    this.nanoTime = nanoTime;
+    this.askedAtNanos = nanoTime.getAsLong() - AGE_NANOS_MAX;
+  }
+
+  /**
+   * Begins to fetch them; an issuer that does not answer keeps no member from starting.
+   *
+   * @throws StartupException when the issuer is not asked over TLS, or the authority's file is
+   *     unusable
+   */
+  static OpenIdKeys open(URI issuer, Optional<Path> authority, LongSupplier nanoTime) {
+    requireSecure(issuer)
+        .ifPresent(
+            why -> {
+              throw new StartupException("--oidc-issuer-url=" + issuer + ": " + why);
+            });
+    HttpClient.Builder client =
+        HttpClient.newBuilder().connectTimeout(PATIENCE).followRedirects(Redirect.NEVER);
+    authority.ifPresent(file -> client.sslContext(trusting(file)));
+    OpenIdKeys keys = new OpenIdKeys(issuer, client.build(), nanoTime);
+    keys.refresh();
+    return keys;
+  }
+
+  /** Whoever listens on the way could bring keys of their own. */
+  private static Optional<String> requireSecure(URI address) {
+    boolean secure = "https".equalsIgnoreCase(address.getScheme());
+    boolean here = "http".equalsIgnoreCase(address.getScheme()) && isLoopback(address.getHost());
+    return secure && address.getHost() != null || here
+        ? Optional.empty()
+        : Optional.of("it has to begin with https://");
+  }
+
+  /** Without asking for a name. */
+  private static boolean isLoopback(String host) {
+    return host != null
+        && (host.equals("localhost")
+            || host.startsWith("127.")
+            || host.equals("[" + InetAddress.getLoopbackAddress().getHostAddress() + "]")
+            || host.equals("[::1]"));
+  }
+
+  private static SSLContext trusting(Path file) {
+    List<X509Certificate> authorities = new PemFile("issuer's authority", file).certificates();
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate authority : authorities) {
+        store.setCertificateEntry("authority" + store.size(), authority);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException unusable) {
+      throw new StartupException("--oidc-ca-file=" + file + ": " + unusable, unusable);
+    }
+  }
+
+  /** What is known now. */
+  List<JsonWebKey> known() {
+    if (nanoTime.getAsLong() - askedAt() > AGE_NANOS_MAX) {
+      refresh();
+    }
+    return keys;
+  }
+
+  private synchronized long askedAt() {
+    return askedAtNanos;
+  }
+
+  /** Completes when no keys are being fetched; never fails. */
+  synchronized CompletableFuture<Void> settled() {
+    return fetching;
+  }
+
+  /** Whether keys are being fetched after this: not again and again for a key that nobody has. */
+  synchronized boolean refresh() {
+    long now = nanoTime.getAsLong();
+    if (fetching.isDone() && now - askedAtNanos >= PAUSE_NANOS) {
+      askedAtNanos = now;
+      fetching =
+          get(URI.create(issuer.toString().replaceFirst("/$", "") + CONFIGURATION))
+              .thenCompose(text -> get(addressOfKeys(text)))
+              .thenAccept(this::learn)
+              .exceptionally(this::complain);
+    }
+    return !fetching.isDone();
+  }
+
+  private CompletableFuture<String> get(URI address) {
+    HttpRequest request = HttpRequest.newBuilder(address).timeout(PATIENCE).build();
+    return client
+        .sendAsync(request, BodyHandlers.ofInputStream())
+        .thenApply(answer -> text(address, answer));
+  }
+
+  private static String text(URI address, HttpResponse<InputStream> answer) {
+    try (InputStream body = answer.body()) {
+      if (answer.statusCode() != 200) {
+        throw new IllegalStateException(address + " answers with status " + answer.statusCode());
+      }
+      byte[] text = body.readNBytes(BYTES_MAX + 1);
+      if (text.length > BYTES_MAX) {
+        throw new IllegalStateException(address + " answers with more than a megabyte");
+      }
+      return new String(text, StandardCharsets.UTF_8);
+    } catch (IOException brokenOff) {
+      throw new UncheckedIOException(brokenOff);
+    }
+  }
+
+  private URI addressOfKeys(String configuration) {
+    try {
+      Map<String, Object> told = JsonUtil.parseJson(configuration);
+      if (!issuer.toString().equals(told.get("issuer"))) {
+        throw new IllegalStateException("it calls itself " + told.get("issuer"));
+      }
+      URI address = URI.create(String.valueOf(told.get("jwks_uri")));
+      requireSecure(address)
+          .ifPresent(
+              why -> {
+                throw new IllegalStateException("its keys lie at " + address + ": " + why);
+              });
+      return address;
+    } catch (JoseException | IllegalArgumentException unreadable) {
+      throw new IllegalStateException("its configuration cannot be read", unreadable);
+    }
+  }
+
+  private void learn(String text) {
+    try {
+      keys = List.copyOf(new JsonWebKeySet(text).getJsonWebKeys());
+    } catch (JoseException unreadable) {
+      throw new IllegalStateException("its keys cannot be read", unreadable);
+    }
+  }
+
+  private Void complain(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "the keys of issuer "
+            + issuer
+            + " cannot be fetched ("
+            + cause
+            + "); "
+            + (keys.isEmpty() ? "nobody gets in with its tokens" : "those known stay in use"));
+    return null;
+  }
+}

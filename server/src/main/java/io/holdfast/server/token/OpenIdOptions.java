@@ -1,0 +1,27 @@
+package io.holdfast.server.token;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An issuer of tokens (OpenID Connect) whose users this store lets in.
+ *
+ * @param issuer as its tokens name it
+ * @param clientId what tokens have to be meant for
+ * @param userClaim says who it is; dots lead into nested claims
+ * @param userPrefix stands before that name here, so that nobody outside is taken for a user of the
+ *     store
+ * @param groupsClaim says which groups the user belongs to
+ * @param roleByGroup what a group may do; others give nothing
+ * @param authority whose certificate the issuer shows; empty for those that the JVM trusts
+ */
+public record OpenIdOptions(
+    URI issuer,
+    String clientId,
+    String userClaim,
+    String userPrefix,
+    String groupsClaim,
+    Map<String, String> roleByGroup,
+    Optional<Path> authority) {}

@@ -1,0 +1,195 @@
+package io.holdfast.server.token;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.jwt.consumer.JwtContext;
+import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
+import org.jose4j.lang.UnresolvableKeyException;
+
+/**
+ * Tokens that an issuer outside makes for its users (OpenID Connect). Thread-safe; nobody waits for
+ * the issuer here.
+ */
+public final class OpenIdTokens {
+  /** What the issuer's clock may be ahead or behind. */
+  private static final int SKEW_SECONDS = 60;
+
+  /** Groups take room. */
+  private static final int CHARACTERS_MAX = 16_384;
+
+  private static final int KNOWN_MAX = 10_000;
+
+  /** No method that the public key alone would be enough to sign with. */
+  private static final AlgorithmConstraints METHODS =
+      new AlgorithmConstraints(
+          ConstraintType.PERMIT,
+          AlgorithmIdentifiers.RSA_USING_SHA256,
+          AlgorithmIdentifiers.RSA_USING_SHA384,
+          AlgorithmIdentifiers.RSA_USING_SHA512,
+          AlgorithmIdentifiers.RSA_PSS_USING_SHA256,
+          AlgorithmIdentifiers.RSA_PSS_USING_SHA384,
+          AlgorithmIdentifiers.RSA_PSS_USING_SHA512,
+          AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256,
+          AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
+          AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
+          AlgorithmIdentifiers.EDDSA);
+
+  /** Says what a token says before its signature is looked at: for nothing but whose it is. */
+  private static final JwtConsumer UNVERIFIED =
+      new JwtConsumerBuilder()
+          .setSkipAllValidators()
+          .setDisableRequireSignature()
+          .setSkipSignatureVerification()
+          .build();
+
+  private final OpenIdOptions options;
+  private final OpenIdKeys keys;
+  private final VerifiedTokens<OutsideUser> known = new VerifiedTokens<>(KNOWN_MAX);
+
+  private OpenIdTokens(OpenIdOptions options, OpenIdKeys keys) {
+    this.options = options;
+    this.keys = keys;
+  }
+
+  /**
+   * Begins to fetch the issuer's keys.
+   *
+   * @throws io.holdfast.server.error.StartupException when the options cannot be used
+   */
+  public static OpenIdTokens open(OpenIdOptions options, LongSupplier nanoTime) {
+    return new OpenIdTokens(
+        options, OpenIdKeys.open(options.issuer(), options.authority(), nanoTime));
+  }
+
+  /** Whether a token says that it is of this issuer. */
+  public boolean isOfIssuer(String token) {
+    return unverified(token)
+        .map(context -> context.getJwtClaims().getClaimValueAsString("iss"))
+        .filter(options.issuer().toString()::equals)
+        .isPresent();
+  }
+
+  private static Optional<JwtContext> unverified(String token) {
+    if (!mayBeOne(token)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(UNVERIFIED.process(token));
+    } catch (InvalidJwtException noToken) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whom a token names that was verified before. Cheap. */
+  public Optional<OutsideUser> known(String token, long nowMillis) {
+    return mayBeOne(token) ? known.find(token, nowMillis) : Optional.empty();
+  }
+
+  /** Simple tokens have one dot, and are not looked at twice. */
+  private static boolean mayBeOne(String token) {
+    return token.length() <= CHARACTERS_MAX && token.indexOf('.') != token.lastIndexOf('.');
+  }
+
+  /** Whom a token names; empty when it is not good, or its key is not known yet. */
+  public Optional<OutsideUser> verify(String token, long nowMillis) {
+    Optional<OutsideUser> before = known(token, nowMillis);
+    if (before.isPresent() || !mayBeOne(token)) {
+      return before;
+    }
+    JwtConsumer rules =
+        new JwtConsumerBuilder()
+            .setVerificationKeyResolver(new JwksVerificationKeyResolver(keys.known()))
+            .setJwsAlgorithmConstraints(METHODS)
+            .setExpectedIssuer(options.issuer().toString())
+            .setExpectedAudience(options.clientId())
+            .setRequireExpirationTime()
+            .setAllowedClockSkewInSeconds(SKEW_SECONDS)
+            .setEvaluationTime(NumericDate.fromMilliseconds(nowMillis))
+            .build();
+    try {
+      Optional<OutsideUser> user = user(rules.processToClaims(token));
+      user.ifPresent(verified -> known.add(token, verified));
+      return user;
+    } catch (InvalidJwtException | MalformedClaimException refused) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Whether a token is signed with a key that is being fetched: {@link #settled} tells when it may
+   * be shown again.
+   */
+  public boolean isAhead(String token) {
+    Optional<JwtContext> context = unverified(token);
+    if (context.isEmpty() || context.get().getJoseObjects().isEmpty()) {
+      return false;
+    }
+    try {
+      new JwksVerificationKeyResolver(keys.known())
+          .resolveKey((JsonWebSignature) context.get().getJoseObjects().get(0), List.of());
+      return false;
+    } catch (UnresolvableKeyException unknown) {
+      return keys.refresh();
+    }
+  }
+
+  /** Completes when no keys are being fetched; never fails. */
+  public CompletableFuture<Void> settled() {
+    return keys.settled();
+  }
+
+  /** What somebody is called here whom the issuer calls so. */
+  public String named(String user) {
+    return options.userPrefix() + user;
+  }
+
+  private Optional<OutsideUser> user(JwtClaims claims) throws MalformedClaimException {
+    Object name = claim(claims.getClaimsMap(), options.userClaim());
+    if (!(name instanceof String text) || text.isBlank()) {
+      return Optional.empty();
+    }
+    List<String> roles = new ArrayList<>();
+    for (Object group : list(claim(claims.getClaimsMap(), options.groupsClaim()))) {
+      String role = options.roleByGroup().get(String.valueOf(group));
+      if (role != null && !roles.contains(role)) {
+        roles.add(role);
+      }
+    }
+    return Optional.of(
+        new OutsideUser(
+            named(text),
+            roles.stream().sorted().toList(),
+            claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L));
+  }
+
+  /** The claim of that name, or the one that the name's parts lead to. */
+  private static Object claim(Map<?, ?> claims, String name) {
+    Object found = claims.get(name);
+    int dot = name.indexOf('.');
+    if (found == null && dot > 0 && claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner) {
+      return claim(inner, name.substring(dot + 1));
+    }
+    return found;
+  }
+
+  private static List<?> list(Object groups) {
+    if (groups instanceof List<?> several) {
+      return several;
+    }
+    return groups == null ? List.of() : List.of(groups);
+  }
+}

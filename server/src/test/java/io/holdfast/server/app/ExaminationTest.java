@@ -1,0 +1,136 @@
+package io.holdfast.server.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.flag.FlagValues;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("unit")
+class ExaminationTest {
+  private static final String ANY_PORT = "http://127.0.0.1:0";
+
+  @TempDir private Path directory;
+  private final Map<String, String> flags = new HashMap<>();
+
+  /** What is said with some weight of a member in the test's folder. */
+  private List<String> found(Weight weight) {
+    Map<String, String> given =
+        new HashMap<>(
+            Map.of(
+                "name", "m1",
+                "data-dir", directory.resolve("data").toString(),
+                "listen-client-urls", ANY_PORT,
+                "advertise-client-urls", "http://127.0.0.1:1",
+                "listen-peer-urls", ANY_PORT,
+                "initial-advertise-peer-urls", "http://127.0.0.1:2",
+                "initial-cluster", "m1=http://127.0.0.1:2"));
+    given.putAll(flags);
+    ServerOptions options = ServerOptionsReader.read(FlagValues.of(given, Map.of()));
+    return new Examination(options)
+        .findings().stream()
+            .filter(finding -> finding.weight() == weight)
+            .map(finding -> finding.subject() + ": " + finding.text())
+            .toList();
+  }
+
+  private Path member() throws IOException {
+    return Files.createDirectories(directory.resolve("data/member/wal")).getParent();
+  }
+
+  private static void expect(List<String> found, String pattern) {
+    assertEquals(1, found.size(), found::toString);
+    assertTrue(found.get(0).matches(pattern), found::toString);
+  }
+
+  @Test
+  void nothingIsWrongWithANewMember() {
+    assertEquals(List.of(), found(Weight.WRONG));
+    assertTrue(found(Weight.FINE).contains("ports: free"));
+    assertTrue(Files.notExists(directory.resolve("data")), "it changes nothing");
+  }
+
+  @Test
+  void aPortInUseIsNamed() throws IOException {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String url = "http://127.0.0.1:" + other.getLocalPort();
+      flags.put("listen-client-urls", url);
+      expect(found(Weight.WRONG), "ports: cannot listen on " + url + ".*stop what uses.*");
+    }
+  }
+
+  @Test
+  void anotherMemberThatDoesNotAnswerIsNamed() throws IOException {
+    String url;
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      url = "http://127.0.0.1:" + other.getLocalPort();
+      flags.put("initial-cluster", "m1=http://127.0.0.1:2,m2=" + url);
+      assertEquals(List.of(), found(Weight.WRONG));
+    }
+    expect(found(Weight.WRONG), "member m2: " + url + " cannot be reached.*");
+  }
+
+  @Test
+  void whatIsOddAboutTheDataIsSaid() throws IOException {
+    Path file = Files.writeString(member().resolve("wal/0.wal.damaged-1"), "x");
+    expect(found(Weight.NOTE), "data: 1 damaged files were set aside.*");
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
+    expect(found(Weight.WRONG), "data: it was written at .* set the machine's clock");
+    Files.writeString(member().resolve("wal/0000000000000000-0000000000000000.wal"), "x");
+    expect(found(Weight.WRONG), "data: .* is an etcd's.*");
+  }
+
+  @Test
+  void aRunningMemberIsAskedHowItIs() throws IOException {
+    Path lock = member().resolve("lock");
+    HttpServer page =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    page.createContext(
+        "/readyz",
+        exchange -> {
+          byte[] text = "[+]data ok\n[-]quorum failed\n".getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(503, text.length);
+          exchange.getResponseBody().write(text);
+          exchange.close();
+        });
+    page.start();
+    String url = "http://127.0.0.1:" + page.getAddress().getPort();
+    flags.put("listen-client-urls", url);
+    try (FileChannel held =
+        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertTrue(held.lock().isValid());
+      expect(found(Weight.WRONG), "member: runs, but is not ready: \\[-\\]quorum failed.*");
+    } finally {
+      page.stop(0);
+    }
+    try (FileChannel held = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+      assertTrue(held.lock().isValid());
+      expect(found(Weight.WRONG), "member: a process uses the data, but nothing answers at.*");
+    }
+  }
+
+  @Test
+  void findingsAreLinesToReadInOneLook() {
+    assertEquals("WRONG ports: taken", new Finding(Weight.WRONG, "ports", "taken").toString());
+    assertEquals("ok    ports: free", new Finding(Weight.FINE, "ports", "free").toString());
+  }
+}

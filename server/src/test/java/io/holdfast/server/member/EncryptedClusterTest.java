@@ -1,0 +1,81 @@
+package io.holdfast.server.member;
+
+import static io.holdfast.server.member.TestCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.encryption.KeyRing;
+import io.holdfast.server.encryption.KeySource;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("unit")
+@Timeout(120)
+class EncryptedClusterTest {
+  private static final int FIRST_PORT = 31_430;
+
+  @TempDir Path directory;
+  private final AtomicInteger started = new AtomicInteger();
+
+  private Path file(int number) {
+    return directory.resolve("keys" + number);
+  }
+
+  private static String key(int seed) {
+    byte[] secret = new byte[32];
+    secret[0] = (byte) seed;
+    return Base64.getEncoder().encodeToString(secret) + "\n";
+  }
+
+  private static void encrypt(Member member, String... prefixes) throws Exception {
+    List<Key> marked = List.of(prefixes).stream().map(Key::of).toList();
+    await(member.encryption().change(Caller.ANONYMOUS, marked, List.of()));
+  }
+
+  /** Members have files of their own, and what they store does not differ. */
+  @Test
+  void aKeyIsUsedOnceAllMembersHaveIt() throws Exception {
+    for (int i = 0; i < TestCluster.SIZE; i++) {
+      Files.writeString(file(i), key(i));
+    }
+    try (TestCluster cluster =
+        TestCluster.start(
+            directory,
+            FIRST_PORT,
+            config ->
+                config.encryptionKeys(
+                    KeyRing.open(new KeySource.KeyFile(file(started.getAndIncrement())))))) {
+      Member asked = cluster.member(1);
+      assertEquals(
+          EtcdError.ENCRYPTION_KEY_IS_MISSING,
+          assertThrows(StoreException.class, () -> encrypt(asked, "s/")).error());
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        Files.writeString(file(i), key(1) + key(i));
+      }
+      encrypt(asked, "s/");
+      Set<Integer> hashes = new HashSet<>();
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        cluster.put(i, "s/" + i, "value" + i);
+        cluster.put(i, "plain/" + i, "value" + i);
+      }
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        assertEquals("value2", cluster.get(i, "s/2"));
+        hashes.add(await(cluster.member(i).maintenance().hashKv(0)).body().hash());
+      }
+      assertEquals(1, hashes.size(), "members store different bytes");
+    }
+  }
+}

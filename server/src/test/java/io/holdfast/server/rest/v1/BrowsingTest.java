@@ -1,0 +1,110 @@
+package io.holdfast.server.rest.v1;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.server.grpc.LiveMember;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Folders and searches, with more keys than one step reads. */
+@Tag("unit")
+@Timeout(120)
+class BrowsingTest {
+  @TempDir static Path directory;
+  private static LiveMember member;
+  private static Probe http;
+
+  @BeforeAll
+  static void start() throws Exception {
+    member = LiveMember.start(directory);
+    http = new Probe(member);
+    for (int i = 0; i < 250; i++) {
+      http.put("/api/v1/keys/config/shop/" + i, "value " + i);
+    }
+    http.put("/api/v1/keys/config/app", "Blue");
+    http.put("/api/v1/keys/config/typed", "{}", "Content-Type", "application/json");
+    http.put("/api/v1/keys/config/zoo/a", "x");
+    http.put("/api/v1/keys/config//odd", "x");
+    http.put("/api/v1/keys/top", "green");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    member.close();
+  }
+
+  private static List<String> names(JsonArray keys) {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      names.add(keys.getJsonObject(i).getString("key"));
+    }
+    return names;
+  }
+
+  @Test
+  void aLevelHasItsFoldersAndKeys() throws Exception {
+    JsonObject root = http.json("/api/v1/folders");
+    assertEquals(new JsonArray(List.of("config/")), root.getJsonArray("folders"));
+    assertEquals(List.of("top"), names(root.getJsonArray("keys")));
+    JsonObject config = http.json("/api/v1/folders?prefix=config/");
+    assertEquals(
+        new JsonArray(List.of("config//", "config/shop/", "config/zoo/")),
+        config.getJsonArray("folders"));
+    assertEquals(List.of("config/app", "config/typed"), names(config.getJsonArray("keys")));
+    assertEquals(250, http.json("/api/v1/folders?prefix=config/shop/").getJsonArray("keys").size());
+  }
+
+  @Test
+  void aLevelComesInParts() throws Exception {
+    List<String> all = new ArrayList<>();
+    String after = "";
+    do {
+      JsonObject part = http.json("/api/v1/folders?prefix=config/&limit=1" + after);
+      part.getJsonArray("folders").forEach(folder -> all.add((String) folder));
+      all.addAll(names(part.getJsonArray("keys")));
+      after = part.containsKey("after") ? "&after=" + part.getString("after") : "";
+    } while (!after.isEmpty());
+    assertEquals(
+        List.of("config//", "config/app", "config/shop/", "config/typed", "config/zoo/"), all);
+  }
+
+  @Test
+  void keysAndValuesAreSearched() throws Exception {
+    assertEquals(
+        List.of("config/app"), names(http.json("/api/v1/search?text=BLUE").getJsonArray("keys")));
+    assertEquals(
+        List.of("config/typed"),
+        names(http.json("/api/v1/search?text=typ&values=false").getJsonArray("keys")));
+    assertEquals(0, http.json("/api/v1/search?text=blue&prefix=top").getJsonArray("keys").size());
+    JsonObject first = http.json("/api/v1/search?text=value&limit=200");
+    assertEquals(200, first.getJsonArray("keys").size());
+    JsonObject rest =
+        http.json("/api/v1/search?text=value&limit=200&after=" + first.getString("after"));
+    assertEquals(50, rest.getJsonArray("keys").size());
+    assertTrue(!rest.containsKey("after"));
+  }
+
+  @Test
+  void theConsoleIsServedWithAStrictPolicy() throws Exception {
+    assertEquals(308, http.get("/console").statusCode());
+    for (String file : List.of("", "console.js", "tree.js", "console.css", "icon.svg")) {
+      var found = http.get("/console/" + file);
+      assertEquals(200, found.statusCode(), file);
+      String policy = found.headers().firstValue("Content-Security-Policy").orElse("");
+      assertTrue(policy.startsWith("default-src 'none'") && !policy.contains("unsafe"), policy);
+      String tag = found.headers().firstValue("ETag").orElseThrow();
+      assertEquals(304, http.get("/console/" + file, "If-None-Match", tag).statusCode());
+    }
+    assertEquals(404, http.get("/console/other.js").statusCode());
+  }
+}

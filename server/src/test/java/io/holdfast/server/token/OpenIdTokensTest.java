@@ -1,0 +1,163 @@
+package io.holdfast.server.token;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.server.error.StartupException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.keys.HmacKey;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("unit")
+@Timeout(60)
+class OpenIdTokensTest {
+  private final AtomicLong nanos = new AtomicLong();
+  private TestIssuer issuer;
+  private OpenIdTokens tokens;
+
+  @BeforeEach
+  void open() throws Exception {
+    issuer = new TestIssuer();
+    tokens = OpenIdTokens.open(issuer.options(), nanos::get);
+    tokens.settled().join();
+  }
+
+  @AfterEach
+  void close() {
+    issuer.close();
+  }
+
+  private Optional<OutsideUser> verify(String token) {
+    return tokens.verify(token, System.currentTimeMillis());
+  }
+
+  private static NumericDate inSeconds(long seconds) {
+    return NumericDate.fromSeconds(NumericDate.now().getValue() + seconds);
+  }
+
+  @Test
+  void groupsGiveTheRolesThatTheyAreMappedTo() throws Exception {
+    String token = issuer.token("ann", "team", "strangers");
+    assertTrue(tokens.isOfIssuer(token));
+    OutsideUser ann = verify(token).orElseThrow();
+    assertEquals("oidc:ann", ann.name());
+    assertEquals(List.of("shop"), ann.roles());
+    assertEquals(List.of(), verify(issuer.token("bob")).orElseThrow().roles());
+  }
+
+  @Test
+  void clocksMayDifferByAMinute() throws Exception {
+    assertTrue(
+        verify(issuer.token("ann", List.of(), claims -> claims.setExpirationTime(inSeconds(-40))))
+            .isPresent());
+    assertTrue(
+        verify(issuer.token("ann", List.of(), claims -> claims.setNotBefore(inSeconds(40))))
+            .isPresent());
+    assertFalse(
+        verify(issuer.token("ann", List.of(), claims -> claims.setExpirationTime(inSeconds(-80))))
+            .isPresent());
+    assertFalse(
+        verify(issuer.token("ann", List.of(), claims -> claims.setNotBefore(inSeconds(80))))
+            .isPresent());
+  }
+
+  @Test
+  void whatIsNotMeantForTheStoreIsRefused() throws Exception {
+    for (String claim : List.of("aud", "exp", "sub")) {
+      String token = issuer.token("ann", List.of("team"), claims -> claims.unsetClaim(claim));
+      assertFalse(verify(token).isPresent(), "without " + claim);
+    }
+    assertFalse(
+        verify(issuer.token("ann", List.of(), claims -> claims.setAudience("other"))).isPresent());
+    String other = issuer.token("ann", List.of(), claims -> claims.setIssuer("https://other"));
+    assertFalse(tokens.isOfIssuer(other));
+    assertFalse(verify(other).isPresent());
+  }
+
+  /** Everybody has the public key. */
+  @Test
+  void thePublicKeyIsNoSecretToSignWith() throws Exception {
+    JwtClaims claims = new JwtClaims();
+    claims.setIssuer(issuer.address().toString());
+    claims.setAudience(TestIssuer.CLIENT);
+    claims.setSubject("ann");
+    claims.setExpirationTime(inSeconds(60));
+    JsonWebSignature forged = new JsonWebSignature();
+    forged.setAlgorithmHeaderValue(AlgorithmIdentifiers.HMAC_SHA256);
+    forged.setKeyIdHeaderValue(issuer.key.getKeyId());
+    forged.setKey(new HmacKey(issuer.key.getKey().getEncoded()));
+    forged.setPayload(claims.toJson());
+    assertFalse(verify(forged.getCompactSerialization()).isPresent());
+    String[] parts = issuer.token("ann", "team").split("\\.", -1);
+    String none =
+        java.util.Base64.getUrlEncoder()
+            .withoutPadding()
+            .encodeToString("{\"alg\":\"none\"}".getBytes(StandardCharsets.UTF_8));
+    assertFalse(verify(none + "." + parts[1] + ".").isPresent());
+  }
+
+  @Test
+  void aNewKeyIsFetchedWhenItIsMissed() throws Exception {
+    String old = issuer.token("ann");
+    assertTrue(verify(old).isPresent());
+    issuer.changeKey();
+    String token = issuer.token("ann", "team");
+    assertFalse(tokens.isAhead(token), "asked again within seconds");
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
+    assertTrue(tokens.isAhead(token));
+    tokens.settled().join();
+    assertFalse(tokens.isAhead(token));
+    assertTrue(verify(token).isPresent());
+  }
+
+  @Test
+  void whileTheIssuerIsAwayItsKeysStayKnown() throws Exception {
+    issuer.status = 500;
+    nanos.addAndGet(TimeUnit.HOURS.toNanos(2));
+    assertTrue(verify(issuer.token("ann")).isPresent());
+    tokens.settled().join();
+    assertTrue(verify(issuer.token("bob")).isPresent());
+  }
+
+  @Test
+  void whoCallsItselfOtherwiseIsNotBelieved() {
+    issuer.name = "https://other";
+    OpenIdTokens deceived = OpenIdTokens.open(issuer.options(), nanos::get);
+    deceived.settled().join();
+    assertThrows(
+        java.util.NoSuchElementException.class,
+        () -> deceived.verify(issuer.token("ann"), System.currentTimeMillis()).orElseThrow());
+  }
+
+  @Test
+  void keysAreFetchedOverTlsOnly() {
+    OpenIdOptions options = issuer.options();
+    OpenIdOptions open =
+        new OpenIdOptions(
+            URI.create("http://issuer.example"),
+            options.clientId(),
+            options.userClaim(),
+            options.userPrefix(),
+            options.groupsClaim(),
+            options.roleByGroup(),
+            options.authority());
+    StartupException refusal =
+        assertThrows(StartupException.class, () -> OpenIdTokens.open(open, nanos::get));
+    assertTrue(refusal.getMessage().contains("https://"), refusal::getMessage);
+  }
+}

@@ -1,0 +1,110 @@
+package io.holdfast.server.token;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.AlgorithmIdentifiers;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.keys.EllipticCurves;
+import org.jose4j.lang.JoseException;
+
+/** An issuer of OpenID Connect tokens on loopback, whose keys a test changes. */
+public final class TestIssuer implements AutoCloseable {
+  static final String CLIENT = "holdfast";
+
+  private final HttpServer server;
+  private final AtomicInteger keys = new AtomicInteger();
+  volatile PublicJsonWebKey key;
+  volatile String name;
+  volatile int status = 200;
+
+  /** Begins with one key. */
+  public TestIssuer() throws IOException, JoseException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    name = "http://127.0.0.1:" + server.getAddress().getPort();
+    changeKey();
+    serve(
+        "/.well-known/openid-configuration",
+        () -> "{\"issuer\":\"" + name + "\",\"jwks_uri\":\"" + address() + "/keys\"}");
+    serve("/keys", () -> new JsonWebKeySet(key).toJson());
+    server.start();
+  }
+
+  private interface Page {
+    String text();
+  }
+
+  private void serve(String path, Page page) {
+    server.createContext(
+        path,
+        exchange -> {
+          byte[] text = page.text().getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(status, text.length);
+          try (OutputStream body = exchange.getResponseBody()) {
+            body.write(text);
+          }
+        });
+  }
+
+  URI address() {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+  }
+
+  /** Signs with another key from now on, and offers only that. */
+  void changeKey() throws JoseException {
+    key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+    key.setKeyId("key" + keys.incrementAndGet());
+  }
+
+  /** For a store that gives members of a group {@code team} a role {@code shop}. */
+  public OpenIdOptions options() {
+    return new OpenIdOptions(
+        address(),
+        CLIENT,
+        "sub",
+        "oidc:",
+        "realm.groups",
+        Map.of("team", "shop", "admins", "root"),
+        Optional.empty());
+  }
+
+  /** A good token for an hour. */
+  public String token(String user, String... groups) throws JoseException {
+    return token(user, List.of(groups), claims -> {});
+  }
+
+  String token(String user, List<String> groups, Consumer<JwtClaims> change) throws JoseException {
+    JwtClaims claims = new JwtClaims();
+    claims.setIssuer(address().toString());
+    claims.setAudience(CLIENT);
+    claims.setSubject(user);
+    claims.setClaim("realm", Map.of("groups", groups));
+    claims.setExpirationTime(NumericDate.fromSeconds(NumericDate.now().getValue() + 3600));
+    change.accept(claims);
+    JsonWebSignature token = new JsonWebSignature();
+    token.setAlgorithmHeaderValue(AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256);
+    token.setKeyIdHeaderValue(key.getKeyId());
+    token.setKey(key.getPrivateKey());
+    token.setPayload(claims.toJson());
+    return token.getCompactSerialization();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
