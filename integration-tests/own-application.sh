@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Follows docs/own-application.md word by word: installs the library, makes the three applications of that page in a
+# Follows docs/own-application.md word by word: installs the library, makes the four applications of that page in a
 # temporary folder, and sees each follow a key of a real store.
 #
-#   integration-tests/own-application.sh [--repository DIR] [maven] [gradle] [plain]
+#   integration-tests/own-application.sh [--repository DIR] [maven] [gradle] [plain] [plain-gradle]
 #
 #   --repository DIR   the local Maven repository to use, which may be empty (default: your own)
 #
-# Needs a JDK, curl, and gradle for its part. Everything runs on loopback.
+# Needs a JDK, curl, and gradle for its parts. Everything runs on loopback.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -15,12 +15,12 @@ repository=() parts=()
 while [ $# -gt 0 ]; do
   case $1 in
     --repository) repository=("-Dmaven.repo.local=$2"); shift ;;
-    maven | gradle | plain) parts+=("$1") ;;
+    maven | gradle | plain | plain-gradle) parts+=("$1") ;;
     *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
   shift
 done
-[ "${#parts[@]}" -gt 0 ] || parts=(maven gradle plain)
+[ "${#parts[@]}" -gt 0 ] || parts=(maven gradle plain plain-gradle)
 
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-own.XXXXXX")
 started=()
@@ -68,6 +68,12 @@ serve() { # serve JAR
   follows curl -s "127.0.0.1:$port" || { cat "$work/application.log"; return 1; }
 }
 
+run_plain() { # run_plain COMMAND...
+  HOLDFAST_CONFIG_URL="etcd://127.0.0.1:$store" HOLDFAST_CONFIG_APPLICATION=shop "$@" >"$work/$part.log" 2>&1 &
+  started+=($!)
+  follows tail -n 1 "$work/$part.log" || { cat "$work/$part.log"; return 1; }
+}
+
 (cd "$root" && ./mvnw -B -ntp -q install -DskipTests "${repository[@]}" -pl bom,config-source -am)
 "$root/holdfast" server --version >/dev/null # builds it
 store=$(free_port) peer=$(free_port)
@@ -80,8 +86,9 @@ expect true sh -c "curl -s 127.0.0.1:$store/health | grep -o true"
 
 for part in "${parts[@]}"; do
   echo "$part:"
-  shop=$work/$part/shop
+  shop=$work/$part/shop plain=$work/$part/plain
   write_files "$shop"
+  mv "$shop/plain" "$plain"
   case $part in
     maven)
       "$root/mvnw" -B -ntp -q -f "$shop" package "${repository[@]}"
@@ -92,12 +99,12 @@ for part in "${parts[@]}"; do
       serve "$shop/build/quarkus-app/quarkus-run.jar"
       ;;
     plain)
-      "$root/mvnw" -B -ntp -q -f "$shop" package "${repository[@]}"
-      library=$(find "$shop/target/quarkus-app/lib" -name '*.jar' | paste -sd:)
-      java -Dholdfast.config.url="etcd://127.0.0.1:$store" -Dholdfast.config.application=shop \
-        -cp "$shop/target/classes:$library" com.example.Plain >"$work/plain.log" 2>&1 &
-      started+=($!)
-      follows tail -n 1 "$work/plain.log"
+      "$root/mvnw" -B -ntp -q -f "$plain" compile dependency:copy-dependencies "${repository[@]}"
+      run_plain java -cp "$plain/target/classes:$plain/target/dependency/*" com.example.Plain
+      ;;
+    plain-gradle)
+      (cd "$plain" && gradle --no-daemon -q "${repository[@]}" installDist)
+      run_plain "$plain/build/install/plain/bin/plain"
       ;;
   esac
 done
