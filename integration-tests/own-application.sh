@@ -53,9 +53,9 @@ expect() { # expect TEXT COMMAND...
 }
 
 follows() { # follows COMMAND...: it shows the greeting of the store
-  expect hello "$@"
+  expect hello "$@" || return
   "$root/holdfast" put --endpoints "127.0.0.1:$store" config/shop/greeting ahoy >/dev/null
-  expect ahoy "$@"
+  expect ahoy "$@" || return
   "$root/holdfast" del --endpoints "127.0.0.1:$store" config/shop/greeting >/dev/null
 }
 
@@ -69,9 +69,9 @@ serve() { # serve JAR
 }
 
 run_plain() { # run_plain COMMAND...
-  HOLDFAST_CONFIG_URL="etcd://127.0.0.1:$store" HOLDFAST_CONFIG_APPLICATION=shop "$@" >"$work/$part.log" 2>&1 &
+  HOLDFAST_CONFIG_URL="etcd://127.0.0.1:$store" HOLDFAST_CONFIG_APPLICATION=shop "$@" >"$work/$part.out" 2>"$work/$part.log" &
   started+=($!)
-  follows tail -n 1 "$work/$part.log" || { cat "$work/$part.log"; return 1; }
+  follows tail -n 1 "$work/$part.out" || { cat "$work/$part.log"; return 1; }
 }
 
 (cd "$root" && ./mvnw -B -ntp -q install -DskipTests "${repository[@]}" -pl bom,config-source -am)
