@@ -13,6 +13,7 @@ import io.holdfast.server.token.SigningMethod;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,13 +68,15 @@ final class AuthOptionsReader {
       throw values.unusable(
           Flags.OIDC_CLIENT_ID, "with --oidc-issuer-url, say what its tokens are meant for");
     }
-    Map<String, String> roles = new LinkedHashMap<>();
+    Map<String, List<String>> roles = new LinkedHashMap<>();
     for (String pair : values.words(Flags.OIDC_GROUP_ROLES)) {
       int equals = pair.lastIndexOf('=');
       if (equals < 1 || equals == pair.length() - 1) {
         throw values.unusable(Flags.OIDC_GROUP_ROLES, "write GROUP=ROLE, not \"" + pair + "\"");
       }
-      roles.put(pair.substring(0, equals).strip(), pair.substring(equals + 1).strip());
+      roles
+          .computeIfAbsent(pair.substring(0, equals).strip(), group -> new ArrayList<>())
+          .add(pair.substring(equals + 1).strip());
     }
     String authority = values.text(Flags.OIDC_CA_FILE);
     try {

@@ -2,10 +2,8 @@ package io.holdfast.server.token;
 
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.tls.PemFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Redirect;
@@ -24,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jose4j.json.JsonUtil;
@@ -42,6 +41,7 @@ final class OpenIdKeys {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
   private static final int BYTES_MAX = 1 << 20;
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
   private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
   private final URI issuer;
@@ -49,7 +49,7 @@ final class OpenIdKeys {
   private final LongSupplier nanoTime;
   private volatile List<JsonWebKey> keys = List.of();
   private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
-  private long askedAtNanos;
+  private volatile long askedAtNanos;
 
   private OpenIdKeys(URI issuer, HttpClient client, LongSupplier nanoTime) {
     this.issuer = issuer;
@@ -79,7 +79,7 @@ final class OpenIdKeys {
   }
 
   /** Whoever listens on the way could bring keys of their own. */
-  private static Optional<String> requireSecure(URI address) {
+  static Optional<String> requireSecure(URI address) {
     boolean secure = "https".equalsIgnoreCase(address.getScheme());
     boolean here = "http".equalsIgnoreCase(address.getScheme()) && isLoopback(address.getHost());
     return secure && address.getHost() != null || here
@@ -87,13 +87,9 @@ final class OpenIdKeys {
         : Optional.of("it has to begin with https://");
   }
 
-  /** Without asking for a name. */
+  /** By the text alone: what a name resolves to may change. */
   private static boolean isLoopback(String host) {
-    return host != null
-        && (host.equals("localhost")
-            || host.startsWith("127.")
-            || host.equals("[" + InetAddress.getLoopbackAddress().getHostAddress() + "]")
-            || host.equals("[::1]"));
+    return host != null && LOOPBACK.matcher(host).matches();
   }
 
   private static SSLContext trusting(Path file) {
@@ -117,14 +113,10 @@ final class OpenIdKeys {
 
   /** What is known now. */
   List<JsonWebKey> known() {
-    if (nanoTime.getAsLong() - askedAt() > AGE_NANOS_MAX) {
+    if (nanoTime.getAsLong() - askedAtNanos > AGE_NANOS_MAX) {
       refresh();
     }
     return keys;
-  }
-
-  private synchronized long askedAt() {
-    return askedAtNanos;
   }
 
   /** Completes when no keys are being fetched; never fails. */
@@ -146,26 +138,34 @@ final class OpenIdKeys {
     return !fetching.isDone();
   }
 
+  /** The timeout of a request ends with the headers; this one covers the body too. */
   private CompletableFuture<String> get(URI address) {
-    HttpRequest request = HttpRequest.newBuilder(address).timeout(PATIENCE).build();
-    return client
-        .sendAsync(request, BodyHandlers.ofInputStream())
-        .thenApply(answer -> text(address, answer));
-  }
-
-  private static String text(URI address, HttpResponse<InputStream> answer) {
-    try (InputStream body = answer.body()) {
-      if (answer.statusCode() != 200) {
-        throw new IllegalStateException(address + " answers with status " + answer.statusCode());
-      }
-      byte[] text = body.readNBytes(BYTES_MAX + 1);
-      if (text.length > BYTES_MAX) {
-        throw new IllegalStateException(address + " answers with more than a megabyte");
-      }
-      return new String(text, StandardCharsets.UTF_8);
-    } catch (IOException brokenOff) {
-      throw new UncheckedIOException(brokenOff);
-    }
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    CompletableFuture<String> text = new CompletableFuture<>();
+    CompletableFuture<HttpResponse<Void>> exchange =
+        client.sendAsync(
+            HttpRequest.newBuilder(address).build(),
+            BodyHandlers.ofByteArrayConsumer(
+                part -> {
+                  part.ifPresent(body::writeBytes);
+                  if (body.size() > BYTES_MAX) {
+                    text.completeExceptionally(
+                        new IOException(address + " answers with more than a megabyte"));
+                  }
+                }));
+    exchange.whenComplete(
+        (answer, failure) -> {
+          if (failure != null) {
+            text.completeExceptionally(failure);
+          } else if (answer.statusCode() != 200) {
+            text.completeExceptionally(
+                new IOException(address + " answers with status " + answer.statusCode()));
+          } else {
+            text.complete(body.toString(StandardCharsets.UTF_8));
+          }
+        });
+    return text.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((read, failure) -> exchange.cancel(true));
   }
 
   private URI addressOfKeys(String configuration) {

@@ -2,6 +2,7 @@ package io.holdfast.server.token;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param userPrefix stands before that name here, so that nobody outside is taken for a user of the
  *     store
  * @param groupsClaim says which groups the user belongs to
- * @param roleByGroup what a group may do; others give nothing
+ * @param rolesByGroup what a group may do; others give nothing
  * @param authority whose certificate the issuer shows; empty for those that the JVM trusts
  */
 public record OpenIdOptions(
@@ -23,5 +24,5 @@ public record OpenIdOptions(
     String userClaim,
     String userPrefix,
     String groupsClaim,
-    Map<String, String> roleByGroup,
+    Map<String, List<String>> rolesByGroup,
     Optional<Path> authority) {}

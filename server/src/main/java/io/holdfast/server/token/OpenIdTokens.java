@@ -1,13 +1,15 @@
 package io.holdfast.server.token;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
+import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
@@ -58,7 +60,15 @@ public final class OpenIdTokens {
 
   private final OpenIdOptions options;
   private final OpenIdKeys keys;
-  private final VerifiedTokens<OutsideUser> known = new VerifiedTokens<>(KNOWN_MAX);
+  private final VerifiedTokens<Verified> known = new VerifiedTokens<>(KNOWN_MAX);
+
+  /** Counts only while the issuer's keys are these: a key that is withdrawn ends its tokens. */
+  private record Verified(OutsideUser user, List<JsonWebKey> keys) implements Lasting {
+    @Override
+    public long endMillis() {
+      return user.endMillis();
+    }
+  }
 
   private OpenIdTokens(OpenIdOptions options, OpenIdKeys keys) {
     this.options = options;
@@ -96,7 +106,13 @@ public final class OpenIdTokens {
 
   /** Whom a token names that was verified before. Cheap. */
   public Optional<OutsideUser> known(String token, long nowMillis) {
-    return mayBeOne(token) ? known.find(token, nowMillis) : Optional.empty();
+    if (!mayBeOne(token)) {
+      return Optional.empty();
+    }
+    return known
+        .find(token, nowMillis)
+        .filter(verified -> verified.keys().equals(keys.known()))
+        .map(Verified::user);
   }
 
   /** Simple tokens have one dot, and are not looked at twice. */
@@ -110,9 +126,10 @@ public final class OpenIdTokens {
     if (before.isPresent() || !mayBeOne(token)) {
       return before;
     }
+    List<JsonWebKey> present = keys.known();
     JwtConsumer rules =
         new JwtConsumerBuilder()
-            .setVerificationKeyResolver(new JwksVerificationKeyResolver(keys.known()))
+            .setVerificationKeyResolver(new JwksVerificationKeyResolver(present))
             .setJwsAlgorithmConstraints(METHODS)
             .setExpectedIssuer(options.issuer().toString())
             .setExpectedAudience(options.clientId())
@@ -122,7 +139,7 @@ public final class OpenIdTokens {
             .build();
     try {
       Optional<OutsideUser> user = user(rules.processToClaims(token));
-      user.ifPresent(verified -> known.add(token, verified));
+      user.ifPresent(verified -> known.add(token, new Verified(verified, present)));
       return user;
     } catch (InvalidJwtException | MalformedClaimException refused) {
       return Optional.empty();
@@ -159,21 +176,25 @@ public final class OpenIdTokens {
 
   private Optional<OutsideUser> user(JwtClaims claims) throws MalformedClaimException {
     Object name = claim(claims.getClaimsMap(), options.userClaim());
-    if (!(name instanceof String text) || text.isBlank()) {
+    if (!(name instanceof String text) || text.isBlank() || isUnverifiedAddress(claims)) {
       return Optional.empty();
     }
-    List<String> roles = new ArrayList<>();
+    Set<String> roles = new TreeSet<>();
     for (Object group : list(claim(claims.getClaimsMap(), options.groupsClaim()))) {
-      String role = options.roleByGroup().get(String.valueOf(group));
-      if (role != null && !roles.contains(role)) {
-        roles.add(role);
-      }
+      roles.addAll(options.rolesByGroup().getOrDefault(String.valueOf(group), List.of()));
     }
     return Optional.of(
         new OutsideUser(
             named(text),
-            roles.stream().sorted().toList(),
+            List.copyOf(roles),
             claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L));
+  }
+
+  /** Issuers let people enter any address, and say beside it whether it is theirs. */
+  private boolean isUnverifiedAddress(JwtClaims claims) {
+    return options.userClaim().equals("email")
+        && claims.hasClaim("email_verified")
+        && !Boolean.parseBoolean(claims.getClaimValueAsString("email_verified"));
   }
 
   /** The claim of that name, or the one that the name's parts lead to. */

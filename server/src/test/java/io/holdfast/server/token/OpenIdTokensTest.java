@@ -57,6 +57,9 @@ class OpenIdTokensTest {
     OutsideUser ann = verify(token).orElseThrow();
     assertEquals("oidc:ann", ann.name());
     assertEquals(List.of("shop"), ann.roles());
+    assertEquals(
+        List.of("audit", "shop"),
+        verify(issuer.token("cy", "leads", "team")).orElseThrow().roles());
     assertEquals(List.of(), verify(issuer.token("bob")).orElseThrow().roles());
   }
 
@@ -123,6 +126,43 @@ class OpenIdTokensTest {
     tokens.settled().join();
     assertFalse(tokens.isAhead(token));
     assertTrue(verify(token).isPresent());
+    assertFalse(verify(old).isPresent(), "its key is withdrawn");
+  }
+
+  @Test
+  void anAnswerThatStallsIsGivenUp() throws Exception {
+    issuer.changeKey();
+    String token = issuer.token("ann");
+    for (boolean stalls : List.of(true, false)) {
+      issuer.stallsAfterHeaders = stalls;
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
+      tokens.isAhead(token);
+      tokens.settled().get();
+      assertEquals(!stalls, verify(token).isPresent());
+    }
+  }
+
+  @Test
+  void anAddressThatIsNotVerifiedNamesNobody() throws Exception {
+    tokens = OpenIdTokens.open(issuer.options("email"), nanos::get);
+    tokens.settled().get();
+    for (boolean verified : List.of(true, false)) {
+      String token =
+          issuer.token(
+              "ann",
+              List.of(),
+              claims -> {
+                claims.setClaim("email", "ann@shop.example");
+                claims.setClaim("email_verified", verified);
+              });
+      assertEquals(verified, verify(token).isPresent());
+    }
+  }
+
+  @Test
+  void aNameThatBeginsLikeLoopbackIsNone() {
+    assertTrue(OpenIdKeys.requireSecure(URI.create("http://127.0.0.1.example")).isPresent());
+    assertTrue(OpenIdKeys.requireSecure(URI.create("http://127.0.0.1:8080")).isEmpty());
   }
 
   @Test
@@ -154,7 +194,7 @@ class OpenIdTokensTest {
             options.userClaim(),
             options.userPrefix(),
             options.groupsClaim(),
-            options.roleByGroup(),
+            options.rolesByGroup(),
             options.authority());
     StartupException refusal =
         assertThrows(StartupException.class, () -> OpenIdTokens.open(open, nanos::get));

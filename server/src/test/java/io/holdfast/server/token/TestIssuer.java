@@ -31,6 +31,7 @@ public final class TestIssuer implements AutoCloseable {
   volatile PublicJsonWebKey key;
   volatile String name;
   volatile int status = 200;
+  volatile boolean stallsAfterHeaders;
 
   /** Begins with one key. */
   public TestIssuer() throws IOException, JoseException {
@@ -54,6 +55,10 @@ public final class TestIssuer implements AutoCloseable {
         exchange -> {
           byte[] text = page.text().getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, text.length);
+          if (stallsAfterHeaders) {
+            exchange.getResponseBody().flush();
+            return;
+          }
           try (OutputStream body = exchange.getResponseBody()) {
             body.write(text);
           }
@@ -72,13 +77,18 @@ public final class TestIssuer implements AutoCloseable {
 
   /** For a store that gives members of a group {@code team} a role {@code shop}. */
   public OpenIdOptions options() {
+    return options("sub");
+  }
+
+  OpenIdOptions options(String userClaim) {
     return new OpenIdOptions(
         address(),
         CLIENT,
-        "sub",
+        userClaim,
         "oidc:",
         "realm.groups",
-        Map.of("team", "shop", "admins", "root"),
+        Map.of(
+            "team", List.of("shop"), "admins", List.of("root"), "leads", List.of("shop", "audit")),
         Optional.empty());
   }
 

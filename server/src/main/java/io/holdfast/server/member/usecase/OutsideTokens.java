@@ -8,9 +8,13 @@ import io.holdfast.server.token.OpenIdTokens;
 import io.holdfast.server.token.OutsideUser;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** Takes the tokens of an issuer outside beside the store's own. */
 final class OutsideTokens implements Tokens {
+  /** An issuer that hangs holds calls up no longer than this. */
+  private static final long WAIT_SECONDS_MAX = 3;
+
   private final MemberContext member;
   private final OpenIdTokens outside;
   private final Tokens own;
@@ -60,6 +64,6 @@ final class OutsideTokens implements Tokens {
 
   @Override
   public CompletionStage<Void> settled() {
-    return outside.settled();
+    return outside.settled().copy().completeOnTimeout(null, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
   }
 }
