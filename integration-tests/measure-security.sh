@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
-# Measures what it costs to guard a store: puts on three members that serve anybody, and on three with mutual TLS
-# between all, users and roles, by turns in one run. Prints both rates and their ratio.
+# Measures what it costs to guard a store: puts on three members with mutual TLS between all, users and roles, and on
+# three that serve anybody, in alternating windows of one warm client. Then what a tenant in a tight loop costs its neighbour.
 #
-#   integration-tests/measure-security.sh [ROUNDS]
+#   integration-tests/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-rounds=${1:-3}
-seconds=8 warm_up=12
+windows=${1:-5} warm_up=${2:-60}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-security.XXXXXX")
 members=()
 cleanup() {
-  for pid in "${members[@]}"; do kill "$pid" 2>/dev/null || true; done
+  for pid in "${members[@]}"; do { kill "$pid" && kill -CONT "$pid"; } 2>/dev/null || true; done
   wait 2>/dev/null || true
   rm -rf "$work"
 }
@@ -44,10 +43,10 @@ await_health() {
   exit 1
 }
 
-# rate OPTIONS...: puts per second
-rate() {
-  "$root/holdfast" bench put --clients 64 --conns 9 --json --windows 1 --seconds "$seconds" --warm-up "$warm_up" "$@" |
-    sed -E 's/.*"perSecond":([0-9]+).*/\1/'
+# neighbour: the p99 of its puts, in milliseconds
+neighbour() {
+  "$root/holdfast" bench put --endpoints "$open" --prefix neighbour/ --clients 4 --conns 3 --json --windows 1 --seconds 3 --warm-up 2 |
+    sed -E 's/.*"p99Millis":([0-9.]+).*/\1/'
 }
 
 median() {
@@ -63,11 +62,11 @@ start_cluster guarded https 25700 \
   --peer-cert-file "$certificates/member.pem" --peer-key-file "$certificates/member.key" \
   --peer-trusted-ca-file "$certificates/ca.pem" --peer-client-cert-auth
 
-open=(--endpoints 127.0.0.1:25500,127.0.0.1:25501,127.0.0.1:25502)
+open=http://127.0.0.1:25500,http://127.0.0.1:25501,http://127.0.0.1:25502
 guarded=(--endpoints https://127.0.0.1:25700,https://127.0.0.1:25701,https://127.0.0.1:25702 --cacert "$certificates/ca.pem")
 as_root=("${guarded[@]}" --cert "$certificates/root.pem" --key "$certificates/root.key")
 as_writer=("${guarded[@]}" --cert "$certificates/writer.pem" --key "$certificates/writer.key")
-await_health "${open[@]}"
+await_health --endpoints "$open"
 await_health "${as_root[@]}"
 
 administer() {
@@ -81,13 +80,27 @@ administer user add writer --no-password
 administer user grant-role writer writer
 administer auth enable
 
-without=() with=()
-for ((round = 0; round < rounds; round++)); do
-  without+=("$(rate "${open[@]}")")
-  with+=("$(rate "${as_writer[@]}")")
+"$root/holdfast" bench put --clients 64 --conns 9 --windows "$windows" --seconds 4 --warm-up "$warm_up" \
+  --name guarded "${as_writer[@]}" --pids "${members[3]},${members[4]},${members[5]}" \
+  --against-name open --against "$open" --against-pids "${members[0]},${members[1]},${members[2]}"
+
+# Its own compiler would take the processors from the members.
+export HOLDFAST_OPTS=-XX:TieredStopAtLevel=1
+"$root/holdfast" tenant set noisy --prefix noisy/ --owner noisy --requests-per-second 100 --endpoints "$open" >/dev/null
+"$root/holdfast" bench put --endpoints "$open" --prefix noisy/ --clients 64 --conns 9 --windows 1 --seconds 3600 >"$work/noisy.log" 2>&1 &
+noisy=$!
+members+=("$noisy")
+sleep 5
+alone=() beside=()
+for ((window = 0; window < windows; window++)); do
+  kill -STOP "$noisy"
+  alone+=("$(neighbour)")
+  kill -CONT "$noisy"
+  beside+=("$(neighbour)")
 done
-echo "puts per second of 64 clients on 3 members, $rounds times by turns, $(nproc) cores:"
-echo "  for anybody:                   ${without[*]}"
-echo "  mutual TLS, users and roles:   ${with[*]}"
-awk -v with="$(median "${with[@]}")" -v without="$(median "${without[@]}")" \
-  'BEGIN { printf "  ratio of the medians:          %.2f\n", with / without }'
+echo "p99 in ms of a neighbour's puts, 4 clients, by turns:"
+echo "  alone:                                  ${alone[*]}"
+echo "  beside 64 clients beyond their quota:   ${beside[*]}"
+awk -v beside="$(median "${beside[@]}")" -v alone="$(median "${alone[@]}")" \
+  'BEGIN { printf "  ratio of the medians:                   %.2f\n", beside / alone }'
+curl -s 127.0.0.1:25500/metrics | grep '^holdfast_tenant_re'

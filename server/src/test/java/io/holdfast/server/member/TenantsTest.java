@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
@@ -20,6 +21,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
+import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.TenantFigures;
 import io.holdfast.server.watch.WatchMessage;
 import io.holdfast.server.watch.WatchRequest;
@@ -72,6 +74,7 @@ class TenantsTest {
     put("shop/a");
     put("shop/b");
     expect(figures -> figures.keys() == 2);
+    put("shop/b");
     refused(EtcdError.QUOTA_OF_KEYS, () -> put("shop/c"));
     refused(
         EtcdError.QUOTA_OF_KEYS,
@@ -99,6 +102,10 @@ class TenantsTest {
     put("shop/long/name");
     expect(figures -> figures.bytes() == "shop/long/name".length() + 1);
     refused(EtcdError.QUOTA_OF_BYTES, () -> put("shop/a"));
+    put("shop/long/name");
+    refused(
+        EtcdError.QUOTA_OF_BYTES,
+        () -> await(member.keyValues().put(Command.Put.of(Key.of("shop/long/name"), bytes("12")))));
     put("other/long/name");
   }
 
@@ -139,6 +146,26 @@ class TenantsTest {
     await(member.leases().as(ann).grant(9, 600));
   }
 
+  @Test
+  void strangersUseUpNothing() throws Exception {
+    set(new TenantQuotas(0, 0, 0, 0, 1), 0);
+    await(member.auth().roleAdd(nobody, "other"));
+    addUser("stranger", "other");
+    addUser("root", "root");
+    await(member.auth().enable(nobody));
+    KeyValueService stranger = member.keyValues().as(member.auth().certified("stranger"));
+    RangeQuery query = RangeQuery.of(KeyRange.prefix("shop/"));
+    Command.Txn reading =
+        new Command.Txn(List.of(), List.of(new Operation.Range(query, false)), List.of());
+    for (int number = 0; number < 3; number++) {
+      refused(EtcdError.PERMISSION_DENIED, () -> await(stranger.range(query, false)));
+      refused(EtcdError.PERMISSION_DENIED, () -> await(stranger.txn(reading)));
+    }
+    Caller root = member.auth().certified("root");
+    await(member.keyValues().as(root).range(query, false));
+    assertEquals(1, await(member.tenants().list(root)).body().get(0).requestsTotal());
+  }
+
   private void addUser(String name, String role) throws Exception {
     await(member.auth().userAdd(nobody, name, "password", false));
     await(member.auth().userGrantRole(nobody, name, role));
@@ -148,7 +175,7 @@ class TenantsTest {
   void whoeverAsksTooOftenIsRefused() throws Exception {
     set(new TenantQuotas(0, 0, 0, 0, 5), 0);
     int refusals = 0;
-    for (int number = 0; number < 50; number++) {
+    for (int number = 0; number < 50 && refusals < 3; number++) {
       put("other/a");
       try {
         put("shop/a");

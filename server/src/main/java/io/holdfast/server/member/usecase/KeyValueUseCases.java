@@ -69,9 +69,9 @@ public final class KeyValueUseCases implements KeyValueService {
   public CompletionStage<Response<RangeResult>> range(RangeQuery query, boolean serializable) {
     try {
       RequestRules.checkRange(query);
-      tenants.admitRequest(query.range());
+      tenants.admitRead(caller, query.range());
     } catch (StoreException e) {
-      return CompletableFuture.failedStage(e);
+      return tenants.refuse(e);
     }
     return reads.read(
         !serializable,
@@ -117,9 +117,9 @@ public final class KeyValueUseCases implements KeyValueService {
       return write(txn, CommandResult.Txn.class::cast);
     }
     try {
-      tenants.admit(txn);
+      tenants.admit(caller, txn);
     } catch (StoreException e) {
-      return CompletableFuture.failedStage(e);
+      return tenants.refuse(e);
     }
     return reads.read(
         !txn.isSerializable(),
@@ -150,7 +150,7 @@ public final class KeyValueUseCases implements KeyValueService {
       // Guests are refused by the other one.
       if (refusal.error() != EtcdError.PERMISSION_DENIED
           && refusal.error() != EtcdError.USER_NAME_IS_EMPTY) {
-        return CompletableFuture.failedStage(refusal);
+        return tenants.refuse(refusal);
       }
       return reads.confirm().thenCompose(index -> propose(command, result));
     }
@@ -160,7 +160,7 @@ public final class KeyValueUseCases implements KeyValueService {
       Command command, Function<CommandResult, T> result) {
     checkPermitted(command);
     checkIntact();
-    tenants.admit(command);
+    tenants.admit(caller, command);
     return tenants.hasDefaultTtl(command)
         ? new DefaultTtl(member, commands)
             .applied(caller, command)

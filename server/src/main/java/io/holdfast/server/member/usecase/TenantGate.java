@@ -3,6 +3,8 @@ package io.holdfast.server.member.usecase;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.Tenants;
@@ -16,12 +18,16 @@ import io.holdfast.server.mvcc.EventType;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.service.TenantFigures;
 import io.holdfast.server.watch.WatcherObserver;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +44,7 @@ final class TenantGate implements AppliedListener, WatcherObserver {
 
   private final MemberContext member;
   private final Lessor lessor;
+  private final LateRefusals refusals;
   private final Executor workers;
   private final Map<String, TenantUsage> usages = new ConcurrentHashMap<>();
 
@@ -47,7 +54,8 @@ final class TenantGate implements AppliedListener, WatcherObserver {
   /**
    * @param workers count what a tenant has when it is new here
    */
-  TenantGate(MemberContext member, Lessor lessor, Executor workers) {
+  TenantGate(MemberContext member, Lessor lessor, LateRefusals refusals, Executor workers) {
+    this.refusals = refusals;
     this.member = member;
     this.lessor = lessor;
     this.workers = workers;
@@ -61,16 +69,28 @@ final class TenantGate implements AppliedListener, WatcherObserver {
     return usages.computeIfAbsent(tenant.name(), name -> new TenantUsage());
   }
 
+  /** The answer to a call that was refused here or before; see {@link LateRefusals}. */
+  <T> CompletionStage<T> refuse(StoreException refusal) {
+    return refusals.tell(refusal);
+  }
+
   /**
-   * Counts a request about some keys.
+   * Counts a read. Rights are judged later; strangers must not use up a tenant's quota meanwhile.
    *
    * @throws StoreException QUOTA_OF_REQUESTS
    */
-  void admitRequest(KeyRange keys) {
-    Tenants tenants = tenants();
-    if (!tenants.isEmpty()) {
-      tenants.ownerOf(keys).ifPresent(this::admitRequest);
+  void admitRead(Caller caller, KeyRange keys) {
+    if (!tenants().isEmpty()) {
+      readableOwner(caller, keys).ifPresent(this::admitRequest);
     }
+  }
+
+  private Optional<Tenant> readableOwner(Caller caller, KeyRange keys) {
+    AuthState auth = member.applier().auth();
+    return tenants()
+        .ownerOf(keys)
+        .filter(
+            tenant -> auth.isUnrestricted(caller) || auth.allows(caller, keys, AccessKind.READ));
   }
 
   private void admitRequest(Tenant tenant) {
@@ -90,16 +110,15 @@ final class TenantGate implements AppliedListener, WatcherObserver {
    *
    * @throws StoreException QUOTA_OF_REQUESTS, QUOTA_OF_KEYS, QUOTA_OF_BYTES
    */
-  void admit(Command command) {
-    Tenants tenants = tenants();
-    if (tenants.isEmpty() || !(command instanceof Operation operation)) {
+  void admit(Caller caller, Command command) {
+    if (tenants().isEmpty() || !(command instanceof Operation operation)) {
       return;
     }
-    Map<String, Tenant> asked = new LinkedHashMap<>();
-    Map<String, Tenant> written = new LinkedHashMap<>();
-    collect(operation, tenants, asked, written);
-    asked.values().forEach(this::admitRequest);
-    written.values().forEach(this::checkRoom);
+    Set<Tenant> asked = new LinkedHashSet<>();
+    List<Command.Put> puts = new ArrayList<>();
+    collect(caller, operation, asked, puts);
+    asked.forEach(this::admitRequest);
+    puts.forEach(put -> ownerOf(put).ifPresent(tenant -> checkRoom(tenant, put)));
   }
 
   /** Whether a command may put keys of tenants who let keys live for a time only. */
@@ -107,37 +126,39 @@ final class TenantGate implements AppliedListener, WatcherObserver {
     return command instanceof Operation && tenants().hasDefaultTtl();
   }
 
-  private static void collect(
-      Operation operation,
-      Tenants tenants,
-      Map<String, Tenant> asked,
-      Map<String, Tenant> written) {
+  private Optional<Tenant> ownerOf(Command.Put put) {
+    return tenants().ownerOf(KeyRange.single(put.key()));
+  }
+
+  private void collect(
+      Caller caller, Operation operation, Set<Tenant> asked, List<Command.Put> puts) {
     if (operation instanceof Command.Put put) {
-      tenants
-          .ownerOf(KeyRange.single(put.key()))
-          .ifPresent(
-              tenant -> {
-                asked.put(tenant.name(), tenant);
-                written.put(tenant.name(), tenant);
-              });
+      ownerOf(put).ifPresent(asked::add);
+      puts.add(put);
     } else if (operation instanceof Command.DeleteRange delete) {
-      tenants.ownerOf(delete.range()).ifPresent(tenant -> asked.put(tenant.name(), tenant));
+      tenants().ownerOf(delete.range()).ifPresent(asked::add);
     } else if (operation instanceof Operation.Range range) {
-      tenants.ownerOf(range.query().range()).ifPresent(tenant -> asked.put(tenant.name(), tenant));
+      readableOwner(caller, range.query().range()).ifPresent(asked::add);
     } else if (operation instanceof Command.Txn txn) {
-      txn.success().forEach(inner -> collect(inner, tenants, asked, written));
-      txn.failure().forEach(inner -> collect(inner, tenants, asked, written));
+      txn.success().forEach(inner -> collect(caller, inner, asked, puts));
+      txn.failure().forEach(inner -> collect(caller, inner, asked, puts));
     }
   }
 
-  private void checkRoom(Tenant tenant) {
+  /** A tenant that is full can still change its values, as long as it does not grow by that. */
+  private void checkRoom(Tenant tenant, Command.Put put) {
     TenantUsage usage = usage(tenant);
-    long keysMax = tenant.quotas().keys();
-    long bytesMax = tenant.quotas().bytes();
-    if (keysMax > 0 && usage.keys() >= keysMax) {
+    boolean keysUsedUp = tenant.quotas().keys() > 0 && usage.keys() >= tenant.quotas().keys();
+    boolean bytesUsedUp = tenant.quotas().bytes() > 0 && usage.bytes() >= tenant.quotas().bytes();
+    if (!keysUsedUp && !bytesUsedUp) {
+      return;
+    }
+    List<KeyValue> present =
+        member.store().range(RangeQuery.of(KeyRange.single(put.key()))).keyValues();
+    if (keysUsedUp && present.isEmpty()) {
       throw refusal(usage, EtcdError.QUOTA_OF_KEYS);
     }
-    if (bytesMax > 0 && usage.bytes() >= bytesMax) {
+    if (bytesUsedUp && (present.isEmpty() || put.value().length > present.get(0).value().length)) {
       throw refusal(usage, EtcdError.QUOTA_OF_BYTES);
     }
   }

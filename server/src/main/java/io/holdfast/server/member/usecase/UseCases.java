@@ -130,6 +130,7 @@ public final class UseCases {
         new TenantGate(
             member,
             replica.lessor(),
+            new LateRefusals(replica.timer(), member.environment().random()),
             resources.ended(
                 member
                     .environment()
