@@ -51,12 +51,31 @@ public final class RequestRules {
    * DUPLICATE_KEY.
    *
    * @param operationsMax the length allowed for each of the three lists; a nested transaction is
-   *     allowed what its parent leaves
+   *     allowed what its parent leaves, and all together the square of it or of the default
    */
   public static void checkTxn(Command.Txn txn, int operationsMax) {
     checkShape(txn, operationsMax, TXN_NESTING_MAX);
+    long side = Math.max(operationsMax, TXN_OPERATIONS_MAX);
+    if (cost(txn) > side * side) {
+      throw EtcdError.TOO_MANY_OPERATIONS.asException();
+    }
     Writes.of(txn.success());
     Writes.of(txn.failure());
+  }
+
+  /** The most comparisons and operations that can be executed, at all depths together. */
+  private static long cost(Command.Txn txn) {
+    return txn.compares().size() + Math.max(cost(txn.success()), cost(txn.failure()));
+  }
+
+  private static long cost(List<Operation> branch) {
+    long cost = branch.size();
+    for (Operation operation : branch) {
+      if (operation instanceof Command.Txn nested) {
+        cost += cost(nested);
+      }
+    }
+    return cost;
   }
 
   /**

@@ -48,6 +48,9 @@ final class PeerServer {
   private static final long KEEPALIVE_SECONDS_MIN = 5;
   private static final int CALLS_PER_CONNECTION_MAX = 1024;
 
+  private static final int RESETS_PER_WINDOW_MAX = 10_000;
+  private static final int RESET_WINDOW_SECONDS = 10;
+  private static final int GREETING_SECONDS_MAX = 10;
   private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
   private final PeerTransportConfig config;
@@ -99,6 +102,8 @@ final class PeerServer {
             .maxInboundMessageSize(config.frameBytesMax())
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+            .maxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS)
+            .handshakeTimeout(GREETING_SECONDS_MAX, TimeUnit.SECONDS)
             .permitKeepAliveTime(KEEPALIVE_SECONDS_MIN, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .addStreamTracerFactory(counting())

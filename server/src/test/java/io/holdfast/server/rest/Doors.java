@@ -97,6 +97,13 @@ final class Doors {
     }
   }
 
+  /** What gRPC and JSON say to the same request: their first message, or their refusal. */
+  List<String> answers(String path, String request, String token) throws Exception {
+    return List.of(
+        byGrpcOf(messages(GatewayRoutes.current().get(path)), request, token),
+        String.join("", http.lines(path, request, 1, headers(token))));
+  }
+
   /** What an address answers. */
   JsonObject get(String path, String token) throws Exception {
     return new JsonObject(http.get(path, headers(token)).body());

@@ -2,6 +2,8 @@ package io.holdfast.server.app.audit;
 
 import io.holdfast.server.app.log.LogRotation;
 import io.holdfast.server.app.log.RotatingFile;
+import io.holdfast.server.disk.Disk;
+import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.audit.AuditPage;
@@ -13,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -63,6 +66,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private record End() implements Work {}
 
   private AuditLog(Path path, LogRotation rotation, Clock clock) throws IOException {
+    if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      // For its owner only: it names keys that not everybody may read.
+      new RealDisk().open(path, Disk.Mode.CREATE).close();
+    }
     this.clock = clock;
     this.file =
         new RotatingFile(path, rotation, clock, tidying, line -> LOGGER.log(Level.WARNING, line));

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -111,7 +113,8 @@ public final class RotatingFile extends OutputStream {
     try {
       sync();
       String time = TIME.format(clock.instant().atZone(zone));
-      Files.move(file, file.resolveSibling(stem + time + suffix));
+      Path aside = Files.move(file, file.resolveSibling(stem + time + suffix));
+      createLike(aside, file);
       open();
       full.close();
       troubled = false;
@@ -123,6 +126,15 @@ public final class RotatingFile extends OutputStream {
       return;
     }
     tidying.execute(this::tidy);
+  }
+
+  /** Nobody may read the new file who could not read the model. */
+  private static void createLike(Path model, Path created) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(model, PosixFileAttributeView.class);
+    if (view != null) {
+      Files.createFile(
+          created, PosixFilePermissions.asFileAttribute(view.readAttributes().permissions()));
+    }
   }
 
   /** A file that was set aside, with the time in its name. */
@@ -194,6 +206,8 @@ public final class RotatingFile extends OutputStream {
 
   private static void compress(Path path) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + COMPRESSED + UNFINISHED);
+    Files.deleteIfExists(unfinished);
+    createLike(path, unfinished);
     try (OutputStream packed = new GZIPOutputStream(Files.newOutputStream(unfinished))) {
       Files.copy(path, packed);
     }
