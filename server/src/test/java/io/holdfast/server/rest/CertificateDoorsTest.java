@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Root's certificate at every door but that of gRPC: a browser or a proxy shows it whoever makes
  * the request, so it must not stand for anybody there.
  */
+@DisplayName("certificate CN through the JSON gateway (CVE-2018-16886)")
 @Tag("unit")
 @Timeout(120)
 class CertificateDoorsTest {

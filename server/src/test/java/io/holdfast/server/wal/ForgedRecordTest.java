@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Records whose checksums are right and whose content is not: each is a refusal, none a surprise.
  */
+@DisplayName("malformed WAL (CVE-2020-15106)")
 @Tag("unit")
 class ForgedRecordTest {
   private static final Path ROOT = Path.of("/simulated");
