@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Builds each package and uses it on a new Debian that has a Java runtime, systemd and no sources: a key is written,
+# the member killed, and the key read again.
+#
+#   integration-tests/packages.sh [archive] [deb] [image] [chart] [kustomize]
+#
+# Needs root, mmdebstrap, systemd-nspawn, podman, iproute2, openssl and python3; for the last two also helm, kubectl and
+# kube-apiserver. The Debian is fetched once, into target/packages/debian. All else runs in namespaces without a way out.
+set -euo pipefail
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+debian=$root/target/packages/debian
+[ $# -gt 0 ] || set -- archive deb image chart kustomize
+
+if [ "$1" != --inside ]; then
+  for kind in "$@"; do
+    case $kind in
+      archive | deb | image | chart | kustomize) ;;
+      *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    esac
+  done
+  "$root/holdfast" --version >/dev/null
+  if [ ! -d "$debian" ]; then
+    rm -rf "$debian.part"
+    mkdir -p "$debian.part"
+    mmdebstrap --quiet --variant=apt --include=openjdk-17-jre-headless,systemd-sysv,passwd bookworm "$debian.part"
+    mv "$debian.part" "$debian"
+  fi
+  work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-packages.XXXXXX")
+  trap 'rm -rf --one-file-system "$work"' EXIT
+  for kind in "$@"; do
+    mkdir "$work/$kind"
+    # Processes, mounts and networks of a try end with it.
+    unshare --net --pid --fork --kill-child --mount-proc "$0" --inside "$kind" "$work" >"$work/log" 2>&1 ||
+      { tail -n 40 "$work/log"; echo "FAILED  $kind"; exit 1; }
+    echo "ok      $kind"
+  done
+  exit
+fi
+
+kind=$2 work=$3
+export HOLDFAST_BUILD=never
+cd "$work/$kind"
+ip link set lo up
+mount -t tmpfs none /run
+mount -t tmpfs none /dev/shm
+
+await() { # await COMMAND...
+  local end=$((SECONDS + 180))
+  until "$@" >/dev/null 2>&1; do
+    [ "$SECONDS" -lt "$end" ] || { echo "never: $*"; "$@"; return; }
+    sleep 0.5
+  done
+}
+
+expect() { # expect PATTERN TEXT
+  grep -qE -- "$1" <<<"$2" || { echo "expected /$1/ in: $2"; return 1; }
+}
+
+main_job() { # main_job FUNCTION-THAT-KILLS-AND-STARTS COMMAND-LINE...
+  local crash=$1
+  shift
+  await "$@" put greeting hello
+  "$crash"
+  await "$@" get greeting
+  expect '^hello$' "$("$@" get greeting --print-value-only)"
+}
+
+. "$root/integration-tests/packages/machine.sh"
+. "$root/integration-tests/packages/containers.sh"
+"try_$kind"

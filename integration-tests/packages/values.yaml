@@ -1,0 +1,31 @@
+# Nearly every value of the chart.
+imagePullSecrets: [{name: pull}]
+flags: {quota-backend-bytes: 4000000000, auto-compaction-retention: 24h}
+storage: {size: 1Gi, className: fast}
+tls:
+  client: {existingSecret: client, requireCertificates: true}
+  peer: {existingSecret: peer}
+auth: {existingSecret: root}
+encryption: {existingSecret: keys}
+podLabels: {team: shop}
+podAnnotations: {note: trial}
+nodeSelector: {disk: fast}
+tolerations: [{key: stores, operator: Exists}]
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: topology.kubernetes.io/zone
+    whenUnsatisfiable: DoNotSchedule
+    labelSelector: {matchLabels: {team: shop}}
+priorityClassName: high
+extraEnv: [{name: ETCD_AUDIT_LOG, value: /audit/audit.log}]
+extraVolumes: [{name: audit, emptyDir: {}}]
+extraVolumeMounts: [{name: audit, mountPath: /audit}]
+extraContainers:
+  - name: audit
+    image: holdfast
+    command: [tail, -F, /audit/audit.log]
+    volumeMounts: [{name: audit, mountPath: /audit}]
+    securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+networkPolicy:
+  enabled: true
+  clientsFrom: [{podSelector: {matchLabels: {team: shop}}}]

@@ -1,0 +1,45 @@
+{{- define "holdfast.name" -}}
+{{- $usual := ternary .Release.Name (printf "%s-holdfast" .Release.Name) (contains "holdfast" .Release.Name) -}}
+{{- /* Kubernetes appends 11 characters to a StatefulSet's name in a label of 63. */ -}}
+{{- default $usual .Values.fullnameOverride | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "holdfast.selector" -}}
+app.kubernetes.io/name: holdfast
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "holdfast.metadata" -}}
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "holdfast.selector" . | nindent 2 }}
+  app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+  app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{- /* What follows a pod's name in its host name. */ -}}
+{{- define "holdfast.domain" -}}
+{{ include "holdfast.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- /* Of tls.client or tls.peer. */ -}}
+{{- define "holdfast.scheme" -}}
+{{ if .existingSecret }}https{{ else }}http{{ end }}
+{{- end -}}
+
+{{- define "holdfast.endpoints" -}}
+{{- range $number := until (int .Values.replicas) -}}
+{{ if $number }},{{ end }}{{ include "holdfast.scheme" $.Values.tls.client }}://{{ include "holdfast.name" $ }}-{{ $number }}.{{ include "holdfast.domain" $ }}:2379
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.members" -}}
+{{- range $number := until (int .Values.replicas) -}}
+{{- $pod := printf "%s-%d" (include "holdfast.name" $) $number -}}
+{{ if $number }},{{ end }}{{ $pod }}={{ include "holdfast.scheme" $.Values.tls.peer }}://{{ $pod }}.{{ include "holdfast.domain" $ }}:2380
+{{- end -}}
+{{- end -}}
+
+{{- define "holdfast.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "holdfast.name" .) "default" .Values.serviceAccount.create) }}
+{{- end -}}

@@ -1,0 +1,27 @@
+{{- if .Values.auth.existingSecret }}
+{{- $secrets := dict "client" .Values.tls.client "auth" .Values.auth }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "holdfast.name" . }}-auth
+  {{- include "holdfast.metadata" . | nindent 2 }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 6
+  template:
+    spec:
+      {{- include "holdfast.pod" . | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: auth
+          {{- include "holdfast.container" . | nindent 10 }}
+          args: [auth, init, --command-timeout=2m, "--new-password-file=/etc/holdfast/auth/{{ .Values.auth.key }}"]
+          env:
+            {{- include "holdfast.clientVariables" . | nindent 12 }}
+          volumeMounts:
+            {{- include "holdfast.mounts" $secrets | nindent 12 }}
+      volumes:
+        {{- include "holdfast.volumes" $secrets | nindent 8 }}
+{{- end }}

@@ -1,0 +1,136 @@
+{{- $name := include "holdfast.name" . }}
+{{- $host := printf "$(POD_NAME).%s" (include "holdfast.domain" .) }}
+{{- $client := include "holdfast.scheme" .Values.tls.client }}
+{{- $peer := include "holdfast.scheme" .Values.tls.peer }}
+{{- $secrets := dict "client" .Values.tls.client "peer" .Values.tls.peer "encryption" .Values.encryption }}
+{{- if and .Values.tls.client.requireCertificates (not .Values.tls.client.existingSecret) }}
+{{- fail "tls.client.requireCertificates needs tls.client.existingSecret" }}
+{{- end }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and .spec.replicas (ne (int .spec.replicas) (int $.Values.replicas)) (eq $.Values.clusterState "new") }}
+{{- fail "replicas alone does not change a cluster: run 'holdfast member add' or 'remove' first, then upgrade with clusterState=existing" }}
+{{- end }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ include "holdfast.name" . }}
+  {{- include "holdfast.metadata" . | nindent 2 }}
+spec:
+  serviceName: {{ $name }}-peers
+  replicas: {{ .Values.replicas }}
+  # A first start needs a quorum before any member is ready.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "holdfast.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "holdfast.selector" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      {{- include "holdfast.pod" . | nindent 6 }}
+      topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      {{- if .Values.affinity }}
+      affinity: {{ toJson .Values.affinity }}
+      {{- else }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "holdfast.selector" . | nindent 20 }}
+      {{- end }}
+      containers:
+        - name: holdfast
+          {{- include "holdfast.container" . | nindent 10 }}
+          args:
+            - server
+            - --name=$(POD_NAME)
+            - --data-dir=/var/lib/holdfast/data
+            - --listen-client-urls={{ $client }}://0.0.0.0:2379
+            - --advertise-client-urls={{ $client }}://{{ $host }}:2379
+            - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
+            - --initial-advertise-peer-urls={{ $peer }}://{{ $host }}:2380
+            - --initial-cluster={{ include "holdfast.members" . }}
+            - --initial-cluster-state={{ .Values.clusterState }}
+            - --initial-cluster-token={{ $name }}
+            - --listen-metrics-urls=http://0.0.0.0:2381
+            {{- if .Values.tls.client.existingSecret }}
+            - --cert-file=/etc/holdfast/client/tls.crt
+            - --key-file=/etc/holdfast/client/tls.key
+            {{- end }}
+            {{- if .Values.tls.client.requireCertificates }}
+            - --trusted-ca-file=/etc/holdfast/client/ca.crt
+            - --client-cert-auth
+            {{- end }}
+            {{- if .Values.tls.peer.existingSecret }}
+            - --peer-cert-file=/etc/holdfast/peer/tls.crt
+            - --peer-key-file=/etc/holdfast/peer/tls.key
+            - --peer-trusted-ca-file=/etc/holdfast/peer/ca.crt
+            - --peer-client-cert-auth
+            # A new pod calls before DNS knows its address.
+            - --peer-skip-client-san-verification
+            {{- end }}
+            {{- if .Values.encryption.existingSecret }}
+            - --encryption-key-file=/etc/holdfast/encryption/{{ .Values.encryption.key }}
+            {{- end }}
+            {{- /* By toJson, as Helm prints large numbers with an exponent. */}}
+            {{- range $flag, $value := .Values.flags }}
+            - {{ printf "--%s=%s" $flag (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
+            {{- end }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- include "holdfast.clientVariables" . | nindent 12 }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: client, containerPort: 2379}
+            - {name: peer, containerPort: 2380}
+            - {name: metrics, containerPort: 2381}
+          # Five minutes for the recovery of a large store.
+          startupProbe:
+            httpGet: {path: /q/health/started, port: metrics}
+            periodSeconds: 2
+            failureThreshold: 150
+          readinessProbe:
+            httpGet: {path: /q/health/ready, port: metrics}
+            periodSeconds: 5
+            timeoutSeconds: 2
+            failureThreshold: 2
+          livenessProbe:
+            httpGet: {path: /q/health/live, port: metrics}
+            timeoutSeconds: 5
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/holdfast}
+            {{- include "holdfast.mounts" $secrets | nindent 12 }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      volumes:
+        {{- include "holdfast.volumes" $secrets | nindent 8 }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}
