@@ -7,6 +7,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 windows=${1:-5} warm_up=${2:-60}
+export HOLDFAST_DIAL_TIMEOUT=30s HOLDFAST_COMMAND_TIMEOUT=30s
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-security.XXXXXX")
 members=()
 cleanup() {
@@ -25,7 +26,7 @@ start_cluster() {
     local client="$scheme://127.0.0.1:$((port + i))" peer="$scheme://127.0.0.1:$((port + 100 + i))"
     "$root/holdfast" server --name "m$i" --data-dir "$work/$store-$i" \
       --listen-client-urls "$client" --advertise-client-urls "$client" \
-      --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "$peers" "$@" \
+      --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "$peers" --quota-backend-bytes $((32 << 30)) "$@" \
       >"$work/$store-$i.log" 2>&1 &
     members+=($!)
   done
@@ -80,6 +81,8 @@ administer user add writer --no-password
 administer user grant-role writer writer
 administer auth enable
 
+# The heaviest load has members compiled soonest.
+"$root/holdfast" bench put --clients 1000 --conns 18 --windows 1 --seconds 1 --warm-up "$warm_up" "${as_writer[@]}" --against "$open" >/dev/null
 "$root/holdfast" bench put --clients 64 --conns 9 --windows "$windows" --seconds 4 --warm-up "$warm_up" \
   --name guarded "${as_writer[@]}" --pids "${members[3]},${members[4]},${members[5]}" \
   --against-name open --against "$open" --against-pids "${members[0]},${members[1]},${members[2]}"
