@@ -69,7 +69,11 @@ record Folder(String path, KeyRange range) {
           });
     }
     if (range.isSingle()) {
-      store.get(typeKey(Bytes.utf8(path))).ifPresent(type -> types.put(Bytes.EMPTY, type));
+      RangeRequest ofType = RangeRequest.of(KeyRange.single(typeKey(Bytes.utf8(path))));
+      store
+          .range(revision > 0 ? ofType.atRevision(revision) : ofType)
+          .keyValues()
+          .forEach(type -> types.put(Bytes.EMPTY, type));
     }
     types.forEach(
         (name, type) ->

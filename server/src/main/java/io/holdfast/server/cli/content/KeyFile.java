@@ -5,6 +5,8 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.input.SavedText;
+import io.holdfast.server.input.Utf8;
+import io.holdfast.server.input.keys.KeyFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,51 +18,23 @@ import java.util.TreeMap;
 
 /** Keys and values as text, by the names that the forms have on the command line. */
 enum KeyFile {
-  yaml {
-    @Override
-    SortedMap<String, Bytes> parse(String text) {
-      return YamlKeys.read(text);
-    }
-
-    @Override
-    String write(SortedMap<String, Bytes> values) {
-      return YamlKeys.write(values);
-    }
-  },
-  json {
-    @Override
-    SortedMap<String, Bytes> parse(String text) {
-      return YamlKeys.read(JsonKeys.asYaml(text));
-    }
-
-    @Override
-    String write(SortedMap<String, Bytes> values) {
-      return JsonKeys.write(values);
-    }
-  },
-  properties {
-    @Override
-    SortedMap<String, Bytes> parse(String text) {
-      return PropertiesKeys.read(text);
-    }
-
-    @Override
-    String write(SortedMap<String, Bytes> values) {
-      return PropertiesKeys.write(values);
-    }
-  };
+  yaml(KeyFormat.YAML),
+  json(KeyFormat.JSON),
+  properties(KeyFormat.PROPERTIES);
 
   private static final String STANDARD_INPUT = "-";
 
-  /**
-   * @throws IllegalArgumentException saying what is wrong, and where; never a value
-   */
-  abstract SortedMap<String, Bytes> parse(String text);
+  private final KeyFormat format;
 
-  /**
-   * @throws IllegalArgumentException naming a value that cannot be written in this form
-   */
-  abstract String write(SortedMap<String, Bytes> values);
+  KeyFile(KeyFormat format) {
+    this.format = format;
+  }
+
+  SortedMap<String, Bytes> parse(String text) {
+    SortedMap<String, Bytes> values = new TreeMap<>();
+    format.parse(text).forEach((name, value) -> values.put(name, Bytes.of(value)));
+    return values;
+  }
 
   /** The form that a file's ending tells; YAML, of which JSON is a part, if it tells none. */
   static KeyFile ofName(String file) {
@@ -101,6 +75,12 @@ enum KeyFile {
     }
   }
 
+  String write(SortedMap<String, Bytes> values) {
+    SortedMap<String, byte[]> plain = new TreeMap<>();
+    values.forEach((name, value) -> plain.put(name, value.toByteArray()));
+    return format.write(plain);
+  }
+
   /**
    * What keys hold, as text.
    *
@@ -111,7 +91,7 @@ enum KeyFile {
     keys.forEach(
         (name, held) ->
             values.put(
-                Utf8.text(name)
+                Utf8.text(name.toByteArray())
                     .orElseThrow(
                         () ->
                             new CommandFailure(

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.server.cli.Visible;
+import io.holdfast.server.input.Utf8;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +43,7 @@ final class LineDifference {
 
   /** A line end at the end makes one line more, so that it shows. */
   private static List<String> lines(Bytes value) {
-    Optional<String> text = Utf8.text(value);
+    Optional<String> text = Utf8.text(value.toByteArray());
     return text.isPresent()
         ? List.of(text.get().split("\n", -1))
         : List.of("(" + value.length() + " bytes that are no text)");

@@ -1,7 +1,8 @@
-package io.holdfast.server.cli.content;
+package io.holdfast.server.input.keys;
 
-import io.holdfast.driver.Bytes;
+import io.holdfast.server.input.Utf8;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -38,16 +39,44 @@ final class YamlKeys {
   private static final int CHARACTERS_MAX = 64 << 20;
   private static final Pattern UNUSUAL_BLANK = Pattern.compile("[\\h&&[^ \t]]");
 
-  private final NavigableMap<String, Bytes> values = new TreeMap<>();
-  private int visited;
+  private final NavigableMap<String, byte[]> values = new TreeMap<>();
+  private final Budget budget;
 
-  private YamlKeys() {}
+  private YamlKeys(Budget budget) {
+    this.budget = budget;
+  }
 
-  static SortedMap<String, Bytes> read(String text) {
+  /** Anchors can name each other or themselves: a few lines may stand for endlessly many. */
+  private static final class Budget {
+    private static final int GROWTH_MAX = 8;
+    private static final int CHARACTERS_FREE = 4 << 20;
+
+    private int nodesLeft = VALUES_MAX;
+    private long charactersLeft;
+
+    Budget(String text) {
+      charactersLeft = (long) GROWTH_MAX * text.length() + CHARACTERS_FREE;
+    }
+
+    void spend(String path, Node node, int depth) {
+      if (--nodesLeft < 0 || depth > DEPTH_MAX) {
+        throw new IllegalArgumentException(
+            "it has more than " + VALUES_MAX + " values, or is nested deeper than " + DEPTH_MAX);
+      }
+      charactersLeft -=
+          path.length() + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0);
+      if (charactersLeft < 0) {
+        throw new IllegalArgumentException(
+            "its anchors and nested names make it more than " + GROWTH_MAX + " times as long");
+      }
+    }
+  }
+
+  static SortedMap<String, byte[]> read(String text) {
     LoaderOptions options = new LoaderOptions();
     options.setCodePointLimit(CHARACTERS_MAX);
     options.setNestingDepthLimit(DEPTH_MAX);
-    YamlKeys keys = new YamlKeys();
+    YamlKeys keys = new YamlKeys(new Budget(text));
     try {
       for (Node document : new Yaml(options).composeAll(new StringReader(text))) {
         keys.addDocument(document);
@@ -99,7 +128,7 @@ final class YamlKeys {
       } else {
         // A name that is not printable stands there in base64.
         boolean isBinary = name.getTag().equals(Tag.BINARY);
-        String own = isBinary ? value(name).asUtf8() : name.getValue();
+        String own = isBinary ? new String(value(name), StandardCharsets.UTF_8) : name.getValue();
         add(before + own, entry.getValueNode(), depth + 1);
       }
     }
@@ -108,23 +137,18 @@ final class YamlKeys {
 
   /** What "&lt;&lt;" brings along counts only where nothing else is said. */
   private void merge(String before, Node node, int depth) {
+    budget.spend(before, node, depth);
     if (node instanceof SequenceNode several) {
-      several.getValue().forEach(one -> merge(before, one, depth));
+      several.getValue().forEach(one -> merge(before, one, depth + 1));
     } else if (node instanceof MappingNode mapping) {
-      YamlKeys others = new YamlKeys();
-      others.visited = visited;
+      YamlKeys others = new YamlKeys(budget);
       others.addAll(before, mapping, depth + 1);
-      visited = others.visited;
       others.values.forEach(values::putIfAbsent);
     }
   }
 
   private void add(String path, Node node, int depth) {
-    // Anchors can name each other or themselves: a few lines may stand for endlessly many.
-    if (++visited > VALUES_MAX || depth > DEPTH_MAX) {
-      throw new IllegalArgumentException(
-          "it has more than " + VALUES_MAX + " values, or is nested deeper than " + DEPTH_MAX);
-    }
+    budget.spend(path, node, depth);
     if (node instanceof MappingNode mapping && !mapping.getValue().isEmpty()) {
       addAll(path + "/", mapping, depth);
     } else if (node instanceof SequenceNode sequence && !sequence.getValue().isEmpty()) {
@@ -136,24 +160,22 @@ final class YamlKeys {
     }
   }
 
-  private static Bytes value(Node node) {
+  private static byte[] value(Node node) {
     if (!(node instanceof ScalarNode scalar) || scalar.getTag().equals(Tag.NULL)) {
-      return Bytes.EMPTY;
+      return new byte[0];
     }
     return scalar.getTag().equals(Tag.BINARY)
-        ? Bytes.of(Base64.getMimeDecoder().decode(scalar.getValue()))
-        : Bytes.utf8(scalar.getValue());
+        ? Base64.getMimeDecoder().decode(scalar.getValue())
+        : scalar.getValue().getBytes(StandardCharsets.UTF_8);
   }
 
-  static String write(SortedMap<String, Bytes> values) {
+  static String write(SortedMap<String, byte[]> values) {
     if (values.isEmpty()) {
       return "";
     }
     Map<String, Object> plain = new LinkedHashMap<>();
     values.forEach(
-        (name, value) ->
-            plain.put(
-                name, Utf8.text(value).<Object>map(text -> text).orElseGet(value::toByteArray)));
+        (name, value) -> plain.put(name, Utf8.text(value).<Object>map(text -> text).orElse(value)));
     DumperOptions options = new DumperOptions();
     options.setDefaultFlowStyle(FlowStyle.BLOCK);
     options.setSplitLines(false);

@@ -1,6 +1,5 @@
-package io.holdfast.server.cli.content;
+package io.holdfast.server.input.keys;
 
-import io.holdfast.driver.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
 final class PropertiesKeys {
   private PropertiesKeys() {}
 
-  static SortedMap<String, Bytes> read(String text) {
+  static SortedMap<String, byte[]> read(String text) {
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));
@@ -24,15 +23,17 @@ final class PropertiesKeys {
     } catch (IllegalArgumentException malformed) {
       throw new IllegalArgumentException("a \\u in it is not followed by four digits", malformed);
     }
-    SortedMap<String, Bytes> values = new TreeMap<>();
+    SortedMap<String, byte[]> values = new TreeMap<>();
     properties
         .stringPropertyNames()
-        .forEach(name -> values.put(name, Bytes.utf8(properties.getProperty(name))));
+        .forEach(
+            name ->
+                values.put(name, properties.getProperty(name).getBytes(StandardCharsets.UTF_8)));
     return values;
   }
 
   /** In ASCII, which every reader of properties takes for the same. */
-  static String write(SortedMap<String, Bytes> values) {
+  static String write(SortedMap<String, byte[]> values) {
     Properties properties = new Properties();
     values.forEach((name, value) -> properties.setProperty(name, JsonKeys.text(name, value)));
     ByteArrayOutputStream file = new ByteArrayOutputStream();

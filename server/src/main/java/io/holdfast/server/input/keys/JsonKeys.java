@@ -1,8 +1,9 @@
-package io.holdfast.server.cli.content;
+package io.holdfast.server.input.keys;
 
-import io.holdfast.driver.Bytes;
+import io.holdfast.server.input.Utf8;
 import io.vertx.core.json.Json;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.reader.StreamReader;
 
@@ -11,9 +12,11 @@ final class JsonKeys {
   /** Beside those of ASCII. They are ordinary characters in JSON. */
   static final String LINE_ENDS_OF_YAML = "\u0085\u2028\u2029";
 
+  private static final Pattern ESCAPE = Pattern.compile("\\\\.");
+
   private JsonKeys() {}
 
-  static String write(SortedMap<String, Bytes> values) {
+  static String write(SortedMap<String, byte[]> values) {
     return values.entrySet().stream()
             .map(
                 entry ->
@@ -26,12 +29,15 @@ final class JsonKeys {
   }
 
   /**
-   * JSON is a part of YAML but for tabs, which it has only between strings, and for characters that
-   * YAML wants escaped in them.
+   * JSON is a part of YAML but for tabs, which it has only between strings, for escaped slashes,
+   * and for characters that YAML wants escaped in them.
    */
   static String asYaml(String json) {
     StringBuilder yaml = new StringBuilder(json.length());
-    json.codePoints()
+    ESCAPE
+        .matcher(json)
+        .replaceAll(escape -> escape.group().endsWith("/") ? "/" : "$0")
+        .codePoints()
         .forEach(
             one -> {
               if (one == '\t') {
@@ -48,7 +54,7 @@ final class JsonKeys {
   /**
    * @throws IllegalArgumentException when the value is no text
    */
-  static String text(String name, Bytes value) {
+  static String text(String name, byte[] value) {
     return Utf8.text(value)
         .orElseThrow(() -> new IllegalArgumentException("the value of " + name + " is no text"));
   }
