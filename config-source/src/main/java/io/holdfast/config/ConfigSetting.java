@@ -77,6 +77,16 @@ enum ConfigSetting {
       "holdfast.config.follow",
       "true",
       "`false` leaves what is injected as it was when its bean was made. Lookups follow always."),
+  /** Whether the store is told what runs here. */
+  REPORT(
+      "holdfast.config.report",
+      "false",
+      "`true` [tells the store](#telling-the-console-what-runs) which revision this instance runs."),
+  /** Its name there. */
+  INSTANCE(
+      "holdfast.config.instance",
+      "",
+      "The name of this instance in that report. Default: process id and host, `4711@shop-0`."),
   /** Further sources. */
   MORE(
       "holdfast.config.more",

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param prefixes what the keys of each layer begin with, the strongest first
  */
 record Layers(List<Bytes> prefixes) {
-  private static final String SHARED = "application";
+  static final String SHARED = "application";
 
   /** Where a key belongs: a smaller layer wins over a larger one; the path is what follows it. */
   record Place(int layer, Bytes path) {}

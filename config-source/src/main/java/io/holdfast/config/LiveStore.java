@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.InstanceReport;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
@@ -43,6 +44,7 @@ final class LiveStore implements AutoCloseable {
   private volatile ConfigSnapshot snapshot = ConfigSnapshot.EMPTY;
   private volatile Optional<Throwable> lastFailure = Optional.empty();
   private final Optional<ValueSaver> saver;
+  private final Optional<InstanceReport> report;
 
   /** From an earlier run, for a start without the store. */
   private volatile Optional<SavedValues.Saved> saved = Optional.empty();
@@ -65,6 +67,10 @@ final class LiveStore implements AutoCloseable {
     settings.driverProperties().forEach(properties::setProperty);
     this.connection = connect(settings, properties);
     this.endpoints = String.join(", ", connection.endpoints());
+    this.report =
+        settings
+            .report()
+            .map(names -> new InstanceReport(connection, names, settings.layers().prefixes()));
     this.saver =
         settings
             .savedValues()
@@ -199,6 +205,7 @@ final class LiveStore implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    report.ifPresent(InstanceReport::close);
     connection.close();
     saver.ifPresent(ValueSaver::close);
   }
@@ -257,6 +264,7 @@ final class LiveStore implements AutoCloseable {
             Long.toString(resync.revision()));
       }
       swap(resync.revision());
+      report.ifPresent(instance -> instance.runs(snapshot.revision()));
       loadedOrRefused.countDown();
     }
 
@@ -264,6 +272,9 @@ final class LiveStore implements AutoCloseable {
     public void onEvents(WatchBatch batch) {
       keys.apply(batch.events());
       swap(batch.revision());
+      if (snapshot.revision() == batch.revision()) {
+        report.ifPresent(instance -> instance.tookOver(batch));
+      }
     }
 
     private void swap(long revision) {

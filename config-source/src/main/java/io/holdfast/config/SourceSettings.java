@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.InstanceReport;
 import io.holdfast.driver.DriverProperty;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param savedValuesKey what encrypts them, if they are encrypted
  * @param ordinal the rank among the sources
  * @param keysMax how many keys may be held
+ * @param report under which names the revision in force is reported, if it is
  */
 record SourceSettings(
     String url,
@@ -30,7 +32,8 @@ record SourceSettings(
     Optional<Path> savedValues,
     Optional<String> savedValuesKey,
     int ordinal,
-    int keysMax) {
+    int keysMax,
+    Optional<InstanceReport.Names> report) {
   private static final List<String> APPLICATION_KEYS =
       List.of(ConfigSetting.APPLICATION.key(), "quarkus.application.name");
   private static final List<String> PROFILE_KEYS =
@@ -73,7 +76,17 @@ record SourceSettings(
             settings.given(ConfigSetting.SAVED_VALUES.key()).map(Path::of),
             settings.given(ConfigSetting.SAVED_VALUES_KEY.key()),
             settings.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE),
-            settings.number(ConfigSetting.KEYS_MAX, 1)));
+            settings.number(ConfigSetting.KEYS_MAX, 1),
+            reportedNames(settings)));
+  }
+
+  private static Optional<InstanceReport.Names> reportedNames(SettingReader settings) {
+    return settings.flag(ConfigSetting.REPORT)
+        ? Optional.of(
+            new InstanceReport.Names(
+                firstGiven(settings, APPLICATION_KEYS).orElse(Layers.SHARED),
+                settings.given(ConfigSetting.INSTANCE.key())))
+        : Optional.empty();
   }
 
   private static Optional<String> firstGiven(SettingReader settings, List<String> keys) {

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
@@ -7,6 +8,10 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.testing.StoreProcess;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.text.MessageFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,6 +118,17 @@ abstract class ApplicationWithStore {
   static void awaitValue(SmallRyeConfig config, String name, String expected)
       throws InterruptedException {
     await(() -> expected.equals(config.getOptionalValue(name, String.class).orElse("(missing)")));
+  }
+
+  /** Calls the store as JSON. */
+  void ask(String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + store.endpoint() + "/v3/" + path))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<String> response =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    assertEquals(200, response.statusCode(), response.body());
   }
 
   /** The messages of this level, as a person reads them. */

@@ -10,10 +10,6 @@ import io.holdfast.driver.Drivers;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Properties;
@@ -125,16 +121,5 @@ class StoreAccessTest extends ApplicationWithStore {
     ask("auth/role/add", "{\"name\":\"root\"}");
     ask("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
     ask("auth/enable", "{}");
-  }
-
-  /** Calls the store as JSON. */
-  private void ask(String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + store.endpoint() + "/v3/" + path))
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    HttpResponse<String> response =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-    assertEquals(200, response.statusCode(), response.body());
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.driver;
 
 import io.holdfast.driver.testing.PublicApi;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedApiTest {
   @Test
   void everythingReleasedIsStillThere() throws Exception {
-    PublicApi.assertKept(Connection.class, "internal", Path.of("src", "test", "released-api.txt"));
+    PublicApi.assertKept(
+        Connection.class, Set.of("internal"), Path.of("src", "test", "released-api.txt"));
   }
 }

@@ -27,10 +27,10 @@ public final class PublicApi {
    * -Dholdfast.docs.update=true}, for ever.
    *
    * @param one a class of the library; the others are in its package and below
-   * @param hidden the package below that is not for programs
+   * @param hidden the packages below that are not for programs
    * @param list the file that lists what was released
    */
-  public static void assertKept(Class<?> one, String hidden, Path list)
+  public static void assertKept(Class<?> one, Set<String> hidden, Path list)
       throws IOException, URISyntaxException {
     Set<String> released = new TreeSet<>(Files.readAllLines(list));
     Set<String> present = present(one, hidden);
@@ -44,7 +44,7 @@ public final class PublicApi {
     assertEquals(Set.of(), present, "new: run this with -Dholdfast.docs.update=true to promise it");
   }
 
-  private static Set<String> present(Class<?> one, String hidden)
+  private static Set<String> present(Class<?> one, Set<String> hidden)
       throws IOException, URISyntaxException {
     Path classes = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path folder = classes.resolve(one.getPackageName().replace('.', '/'));
@@ -53,7 +53,7 @@ public final class PublicApi {
       List<String> names =
           files
               .map(file -> classes.relativize(file).toString())
-              .filter(file -> file.endsWith(".class") && !file.contains(hidden))
+              .filter(file -> file.endsWith(".class") && hidden.stream().noneMatch(file::contains))
               .filter(file -> !file.endsWith("package-info.class"))
               .map(file -> file.substring(0, file.length() - 6).replaceAll("[/\\\\]", "."))
               .toList();

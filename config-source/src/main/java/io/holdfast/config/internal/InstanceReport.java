@@ -1,0 +1,175 @@
+package io.holdfast.config.internal;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.Lease;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Tells the store which revision this instance runs, in a key that goes with a lease. All writing
+ * is done on a thread of its own, at most once a second: neither the start nor a change waits for
+ * it. Thread-safe.
+ */
+public final class InstanceReport implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(InstanceReport.class.getName());
+  private static final String PREFIX = "holdfast/instances/";
+  private static final Duration TTL = Lease.DEFAULT_TTL;
+  private static final int TURNS_AFTER_FAILURE_MAX = 60;
+  private static final long FAREWELL_MILLIS = 500;
+
+  /** What the application and this instance of it are called. */
+  public record Names(String application, Optional<String> instance) {}
+
+  private record Running(long revision, Instant since) {}
+
+  private final Connection connection;
+  private final Names names;
+  private final List<Bytes> layers;
+  private final ScheduledThreadPoolExecutor writer =
+      new ScheduledThreadPoolExecutor(1, InstanceReport::newThread);
+  private volatile Optional<Running> running = Optional.empty();
+
+  // The writer's own.
+  private Optional<Lease> lease = Optional.empty();
+  private Optional<Running> written = Optional.empty();
+  private int failures;
+  private int turnsToSkip;
+
+  /**
+   * Begins to report once it is told a revision; {@code layers} are the prefixes that the
+   * application reads.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // A turn handles its own failures.
+  public InstanceReport(Connection connection, Names names, List<Bytes> layers) {
+    this.connection = connection;
+    this.names = names;
+    this.layers = layers;
+    writer.scheduleWithFixedDelay(this::turn, 1, 1, TimeUnit.SECONDS);
+  }
+
+  private static Thread newThread(Runnable work) {
+    Thread thread = new Thread(work, "holdfast-config-report");
+    thread.setDaemon(true);
+    thread.setContextClassLoader(InstanceReport.class.getClassLoader());
+    return thread;
+  }
+
+  /**
+   * The watched range may hold other applications' keys, and reports: these must not cause further
+   * reports.
+   */
+  public void tookOver(WatchBatch batch) {
+    batch.events().stream()
+        .map(WatchEvent::keyValue)
+        .filter(changed -> layers.stream().anyMatch(changed.key()::startsWith))
+        .filter(changed -> !changed.key().startsWith(Bytes.utf8(PREFIX)))
+        .mapToLong(KeyValue::modRevision)
+        .max()
+        .ifPresent(this::runs);
+  }
+
+  /** Notes the revision that is in force; called by the watch. */
+  public void runs(long revision) {
+    if (running.filter(known -> known.revision() == revision).isEmpty()) {
+      running = Optional.of(new Running(revision, Instant.now()));
+    }
+  }
+
+  private void turn() {
+    Optional<Running> now = running;
+    if (turnsToSkip > 0) {
+      turnsToSkip--;
+    } else if (now.isPresent() && !(now.equals(written) && hasLease())) {
+      try {
+        write(now.get());
+        written = now;
+        failures = 0;
+      } catch (HoldfastException failure) {
+        failed(failure);
+      }
+    }
+  }
+
+  private boolean hasLease() {
+    return lease.filter(Lease::isAlive).isPresent();
+  }
+
+  private void write(Running now) {
+    if (!hasLease()) {
+      written = Optional.empty();
+      lease =
+          Optional.of(
+              connection.lease(
+                  TTL,
+                  (reason, deadline) ->
+                      LOG.log(
+                          System.Logger.Level.DEBUG, "the report needs a new lease: {0}", reason)));
+    }
+    long id = lease.orElseThrow().id();
+    connection.put(PutRequest.of(folder() + Long.toHexString(id), json(now)).withLease(id));
+  }
+
+  private String folder() {
+    return PREFIX + names.application() + "/";
+  }
+
+  private void failed(HoldfastException failure) {
+    if (failures == 0 && !writer.isShutdown()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "this instance cannot report its revision below {0}, and keeps trying; its configuration is not affected: {1}",
+          folder(),
+          failure.getMessage());
+    }
+    failures++;
+    turnsToSkip = Math.min(failures, TURNS_AFTER_FAILURE_MAX);
+  }
+
+  private String json(Running now) {
+    String instance =
+        names.instance().orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
+    String prefixes =
+        layers.stream().map(prefix -> quoted(prefix.asUtf8())).collect(Collectors.joining(","));
+    return "{\"format\":1,\"instance\":%s,\"revision\":%s,\"since\":\"%s\",\"prefixes\":[%s]}"
+        .formatted(quoted(instance), now.revision(), now.since(), prefixes);
+  }
+
+  private static String quoted(String text) {
+    return text.codePoints()
+        .mapToObj(
+            one ->
+                one < ' ' || one == '"' || one == '\\'
+                    ? "\\u%04x".formatted(one)
+                    : Character.toString(one))
+        .collect(Collectors.joining("", "\"", "\""));
+  }
+
+  /** Takes the report back if the store answers at once; otherwise it goes with its lease. */
+  @Override
+  public synchronized void close() {
+    if (writer.isShutdown()) {
+      return;
+    }
+    writer.execute(() -> lease.ifPresent(Lease::close));
+    writer.shutdown();
+    try {
+      writer.awaitTermination(FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      writer.shutdownNow();
+    }
+  }
+}
