@@ -15,6 +15,8 @@ import io.holdfast.server.service.audit.AuditPage;
 import io.holdfast.server.service.audit.AuditQuery;
 import io.holdfast.server.service.audit.AuditRecord;
 import io.holdfast.server.service.audit.AuditTrail;
+import io.holdfast.server.service.audit.Author;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -58,7 +60,7 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
 
   @Override
   public void authors(AuditAuthorsRequest request, StreamObserver<AuditAuthorsResponse> observer) {
-    KeyRange key = KeyRange.single(Bytes.of(request.getKey()));
+    KeyRange key = KeyRange.of(Bytes.of(request.getKey()), Bytes.of(request.getRangeEnd()));
     Answers.send(
         observer,
         () -> {
@@ -73,8 +75,21 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
                               reader)
                           .thenApply(users -> new Response<>(status.header(), users)));
         },
-        (header, users) ->
-            AuditAuthorsResponse.newBuilder().setHeader(header).putAllUsers(users).build());
+        (header, users) -> authorsResponse(users).setHeader(header).build());
+  }
+
+  private static AuditAuthorsResponse.Builder authorsResponse(Map<Long, Author> authors) {
+    AuditAuthorsResponse.Builder response = AuditAuthorsResponse.newBuilder();
+    authors.forEach(
+        (revision, author) -> {
+          if (!author.user().isEmpty()) {
+            response.putUsers(revision, author.user());
+          }
+          if (author.timeMillis() > 0) {
+            response.putTimesMillis(revision, author.timeMillis());
+          }
+        });
+    return response;
   }
 
   private static AuditQuery query(AuditReadRequest request) {

@@ -30,7 +30,11 @@ record AnswersToPeers(Replica replica, UseCases useCases, Duties duties) impleme
 
   @Override
   public Integrity integrity() {
-    return duties.comparison()::report;
+    return revision ->
+        duties
+            .comparison()
+            .report(revision)
+            .thenApply(report -> report.with(useCases.maintenance().overview().usage()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.holdfast.server.rest;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -14,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * The console: a page for people, made of static files that talk to the API for people. Each file
@@ -21,32 +23,27 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ConsolePages {
   private static final String ROOT = "/console/";
-  private static final String SCRIPT = "text/javascript; charset=utf-8";
+  private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|svg|js)");
 
-  /** All there are, by their names in addresses. */
+  /** By the endings of names. */
   private static final Map<String, String> TYPES =
       Map.of(
-          "index.html", "text/html; charset=utf-8",
-          "console.css", "text/css; charset=utf-8",
-          "icon.svg", "image/svg+xml",
-          "api.js", SCRIPT,
-          "console.js", SCRIPT,
-          "diff.js", SCRIPT,
-          "dom.js", SCRIPT,
-          "entry.js", SCRIPT,
-          "members.js", SCRIPT,
-          "tree.js", SCRIPT);
+          "html", "text/html; charset=utf-8",
+          "css", "text/css; charset=utf-8",
+          "svg", "image/svg+xml",
+          "js", "text/javascript; charset=utf-8");
 
   /**
    * Only files of this member, and nobody may frame them: what is stored cannot run as a script.
    */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
-          + " form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
+          + " form-action 'none'; base-uri 'none'; frame-ancestors 'none';"
+          + " require-trusted-types-for 'script'; trusted-types 'none'";
 
   private final Map<String, Page> pages = new ConcurrentHashMap<>();
 
-  private record Page(byte[] bytes, String tag) {}
+  private record Page(ByteString bytes, String tag) {}
 
   void addTo(Router router) {
     router.route("/console").handler(call -> handle(call.request(), call.normalizedPath()));
@@ -61,7 +58,7 @@ final class ConsolePages {
       request.response().setStatusCode(308).putHeader("Location", "console/").end();
     } else {
       String name = path.equals(ROOT) ? "index.html" : path.substring(ROOT.length());
-      if (TYPES.containsKey(name)) {
+      if (pages.containsKey(name) || exists(name)) {
         send(request, name, pages.computeIfAbsent(name, ConsolePages::read));
       } else {
         PlainText.send(request, 404, "404 page not found\n");
@@ -69,11 +66,16 @@ final class ConsolePages {
     }
   }
 
+  private static boolean exists(String name) {
+    return NAME.matcher(name).matches()
+        && ConsolePages.class.getResource("console/" + name) != null;
+  }
+
   private static void send(HttpServerRequest request, String name, Page page) {
     HttpServerResponse response =
         request
             .response()
-            .putHeader("Content-Type", TYPES.get(name))
+            .putHeader("Content-Type", TYPES.get(name.substring(name.indexOf('.') + 1)))
             .putHeader("Content-Security-Policy", POLICY)
             .putHeader("X-Content-Type-Options", "nosniff")
             .putHeader("Referrer-Policy", "no-referrer")
@@ -82,9 +84,9 @@ final class ConsolePages {
     if (page.tag().equals(request.getHeader("If-None-Match"))) {
       response.setStatusCode(304).end();
     } else if (HttpMethod.HEAD.equals(request.method())) {
-      response.putHeader("Content-Length", Integer.toString(page.bytes().length)).end();
+      response.putHeader("Content-Length", Integer.toString(page.bytes().size())).end();
     } else {
-      response.end(Buffer.buffer(page.bytes()));
+      response.end(Buffer.buffer(page.bytes().toByteArray()));
     }
   }
 
@@ -92,7 +94,8 @@ final class ConsolePages {
     try (InputStream file = ConsolePages.class.getResourceAsStream("console/" + name)) {
       byte[] bytes = file.readAllBytes();
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return new Page(bytes, '"' + HexFormat.of().formatHex(digest, 0, 8) + '"');
+      return new Page(
+          ByteString.copyFrom(bytes), '"' + HexFormat.of().formatHex(digest, 0, 8) + '"');
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (NoSuchAlgorithmException e) {

@@ -24,7 +24,8 @@ public final class RestApi {
   private final ApiV1 forPeople;
   private volatile Open open;
 
-  private record Open(Channel channel, HealthEndpoints.Sources sources) {}
+  private record Open(
+      Channel channel, ClientApi.UseCases useCases, HealthEndpoints.Sources sources) {}
 
   /**
    * @param requestBytesMax the largest request in its binary form
@@ -38,7 +39,11 @@ public final class RestApi {
    */
   public RestApi(int requestBytesMax, HealthTotals answers) {
     gateway = new JsonGateway(() -> Optional.ofNullable(open).map(Open::channel), requestBytesMax);
-    forPeople = new ApiV1(() -> Optional.ofNullable(open).map(Open::channel), requestBytesMax);
+    forPeople =
+        new ApiV1(
+            () -> Optional.ofNullable(open).map(Open::channel),
+            () -> Optional.ofNullable(open).map(Open::useCases),
+            requestBytesMax);
     health = new HealthEndpoints(() -> Optional.ofNullable(open).map(Open::sources), answers);
     variables =
         new DebugVariables(
@@ -102,6 +107,7 @@ public final class RestApi {
     open =
         new Open(
             api.channel(),
+            useCases,
             new HealthEndpoints.Sources(
                 useCases.keyValues().as(Caller.CLUSTER),
                 useCases.maintenance(),

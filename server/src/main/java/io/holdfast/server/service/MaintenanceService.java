@@ -3,6 +3,7 @@ package io.holdfast.server.service;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmType;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.service.overview.OverviewService;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 public interface MaintenanceService {
   /** How this member does; answered at once, also without a leader. */
   Response<MemberStatus> status();
+
+  /** What the console shows at a glance. */
+  OverviewService overview();
 
   /**
    * The hash of the key space up to a revision, equal on all members.

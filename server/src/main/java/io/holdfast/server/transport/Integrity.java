@@ -24,8 +24,24 @@ public interface Integrity {
    *     has compacted it
    * @param repairing whether its log was lost and is not whole again
    * @param encryptionKeys the ids of those that it has
+   * @param usage empty when the member is of a release that does not tell it
    */
-  record Report(Optional<StateHash> hash, boolean repairing, Set<String> encryptionKeys) {}
+  record Report(
+      Optional<StateHash> hash,
+      boolean repairing,
+      Set<String> encryptionKeys,
+      Optional<Usage> usage) {
+    public Report(Optional<StateHash> hash, boolean repairing, Set<String> encryptionKeys) {
+      this(hash, repairing, encryptionKeys, Optional.empty());
+    }
+
+    public Report with(Usage told) {
+      return new Report(hash, repairing, encryptionKeys, Optional.of(told));
+    }
+  }
+
+  /** How far a member has applied the log, and what its records take of its quota. */
+  record Usage(long appliedIndex, long sizeBytes, long quotaBytes) {}
 
   /** Comparable with another one of the same revisions. */
   record StateHash(int hash, long revision, long compactRevision) {}

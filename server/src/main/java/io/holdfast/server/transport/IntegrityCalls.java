@@ -94,6 +94,15 @@ final class IntegrityCalls implements Integrity {
                     .setHash(hash.hash())
                     .setRevision(hash.revision())
                     .setCompactRevision(hash.compactRevision()));
+    report
+        .usage()
+        .ifPresent(
+            usage ->
+                response
+                    .getUsageBuilder()
+                    .setAppliedIndex(usage.appliedIndex())
+                    .setSizeBytes(usage.sizeBytes())
+                    .setQuotaBytes(usage.quotaBytes()));
     return response.build();
   }
 
@@ -105,6 +114,13 @@ final class IntegrityCalls implements Integrity {
                     response.getHash(), response.getRevision(), response.getCompactRevision()))
             : Optional.empty(),
         response.getRepairing(),
-        Set.copyOf(response.getEncryptionKeysList()));
+        Set.copyOf(response.getEncryptionKeysList()),
+        response.hasUsage()
+            ? Optional.of(
+                new Usage(
+                    response.getUsage().getAppliedIndex(),
+                    response.getUsage().getSizeBytes(),
+                    response.getUsage().getQuotaBytes()))
+            : Optional.empty());
   }
 }

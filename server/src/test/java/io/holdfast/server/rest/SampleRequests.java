@@ -253,11 +253,19 @@ final class SampleRequests {
             "GET /api/v1/folders?prefix=own/",
             "GET /api/v1/search?text=x&prefix=own/",
             "GET /api/v1/history/own/key",
+            "GET /api/v1/changes?prefix=own/",
+            "GET /api/v1/export?prefix=own/",
+            "POST /api/v1/parse",
+            "GET /api/v1/rights",
+            "GET /api/v1/members",
             "GET /api/v1/watch?key=own/key")) {
       String method = address.substring(0, address.indexOf(' '));
       String path = address.substring(address.indexOf(' ') + 1);
       questions.put("`" + address + "`", token -> doors.byAddress(method, path, "", token));
     }
+    String batch = "[{\"key\":\"own/absent\",\"modRevision\":0,\"deleted\":true}]";
+    questions.put(
+        "`POST /api/v1/batch`", token -> doors.byAddress("POST", "/api/v1/batch", batch, token));
     return questions;
   }
 

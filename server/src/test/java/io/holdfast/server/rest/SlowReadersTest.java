@@ -110,7 +110,7 @@ class SlowReadersTest {
     Channel services = ClientInterceptors.intercept(member.channel(), watched);
     Router router = Router.router(vertx);
     new JsonGateway(() -> Optional.of(services), 1 << 20).addTo(router);
-    new ApiV1(() -> Optional.of(services), 1 << 20).addTo(router);
+    new ApiV1(() -> Optional.of(services), Optional::empty, 1 << 20).addTo(router);
     HttpServerOptions options = new HttpServerOptions();
     RestApi.configure(options, 1 << 20);
     String name = "/tmp/holdfast-slow-readers-" + NAMES.incrementAndGet();

@@ -5,6 +5,7 @@ import io.holdfast.server.service.audit.AuditPage;
 import io.holdfast.server.service.audit.AuditQuery;
 import io.holdfast.server.service.audit.AuditRecord;
 import io.holdfast.server.service.audit.AuditTrail;
+import io.holdfast.server.service.audit.Author;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,10 +52,10 @@ public final class RecordedAudit implements AuditTrail {
   }
 
   @Override
-  public Map<Long, String> authors(KeyRange key, long fromRevision, long toRevision) {
+  public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
     return records.stream()
         .filter(record -> record.revision() >= fromRevision && record.revision() <= toRevision)
-        .collect(Collectors.toMap(AuditRecord::revision, AuditRecord::user, (one, same) -> one));
+        .collect(Collectors.toMap(AuditRecord::revision, Author::of, (one, same) -> one));
   }
 
   public List<AuditRecord> records() {

@@ -10,6 +10,7 @@ import io.holdfast.server.service.audit.AuditPage;
 import io.holdfast.server.service.audit.AuditQuery;
 import io.holdfast.server.service.audit.AuditRecord;
 import io.holdfast.server.service.audit.AuditTrail;
+import io.holdfast.server.service.audit.Author;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -180,7 +181,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   }
 
   @Override
-  public Map<Long, String> authors(KeyRange key, long fromRevision, long toRevision) {
+  public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
     sync();
     try {
       return AuditSearch.authors(file.all(), key, fromRevision, toRevision);

@@ -4,6 +4,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.audit.AuditPage;
 import io.holdfast.server.service.audit.AuditQuery;
 import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.Author;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +18,15 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /** Reads the audit's files. */
 final class AuditSearch {
+  private static final Pattern REVISION = Pattern.compile(",\"revision\":(\\d{1,18})");
   private static final String COMPRESSED = ".gz";
 
   private final AuditQuery query;
@@ -90,24 +95,32 @@ final class AuditSearch {
    *
    * @param files the oldest first
    */
-  static Map<Long, String> authors(
+  static Map<Long, Author> authors(
       List<Path> files, KeyRange key, long fromRevision, long toRevision) throws IOException {
-    Map<Long, String> users = new HashMap<>();
+    Map<Long, Author> users = new HashMap<>();
     for (int i = 0; i < files.size(); i++) {
       boolean endsBefore = i + 1 < files.size() && firstRevision(files.get(i + 1)) <= fromRevision;
       if (!endsBefore && firstRevision(files.get(i)) <= toRevision) {
         lines(
             files.get(i),
             line ->
-                AuditLine.parse(line)
-                    .filter(record -> record.revision() >= fromRevision)
-                    .filter(record -> record.revision() <= toRevision)
-                    .filter(record -> !record.user().isEmpty())
+                Optional.of(line)
+                    .filter(text -> hasRevisionWithin(text, fromRevision, toRevision))
+                    .flatMap(AuditLine::parse)
                     .filter(record -> touches(record, key))
-                    .ifPresent(record -> users.put(record.revision(), record.user())));
+                    .ifPresent(record -> users.put(record.revision(), Author.of(record))));
       }
     }
     return users;
+  }
+
+  /**
+   * Far cheaper than parsing the line. A quote within a key or a name is escaped, and cannot match.
+   */
+  private static boolean hasRevisionWithin(String line, long fromRevision, long toRevision) {
+    Matcher found = REVISION.matcher(line);
+    long revision = found.find() ? Long.parseLong(found.group(1)) : 0;
+    return revision > 0 && revision >= fromRevision && revision <= toRevision;
   }
 
   /** Of a file without any, one that nobody asks for. */

@@ -20,6 +20,7 @@ import io.holdfast.server.service.KeyValueHash;
 import io.holdfast.server.service.MaintenanceService;
 import io.holdfast.server.service.MemberStatus;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.transport.Peers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongFunction;
 import java.util.zip.CRC32C;
 
 /** What operators ask of a member. */
@@ -46,6 +46,7 @@ public final class MaintenanceUseCases implements MaintenanceService {
   private final Executor workers;
   private final Backups backups;
   private final Downgrades downgrades;
+  private final OverviewUseCases overview;
 
   public MaintenanceUseCases(
       MemberContext member,
@@ -54,14 +55,20 @@ public final class MaintenanceUseCases implements MaintenanceService {
       ScheduledExecutorService timer,
       Executor workers,
       Backups backups,
-      LongFunction<String> versionsOfOthers) {
+      Peers peers) {
     this.member = member;
     this.commands = commands;
     this.reads = reads;
     this.timer = timer;
     this.workers = workers;
     this.backups = backups;
-    this.downgrades = new Downgrades(member, commands, reads, versionsOfOthers);
+    this.downgrades = new Downgrades(member, commands, reads, peers::version);
+    this.overview = new OverviewUseCases(member, peers::integrity);
+  }
+
+  @Override
+  public OverviewUseCases overview() {
+    return overview;
   }
 
   /** Major and minor, as all members tell it. */

@@ -97,8 +97,7 @@ public final class UseCases {
             new LeaderCalls<>(member, memberships, peers::membershipAuthority, timer),
             timer);
     maintenance =
-        new MaintenanceUseCases(
-            member, commands, reads, timer, replica.workers(), backups, peers::version);
+        new MaintenanceUseCases(member, commands, reads, timer, replica.workers(), backups, peers);
     Tokens own =
         signedTokens
             .<Tokens>map(signed -> new CheckableTokens(member, signed))

@@ -2,6 +2,7 @@ package io.holdfast.server.rest.v1;
 
 import io.grpc.Channel;
 import io.grpc.Status;
+import io.holdfast.server.grpc.ClientApi;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -34,15 +35,23 @@ public final class ApiV1 {
   private static final String DESCRIPTION = "openapi.json";
 
   private final Supplier<Optional<Channel>> channel;
+  private final Supplier<Optional<ClientApi.UseCases>> useCases;
   private final int requestBytesMax;
   private final StreamLimit streams = new StreamLimit(STREAMS_MAX);
 
   /**
+   * Routes that answer once the member runs.
+   *
    * @param channel the services, once they are there
+   * @param useCases for what no service tells; there when the services are
    * @param requestBytesMax the largest request in its binary form, and the largest body here
    */
-  public ApiV1(Supplier<Optional<Channel>> channel, int requestBytesMax) {
+  public ApiV1(
+      Supplier<Optional<Channel>> channel,
+      Supplier<Optional<ClientApi.UseCases>> useCases,
+      int requestBytesMax) {
     this.channel = channel;
+    this.useCases = useCases;
     this.requestBytesMax = requestBytesMax;
   }
 
@@ -103,19 +112,48 @@ public final class ApiV1 {
   }
 
   private void dispatch(Exchange exchange, String path) {
-    if (path.equals("/keys")) {
-      if (allowed(exchange, ListResource.ALLOW)) {
-        new ListResource(exchange).handle();
-      }
-    } else if (path.equals("/folders")) {
-      if (allowed(exchange, FolderResource.ALLOW)) {
-        new FolderResource(exchange).handle();
-      }
-    } else if (path.equals("/search")) {
-      if (allowed(exchange, SearchResource.ALLOW)) {
-        new SearchResource(exchange).handle();
-      }
-    } else if (path.startsWith("/keys/")) {
+    switch (path) {
+      case "/keys" ->
+          serve(exchange, ListResource.ALLOW, () -> new ListResource(exchange).handle());
+      case "/folders" ->
+          serve(exchange, FolderResource.ALLOW, () -> new FolderResource(exchange).handle());
+      case "/search" ->
+          serve(exchange, SearchResource.ALLOW, () -> new SearchResource(exchange).handle());
+      case "/watch" ->
+          serve(exchange, WatchResource.ALLOW, () -> new WatchResource(exchange, streams).handle());
+      case "/changes" ->
+          serve(
+              exchange,
+              ChangesResource.ALLOW,
+              () -> new ChangesResource(exchange, streams).handle());
+      case "/batch" ->
+          serve(exchange, BatchResource.ALLOW, () -> new BatchResource(exchange).handle());
+      case "/export" ->
+          serve(exchange, ExportResource.ALLOW, () -> new ExportResource(exchange).handle());
+      case "/parse" ->
+          serve(exchange, ParseResource.ALLOW, () -> new ParseResource(exchange).handle());
+      case "/rights" ->
+          serve(
+              exchange,
+              RightsResource.ALLOW,
+              () -> new RightsResource(exchange, useCases.get().orElseThrow()).handle());
+      case "/members" ->
+          serve(
+              exchange,
+              MembersResource.ALLOW,
+              () -> new MembersResource(exchange, useCases.get().orElseThrow()).handle());
+      default -> dispatchByKey(exchange, path);
+    }
+  }
+
+  private static void serve(Exchange exchange, String methods, Runnable resource) {
+    if (allowed(exchange, methods)) {
+      resource.run();
+    }
+  }
+
+  private void dispatchByKey(Exchange exchange, String path) {
+    if (path.startsWith("/keys/")) {
       KeyName key = KeyName.fromPath(path.substring("/keys/".length()));
       if (allowed(exchange, KeyResource.ALLOW)) {
         new KeyResource(exchange, key).handle();
@@ -124,10 +162,6 @@ public final class ApiV1 {
       KeyName key = KeyName.fromPath(path.substring("/history/".length()));
       if (allowed(exchange, HistoryResource.ALLOW)) {
         new HistoryResource(exchange, streams, key).handle();
-      }
-    } else if (path.equals("/watch")) {
-      if (allowed(exchange, WatchResource.ALLOW)) {
-        new WatchResource(exchange, streams).handle();
       }
     } else if (path.equals("/tree") || path.startsWith("/tree/")) {
       String root = PercentText.decode(path.substring(Math.min(path.length(), 6)), false);
@@ -151,7 +185,7 @@ public final class ApiV1 {
       exchange.empty(204);
       return false;
     }
-    if (!List.of(methods.split(", ")).contains(exchange.method().name())) {
+    if (!List.of(methods.split(", ", -1)).contains(exchange.method().name())) {
       throw methodNotAllowed(methods);
     }
     return true;
@@ -168,8 +202,7 @@ public final class ApiV1 {
         404,
         "no-such-address",
         "There is nothing at this address",
-        "Addresses begin with /api/v1/keys, /folders, /search, /history, /watch or /tree; see"
-            + " /api/v1/openapi.json.");
+        "Values are below /api/v1/keys/; /api/v1/openapi.json lists all addresses.");
   }
 
   private static void checkHost(HttpServerRequest request) {

@@ -31,7 +31,7 @@ final class Entries {
     entry.put("contentType", ContentTypes.ofValue(value, companion));
   }
 
-  private static JsonObject bytes(JsonObject entry, String name, ByteString bytes) {
+  static JsonObject bytes(JsonObject entry, String name, ByteString bytes) {
     return bytes.isValidUtf8()
         ? entry.put(name, bytes.toStringUtf8())
         : entry.put(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));

@@ -11,13 +11,18 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.KVGrpc;
+import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
+import io.holdfast.api.etcdserverpb.StatusRequest;
+import io.holdfast.api.etcdserverpb.StatusResponse;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.etcdserverpb.TxnResponse;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.audit.CallerAddress;
 import io.holdfast.server.grpc.listener.HttpExchanges;
 import io.holdfast.server.rest.UnreadBody;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -25,6 +30,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -111,6 +117,23 @@ final class Exchange {
             attempt(() -> next.accept(result));
           }
         });
+  }
+
+  /** Goes on, on the event loop, with a result that another thread brings. */
+  <T> void thenHere(CompletionStage<T> stage, Consumer<T> next) {
+    then(Future.fromCompletionStage(stage, context).toCompletionStage(), next);
+  }
+
+  /**
+   * Does long work beside the event loop, one piece after the other, and goes on with its result.
+   */
+  <T> void work(Callable<T> work, Consumer<T> next) {
+    then(context.executeBlocking(work).toCompletionStage(), next);
+  }
+
+  /** Goes on if the caller is a user, or need not be one. Needs no leader. */
+  void asUser(Consumer<StatusResponse> next) {
+    then(call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()), next);
   }
 
   /** Calls a service inside the process; completes on the event loop. */
@@ -203,7 +226,7 @@ final class Exchange {
       throw ContentTypes.unsupported("Send the body as it is, without Content-Encoding.");
     }
     String length = header(HttpHeaders.CONTENT_LENGTH);
-    if (length != null && length.length() > 9 || length != null && tooLong(length)) {
+    if (length != null && (length.length() > 9 || tooLong(length))) {
       throw tooLarge();
     }
     bodyRead = true;
@@ -313,6 +336,9 @@ final class Exchange {
     }
     if (cause instanceof Problem problem) {
       return problem;
+    }
+    if (cause instanceof StoreException refusal) {
+      return Problem.of(refusal.error(), isWrite());
     }
     if (cause instanceof StatusRuntimeException refusal) {
       return Problem.of(refusal.getStatus(), isWrite());

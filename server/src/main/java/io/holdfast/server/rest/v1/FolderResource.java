@@ -16,6 +16,8 @@ final class FolderResource {
   static final String ALLOW = "GET, HEAD, OPTIONS";
   private static final int ENTRIES_MAX = 1000;
   private static final int STEP_KEYS = 100;
+  private static final int STEP_WITH_VALUES = 16;
+  private static final int BYTES_MAX = 4 * 1024 * 1024;
   private static final byte SLASH = '/';
 
   private final Exchange exchange;
@@ -24,35 +26,48 @@ final class FolderResource {
   private final int start;
   private final JsonArray folders = new JsonArray();
   private final JsonArray keys = new JsonArray();
+  private final boolean values;
+  private long bytes;
 
   FolderResource(Exchange exchange) {
     this.exchange = exchange;
     Parameters parameters =
-        Parameters.of(exchange.query(), List.of("prefix", "limit", "after", "revision"));
-    range = new PagedRange(exchange, parameters, false);
+        Parameters.of(exchange.query(), List.of("prefix", "limit", "after", "values", "revision"));
+    values = parameters.flag("values");
+    range = new PagedRange(exchange, parameters, values);
     limit = (int) parameters.number("limit", 1, ENTRIES_MAX, ENTRIES_MAX);
     start = ByteString.copyFromUtf8(range.prefix()).size();
   }
 
   void handle() {
     ContentTypes.checkAcceptable(exchange.header(HttpHeaders.ACCEPT), ContentTypes.JSON);
-    range.step(STEP_KEYS, this::take);
+    step();
+  }
+
+  private void step() {
+    range.step(values ? STEP_WITH_VALUES : STEP_KEYS, this::take);
   }
 
   private void take(RangeResponse part) {
     ByteString folder = ByteString.EMPTY;
     for (KeyValue pair : part.getKvsList()) {
       ByteString key = pair.getKey();
-      if (!folder.isEmpty() && key.startsWith(folder) || KeyName.isCompanion(key)) {
+      if (!folder.isEmpty() && key.startsWith(folder)) {
         continue;
       }
-      if (folders.size() + keys.size() == limit) {
+      if (KeyName.isCompanion(key)) {
+        range.skip(key);
+        continue;
+      }
+      if (folders.size() + keys.size() == limit || bytes >= BYTES_MAX) {
         finish(true);
         return;
       }
       folder = folderOf(key);
       if (folder.isEmpty()) {
-        keys.add(Entries.of(pair));
+        keys.add(
+            values ? Entries.bytes(Entries.of(pair), "value", pair.getValue()) : Entries.of(pair));
+        bytes += pair.getSerializedSize();
         range.skip(key);
       } else {
         folders.add(folder.toStringUtf8());
@@ -60,10 +75,7 @@ final class FolderResource {
       }
     }
     if (part.getMore()) {
-      if (KeyName.isCompanion(part.getKvs(part.getKvsCount() - 1).getKey())) {
-        range.skip(part.getKvs(part.getKvsCount() - 1).getKey());
-      }
-      range.step(STEP_KEYS, this::take);
+      step();
     } else {
       finish(false);
     }
@@ -71,7 +83,7 @@ final class FolderResource {
 
   /** Empty for a key of this level. One that cannot be named in an address is shown itself. */
   private ByteString folderOf(ByteString key) {
-    for (int i = start; i < key.size() - 1; i++) {
+    for (int i = start; i < key.size(); i++) {
       if (key.byteAt(i) == SLASH) {
         ByteString folder = key.substring(0, i + 1);
         return folder.isValidUtf8() ? folder : ByteString.EMPTY;

@@ -5,8 +5,6 @@ import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.RangeRequest;
 import io.holdfast.api.etcdserverpb.WatchResponse;
-import io.holdfast.api.holdfastpb.AuditAuthorsRequest;
-import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.mvccpb.Event;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.server.error.EtcdError;
@@ -14,7 +12,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -202,36 +199,12 @@ final class HistoryResource implements WatchFeed.Reader {
       page.put("next", next);
       exchange.response().putHeader("Link", "<" + next + ">; rel=\"next\"");
     }
-    if (versions.isEmpty()) {
-      exchange.json(ContentTypes.JSON, 200, page.encode());
-      return;
-    }
-    AuditAuthorsRequest request =
-        AuditAuthorsRequest.newBuilder()
-            .setKey(key.bytes())
-            .setFromRevision(versions.getJsonObject(0).getLong("modRevision"))
-            .setToRevision(lastRevision)
-            .build();
-    exchange
-        .call(AuditGrpc.getAuthorsMethod(), request)
-        .whenComplete(
-            (authors, withoutAudit) -> {
-              if (withoutAudit == null) {
-                sign(authors.getUsersMap());
-              }
-              exchange.json(ContentTypes.JSON, 200, page.encode());
-            });
-  }
-
-  /** Says who made each version, where a member keeps an audit that knows. */
-  private void sign(Map<Long, String> users) {
-    for (int i = 0; i < versions.size(); i++) {
-      JsonObject version = versions.getJsonObject(i);
-      String user = users.get(version.getLong("modRevision"));
-      if (user != null) {
-        version.put("by", user);
-      }
-    }
+    Authors.sign(
+        exchange,
+        key.bytes(),
+        ByteString.EMPTY,
+        versions,
+        () -> exchange.json(ContentTypes.JSON, 200, page.encode()));
   }
 
   @Override

@@ -207,7 +207,7 @@ final class KeyResource {
     return range(RangeRequest.newBuilder().setKey(key.bytes()).setKeysOnly(true));
   }
 
-  private static RequestOp range(RangeRequest.Builder range) {
+  static RequestOp range(RangeRequest.Builder range) {
     return RequestOp.newBuilder().setRequestRange(range).build();
   }
 

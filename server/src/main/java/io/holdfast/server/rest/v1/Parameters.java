@@ -1,7 +1,10 @@
 package io.holdfast.server.rest.v1;
 
+import io.holdfast.server.input.keys.KeyFormat;
+import io.holdfast.server.mvcc.KeyRange;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -25,7 +28,7 @@ final class Parameters {
    */
   static Parameters of(String query, List<String> known) {
     Map<String, String> values = new HashMap<>();
-    for (String part : query == null || query.isEmpty() ? new String[0] : query.split("&")) {
+    for (String part : query == null || query.isEmpty() ? new String[0] : query.split("&", 0)) {
       int equals = part.indexOf('=');
       String name = PercentText.decode(equals < 0 ? part : part.substring(0, equals), true);
       String value = equals < 0 ? "" : PercentText.decode(part.substring(equals + 1), true);
@@ -72,6 +75,29 @@ final class Parameters {
       case "", "true" -> true;
       case "false" -> false;
       default -> throw invalid(name, "takes true or false");
+    };
+  }
+
+  /** What one of the parameters {@code key} and {@code prefix} names. */
+  KeyRange keyOrPrefix() {
+    if (has("key") == has("prefix")) {
+      throw Problem.badRequest(
+          "invalid-parameter", "Give either key or prefix; an empty prefix means every key.");
+    }
+    if (has("key")) {
+      return KeyRange.single(KeyName.of(values.get("key")).bytes().toByteArray());
+    }
+    KeyName.checkPrefix(values.get("prefix"));
+    return KeyRange.prefix(values.get("prefix"));
+  }
+
+  /** The form of a file, by the parameter {@code format}; YAML without it. */
+  KeyFormat format() {
+    return switch (values.getOrDefault("format", "yaml").toLowerCase(Locale.ROOT)) {
+      case "yaml", "yml" -> KeyFormat.YAML;
+      case "json" -> KeyFormat.JSON;
+      case "properties" -> KeyFormat.PROPERTIES;
+      default -> throw invalid("format", "takes yaml, json or properties");
     };
   }
 

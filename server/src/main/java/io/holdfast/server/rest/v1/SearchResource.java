@@ -19,8 +19,7 @@ final class SearchResource {
   private static final int FOUND_MAX = 1000;
   private static final int FOUND_DEFAULT = 100;
   private static final int LOOKED_AT_MAX = 20_000;
-  private static final int STEP_WITH_VALUES = 16;
-  private static final int STEP_OF_KEYS = 500;
+  private static final int BYTES_MAX = 4 * 1024 * 1024;
 
   private final Exchange exchange;
   private final PagedRange range;
@@ -29,6 +28,7 @@ final class SearchResource {
   private final boolean values;
   private final JsonArray found = new JsonArray();
   private int lookedAt;
+  private long bytes;
 
   SearchResource(Exchange exchange) {
     this.exchange = exchange;
@@ -46,31 +46,31 @@ final class SearchResource {
 
   void handle() {
     ContentTypes.checkAcceptable(exchange.header(HttpHeaders.ACCEPT), ContentTypes.JSON);
-    step();
-  }
-
-  private void step() {
-    range.step(values ? STEP_WITH_VALUES : STEP_OF_KEYS, this::take);
+    range.scan(this::take);
   }
 
   private void take(RangeResponse part) {
     for (KeyValue pair : part.getKvsList()) {
-      if (found.size() == limit || lookedAt == LOOKED_AT_MAX) {
+      if (found.size() == limit || lookedAt == LOOKED_AT_MAX || bytes >= BYTES_MAX) {
         finish(true);
         return;
       }
-      lookedAt++;
       range.skip(pair.getKey());
-      if (!KeyName.isCompanion(pair.getKey()) && (has(pair.getKey()) || has(pair.getValue()))) {
+      if (KeyName.isCompanion(pair.getKey())) {
+        continue;
+      }
+      lookedAt++;
+      if (has(pair.getKey()) || has(pair.getValue())) {
         JsonObject entry = Entries.of(pair);
         if (values) {
           Entries.putValue(entry, pair.getValue(), Optional.empty());
         }
         found.add(entry);
+        bytes += pair.getSerializedSize();
       }
     }
     if (part.getMore()) {
-      step();
+      range.scan(this::take);
     } else {
       finish(false);
     }

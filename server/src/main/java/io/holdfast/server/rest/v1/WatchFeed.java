@@ -35,17 +35,17 @@ final class WatchFeed extends ClientCall.Listener<WatchResponse> {
 
   private final Exchange exchange;
   private final ClientCall<WatchRequest, WatchResponse> call;
-  private final boolean single;
+  private final boolean readsCompanions;
   private final Reader reader;
   private boolean closed;
 
   /** Whether the reader has been told the last message, and the next one was not asked for. */
   private boolean told;
 
-  private WatchFeed(Exchange exchange, boolean single, Reader reader) {
+  private WatchFeed(Exchange exchange, boolean readsCompanions, Reader reader) {
     this.exchange = exchange;
     this.call = exchange.newCall(WatchGrpc.getWatchMethod());
-    this.single = single;
+    this.readsCompanions = readsCompanions;
     this.reader = reader;
   }
 
@@ -60,10 +60,21 @@ final class WatchFeed extends ClientCall.Listener<WatchResponse> {
       long startRevision,
       boolean previousWanted,
       Reader reader) {
-    WatchFeed feed = new WatchFeed(exchange, rangeEnd.isEmpty(), reader);
-    feed.call.start(feed, new Metadata());
-    feed.call.request(1);
-    feed.call.sendMessage(
+    return new WatchFeed(exchange, rangeEnd.isEmpty(), reader)
+        .start(key, rangeEnd, startRevision, previousWanted);
+  }
+
+  /** With previous values, and without reading the companions of a single key. */
+  static WatchFeed withoutTypes(
+      Exchange exchange, ByteString key, ByteString rangeEnd, long startRevision, Reader reader) {
+    return new WatchFeed(exchange, false, reader).start(key, rangeEnd, startRevision, true);
+  }
+
+  private WatchFeed start(
+      ByteString key, ByteString rangeEnd, long startRevision, boolean previousWanted) {
+    call.start(this, new Metadata());
+    call.request(1);
+    call.sendMessage(
         WatchRequest.newBuilder()
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
@@ -72,7 +83,7 @@ final class WatchFeed extends ClientCall.Listener<WatchResponse> {
                     .setStartRevision(startRevision)
                     .setPrevKv(previousWanted))
             .build());
-    return feed;
+    return this;
   }
 
   /**
@@ -110,7 +121,7 @@ final class WatchFeed extends ClientCall.Listener<WatchResponse> {
             .filter(event -> event.getType() == Event.EventType.PUT)
             .map(Event::getKv)
             .toList();
-    if (closed || !single || values.isEmpty()) {
+    if (closed || !readsCompanions || values.isEmpty()) {
       tell(message);
     } else {
       addCompanions(message.toBuilder(), values.iterator());

@@ -55,22 +55,9 @@ final class WatchResource implements WatchFeed.Reader {
     Parameters parameters =
         Parameters.of(
             exchange.query(), List.of("key", "prefix", "revision", "previous", "lastEventId"));
-    Optional<String> prefix = parameters.text("prefix");
-    boolean single = parameters.has("key");
-    if (single == prefix.isPresent()) {
-      throw Problem.badRequest(
-          "invalid-parameter", "Give either key or prefix; an empty prefix means every key.");
-    }
-    if (single) {
-      KeyName name = KeyName.of(parameters.text("key").orElseThrow());
-      key = name.bytes();
-      rangeEnd = ByteString.EMPTY;
-    } else {
-      KeyName.checkPrefix(prefix.get());
-      KeyRange range = KeyRange.prefix(prefix.get());
-      key = ByteString.copyFrom(range.start());
-      rangeEnd = ByteString.copyFrom(range.isOpenEnded() ? new byte[1] : range.end());
-    }
+    KeyRange range = parameters.keyOrPrefix();
+    key = ByteString.copyFrom(range.start());
+    rangeEnd = ByteString.copyFrom(range.rangeEnd());
     previous = parameters.flag("previous");
     startRevision = startRevision(parameters);
   }

@@ -45,7 +45,7 @@ public interface AuditTrail {
         }
 
         @Override
-        public Map<Long, String> authors(KeyRange key, long fromRevision, long toRevision) {
+        public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
           throw EtcdError.NO_AUDIT.asException();
         }
       };
@@ -82,5 +82,5 @@ public interface AuditTrail {
    *
    * @throws io.holdfast.server.error.StoreException NO_AUDIT
    */
-  Map<Long, String> authors(KeyRange key, long fromRevision, long toRevision);
+  Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision);
 }

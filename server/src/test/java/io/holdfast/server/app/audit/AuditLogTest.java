@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,8 +125,8 @@ class AuditLogTest {
       }
       for (long index = 1; index <= 100; index += 33) {
         KeyRange key = key("key" + index);
-        assertEquals(Map.of(index + 1, "ann"), log.authors(key, index + 1, index + 1));
-        assertEquals(Map.of(index + 1, "ann"), log.authors(key, 1, Long.MAX_VALUE));
+        assertEquals("ann", log.authors(key, index + 1, index + 1).get(index + 1).user());
+        assertEquals(Set.of(index + 1), log.authors(key, 1, Long.MAX_VALUE).keySet());
         assertEquals(Map.of(), log.authors(key, index + 2, Long.MAX_VALUE));
       }
     }

@@ -65,6 +65,16 @@ class BrowsingTest {
   }
 
   @Test
+  void aFolderOfTypedKeysIsListedOnce() throws Exception {
+    for (int i = 0; i < 60; i++) {
+      http.put("/api/v1/keys/config/zoo/kinds/" + i, "{}", "Content-Type", "application/json");
+    }
+    assertEquals(
+        new JsonArray(List.of("config/zoo/kinds/")),
+        http.json("/api/v1/folders?prefix=config/zoo/k").getJsonArray("folders"));
+  }
+
+  @Test
   void aLevelComesInParts() throws Exception {
     List<String> all = new ArrayList<>();
     String after = "";

@@ -29,7 +29,7 @@ class OpenApiTest {
       JsonObject description = http.json("/api/v1/openapi.json");
       assertEquals("3.1.0", description.getString("openapi"));
       JsonObject paths = description.getJsonObject("paths");
-      assertEquals(8, paths.size());
+      assertEquals(14, paths.size());
       for (String path : paths.fieldNames()) {
         String address = path.replaceAll("\\{.*}", "some/key");
         Set<String> described = new TreeSet<>();
@@ -69,7 +69,8 @@ class OpenApiTest {
   void everyReferenceLeadsSomewhere() {
     String text = ApiV1.description();
     JsonObject components = new JsonObject(text).getJsonObject("components");
-    for (String part : List.of(text.split("\"#/components/")).subList(1, 8)) {
+    List<String> parts = List.of(text.split("\"#/components/", -1));
+    for (String part : parts.subList(1, parts.size())) {
       String[] names = part.substring(0, part.indexOf('"')).split("/", -1);
       assertTrue(components.getJsonObject(names[0]).containsKey(names[1]), names[1]);
     }

@@ -70,7 +70,7 @@ class VanishedReaderTest {
     Vertx vertx = Vertx.vertx();
     try (LiveMember member = LiveMember.start(directory)) {
       Channel services = ClientInterceptors.intercept(member.channel(), calls);
-      ApiV1 api = new ApiV1(() -> Optional.of(services), 1024);
+      ApiV1 api = new ApiV1(() -> Optional.of(services), Optional::empty, 1024);
       Router router = Router.router(vertx);
       api.addTo(router);
       int port =

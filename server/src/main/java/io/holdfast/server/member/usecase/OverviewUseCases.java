@@ -1,0 +1,76 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Permission;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.overview.CallerRights;
+import io.holdfast.server.service.overview.MemberStanding;
+import io.holdfast.server.service.overview.OverviewService;
+import io.holdfast.server.transport.Integrity;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/** A caller's rights out of this member's state, and members' figures over the peer port. */
+public final class OverviewUseCases implements OverviewService {
+  private static final long PATIENCE_SECONDS = 2;
+
+  private final MemberContext member;
+  private final LongFunction<Integrity> others;
+
+  OverviewUseCases(MemberContext member, LongFunction<Integrity> others) {
+    this.member = member;
+    this.others = others;
+  }
+
+  @Override
+  public CallerRights rightsOf(Caller caller) {
+    AuthState state = member.applier().auth();
+    if (state.isRoot(caller)) {
+      return new CallerRights(true, List.of(new Permission(KeyRange.all(), AccessKind.READ_WRITE)));
+    }
+    return new CallerRights(
+        false,
+        state.roles().values().stream()
+            .filter(role -> role.extension().forGuests() || state.hasRole(caller, role.name()))
+            .flatMap(role -> state.flattened(role.name()).permissions().stream())
+            .distinct()
+            .toList());
+  }
+
+  /** What this member tells of itself. */
+  public Integrity.Usage usage() {
+    return new Integrity.Usage(
+        member.applier().appliedIndex(),
+        member.applier().backend().logicalBytes(),
+        member.config().shownQuotaBytes());
+  }
+
+  @Override
+  public CompletionStage<MemberStanding> standingOf(long memberId) {
+    if (memberId == member.header().memberId()) {
+      return CompletableFuture.completedStage(figures(usage()));
+    }
+    return others
+        .apply(memberId)
+        .report(0)
+        .thenApply(
+            report ->
+                report
+                    .usage()
+                    .map(OverviewUseCases::figures)
+                    .orElseGet(MemberStanding.WithoutFigures::new))
+        .toCompletableFuture()
+        .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(unreachable -> new MemberStanding.Silent());
+  }
+
+  private static MemberStanding figures(Integrity.Usage usage) {
+    return new MemberStanding.Figures(usage.appliedIndex(), usage.sizeBytes(), usage.quotaBytes());
+  }
+}
