@@ -16,46 +16,105 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The console in a real browser; screenshots are left in {@code target/clients/console}. */
 @Tag("client")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Execution(ExecutionMode.SAME_THREAD)
 class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  @TempDir Path directory;
+  @TempDir static Path directory;
+  private static Optional<Path> browser;
+  private static Path visitor;
+  private static Cluster cluster;
 
-  @Test
-  void somebodyWhoHasNeverSeenItUndoesAChange() throws IOException {
-    Optional<Path> browser =
+  @BeforeAll
+  static void start() throws IOException {
+    browser =
         Stream.of("chromium", "chromium-browser", "google-chrome")
             .flatMap(name -> Programs.find(name).stream())
             .findFirst();
     assumeTrue(browser.isPresent() || Needs.lacking("a browser: chromium"));
     assumeTrue(Needs.programs("node", "npm"));
     Path module = Path.of(System.getProperty("holdfast.clients", ".")).toAbsolutePath();
-    Path visitor = module.resolve("target/clients/console");
+    visitor = module.resolve("target/clients/console");
     Files.createDirectories(visitor);
-    for (String file : List.of("package.json", "package-lock.json", "visit.mjs")) {
-      Files.write(visitor.resolve(file), Files.readAllBytes(module.resolve("console/" + file)));
+    try (Stream<Path> files = Files.list(module.resolve("console"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.write(visitor.resolve(file.getFileName()), Files.readAllBytes(file));
+      }
     }
     run("npm", "--prefix", visitor, "ci", "--ignore-scripts", "--no-audit", "--no-fund");
-    Path audit = directory.resolve("audit.log");
-    try (Cluster cluster = Cluster.start(Flavor.HOLDFAST, 1, directory, "--audit-log=" + audit)) {
-      run(
-          "node",
-          visitor.resolve("visit.mjs"),
-          "http://" + cluster.endpointList().get(0).replaceFirst("^.*//", ""),
-          browser.get(),
-          visitor);
+    cluster =
+        new Cluster.Plan(Flavor.HOLDFAST, 3, directory)
+            .ownFlags(
+                index -> List.of("--audit-log=" + directory.resolve("audit-" + index + ".log")))
+            .flags("--bcrypt-cost=4")
+            .start();
+    cluster.awaitLeader(PATIENCE);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
     }
+  }
+
+  @Test
+  @Order(1)
+  void somebodyWhoHasNeverSeenItUndoesAChange() {
+    visit("newcomer");
+  }
+
+  @Test
+  void keysAreEditedImportedPromotedAndRestored() {
+    visit("keys");
+  }
+
+  @Test
+  void buttonsFollowTheRights() {
+    visit("access");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void aHundredThousandKeysAreReadOnlyAsFarAsTheyAreShown() {
+    visit("many");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void instancesAlarmsAndASilentMemberShow() {
+    int follower = cluster.member(2).isLeader() ? 1 : 2;
+    cluster.member(follower).kill();
+    visit("cluster", Long.toString(cluster.member(3 - follower).pid()));
+  }
+
+  private static void visit(String script) {
+    visit(script, "");
+  }
+
+  private static void visit(String script, String argument) {
+    String url = "http://" + cluster.member(0).endpoint().replaceFirst("^.*//", "");
+    run("node", visitor.resolve(script + ".mjs"), url, browser.orElseThrow(), visitor, argument);
   }
 
   private static void run(Object... command) {
     List<String> words = Stream.of(command).map(Object::toString).toList();
     Outcome outcome = Programs.run(words, Map.of(), PATIENCE);
     assertEquals(0, outcome.exitCode(), outcome.out() + outcome.err());
+    System.out.print(outcome.out());
   }
 }

@@ -1,95 +1,107 @@
+// The member's HTTP API, and signing in to it.
+import {ask, field, input, note} from './dom.js';
+
 /** What the member answered instead of what was asked for; `status` is HTTP's. */
-export class Refusal extends Error {
+class Refusal extends Error {
   constructor(status, problem) {
-    super([problem.title, problem.detail].filter(Boolean).join('. ') || `The member answers with status ${status}.`);
+    const parts = new Set([problem.title ?? problem.message, problem.detail].filter(Boolean));
+    super([...parts].join(': ').replace(/^etcdserver: (mvcc: )?/, '') || `The member answers with status ${status}.`);
     this.status = status;
+    this.problem = problem;
+    this.isPassing = status === 429 || status >= 500 || this.message.includes('auth store is old');
   }
 }
 
 const TOKEN = 'holdfast-token';
-const USER = 'holdfast-user';
+const KEYS_MAX = 10_000;
 
-let signInAgain = () => Promise.reject(new Error('nobody can sign in yet'));
-
-/** Says how a visitor is asked for a user and a password; resolves when they have signed in. */
-export function onSignInNeeded(ask) {
-  signInAgain = ask;
-}
-
-export const user = () => sessionStorage.getItem(USER);
-
-export function signOut() {
-  sessionStorage.clear();
-}
-
-/** Signs in, for as long as this tab is open. */
-export async function signIn(name, password) {
-  const answer = await fetch('/v3/auth/authenticate', {
-    method: 'POST',
-    headers: {'Content-Type': 'application/json'},
-    body: JSON.stringify({name, password}),
+async function send(path, options, token) {
+  const headers = {...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
+  // no-store: values must not stay in the browser's cache on disk.
+  const answer = await fetch(path, {...options, headers, cache: 'no-store'}).catch(() => {
+    throw new Refusal(503, {title: 'The member does not answer.'});
   });
-  const told = await answer.json();
   if (!answer.ok) {
-    throw new Refusal(answer.status, {title: told.message});
-  }
-  sessionStorage.setItem(TOKEN, told.token);
-  sessionStorage.setItem(USER, name);
-}
-
-async function send(path, options) {
-  const headers = new Headers(options.headers);
-  const token = sessionStorage.getItem(TOKEN);
-  if (token) {
-    headers.set('Authorization', `Bearer ${token}`);
-  }
-  return fetch(path, {...options, headers});
-}
-
-/** Answers with the response; a visitor whose token has ended is asked to sign in. */
-async function request(path, options = {}) {
-  const shown = sessionStorage.getItem(TOKEN);
-  let answer = await send(path, options);
-  if (answer.status === 401) {
-    // Somebody may have signed in while this was under way.
-    if (sessionStorage.getItem(TOKEN) === shown) {
-      signOut();
-      await signInAgain();
-    }
-    answer = await send(path, options);
-  }
-  if (!answer.ok) {
-    const text = await answer.text();
-    let problem;
-    try {
-      problem = JSON.parse(text);
-    } catch {
-      problem = {title: text.trim()};
-    }
-    throw new Refusal(answer.status, {title: problem.title ?? problem.message, detail: problem.detail});
+    const isJson = answer.headers.get('Content-Type')?.includes('json');
+    throw new Refusal(answer.status, isJson ? await answer.json() : {title: (await answer.text()).slice(0, 200)});
   }
   return answer;
 }
 
-const json = async (path, options) => (await request(path, options)).json();
-const query = parameters => new URLSearchParams(
-  Object.entries(parameters).filter(([, value]) => value !== undefined)).toString();
-const address = key => `/api/v1/keys/${key.split('/').map(encodeURIComponent).join('/')}`;
+const posting = message => ({method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(message)});
 
-/** One level of the tree. */
-export const folders = (prefix, after) => json(`/api/v1/folders?${query({prefix, after})}`);
+/** One dialog, however many answers ask for it. Once it is cancelled, only the visitor opens it again. */
+let signingIn;
 
-export const search = (text, after) => json(`/api/v1/search?${query({text, after})}`);
+/** Resolves with whether the visitor has signed in. The page behind the dialog stays as it is. */
+export function signIn(reason) {
+  signingIn = ask('Sign in', 'Sign in', async data => {
+    const answer = await send('/v3/auth/authenticate', posting(Object.fromEntries(data)));
+    sessionStorage.setItem(TOKEN, (await answer.json()).token);
+    signingIn = undefined;
+    window.dispatchEvent(new Event('signedin'));
+  },
+  reason && note(reason),
+  field('User', input('name', {autocomplete: 'username', required: true})),
+  field('Password', input('password', {type: 'password', autocomplete: 'current-password', required: true})));
+  return signingIn;
+}
 
-export const history = key => json(`${address(key).replace('/keys/', '/history/')}?limit=1000`);
+export const signOut = () => sessionStorage.removeItem(TOKEN);
+export const isSignedIn = () => sessionStorage.getItem(TOKEN) !== null;
 
-/** The value, its type and the revision that changed it last; undefined if there is no such key. */
-export async function read(key) {
+async function request(path, options = {}) {
+  const token = sessionStorage.getItem(TOKEN);
   try {
-    const answer = await request(address(key));
-    const bytes = new Uint8Array(await answer.arrayBuffer());
-    const revision = answer.headers.get('ETag');
-    return {key, bytes, text: asText(bytes), type: answer.headers.get('Content-Type'), revision};
+    return await send(path, options, token);
+  } catch (refusal) {
+    // A signed token from before a change of the password is "old".
+    if (refusal.status !== 401 && !(path.endsWith('/rights') && refusal.message.includes('auth store is old'))) {
+      throw refusal;
+    }
+  }
+  // Another request may have led to signing in while this one was under way.
+  if (!isSignedIn() || sessionStorage.getItem(TOKEN) === token) {
+    signOut();
+    if (!await (signingIn ?? signIn(token && 'Your sign-in has ended. What you have typed is kept.'))) {
+      throw new Refusal(401, {title: 'Sign in to go on.'});
+    }
+  }
+  return send(path, options, sessionStorage.getItem(TOKEN));
+}
+
+function route(name, parameters = {}) {
+  const query = String(new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined)));
+  return `/api/v1/${name}${query && '?'}${query}`;
+}
+
+const json = async (path, options) => (await request(path, options)).json();
+
+export const get = (name, parameters) => json(route(name, parameters));
+export const batch = changes => json(route('batch'), posting(changes));
+export const parse = (format, file) => json(route('parse', {format}), {method: 'POST', body: file});
+export const exported = async parameters => (await request(route('export', parameters))).blob();
+export const events = async (scope, signal) => (await request(route('watch', scope), {signal})).body;
+
+/** A call of etcd's, as JSON. */
+export const call = (path, message = {}) => json(`/v3/${path}`, posting(message));
+
+/** A key as listings tell it, now or at a revision; undefined if there is none. */
+export async function read(key, revision) {
+  if (key === '.' || key === '..') {
+    // Browsers take these for steps in the path, however they are escaped.
+    return (await get('keys', {prefix: key, limit: 1, values: true, revision})).keys.find(entry => entry.key === key);
+  }
+  try {
+    const answer = await request(route(`keys/${encodeURIComponent(key)}`, {revision}));
+    return {
+      key,
+      ...valueOf(new Uint8Array(await answer.arrayBuffer())),
+      contentType: answer.headers.get('Content-Type'),
+      modRevision: Number(answer.headers.get('Holdfast-Mod-Revision')),
+      version: Number(answer.headers.get('Holdfast-Version')),
+      lease: answer.headers.get('Holdfast-Lease') ?? undefined,
+    };
   } catch (refusal) {
     if (refusal.status === 404) {
       return undefined;
@@ -98,77 +110,43 @@ export async function read(key) {
   }
 }
 
-function asText(bytes) {
+function valueOf(bytes) {
   try {
-    return new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes);
+    return {value: new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes)};
   } catch {
-    return undefined;
+    return {valueBase64: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join(''))};
   }
 }
 
-/**
- * Writes a value, unless somebody else has changed it: then the refusal has the status 412.
- *
- * @param {string|undefined} revision what the key had when it was read; undefined for a new key
- */
-export const write = (key, text, type, revision) => request(address(key), {
-  method: 'PUT',
-  headers: {'Content-Type': type, ...(revision ? {'If-Match': revision} : {'If-None-Match': '*'})},
-  body: text,
-});
-
-export const remove = (key, revision) => request(address(key), {method: 'DELETE', headers: {'If-Match': revision}});
-
-/** A call of etcd's, as JSON. */
-export const call = (path, message = {}) => json(`/v3/${path}`, {
-  method: 'POST',
-  headers: {'Content-Type': 'application/json'},
-  body: JSON.stringify(message),
-});
-
-/**
- * Tells every change below a prefix until it is stopped. Comes back by itself, where it was.
- *
- * @param {function({key: string, deleted: boolean})} changed
- * @param {function(boolean)} connected
- */
-export function watch(prefix, changed, connected) {
-  const stopping = new AbortController();
-  let last = '';
-  const listen = async () => {
-    const answer = await request(`/api/v1/watch?${query({prefix})}`,
-      {signal: stopping.signal, headers: last ? {'Last-Event-ID': last} : {}});
-    connected(true);
-    const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
-    for (let rest = ''; ;) {
-      const {done, value} = await reader.read();
-      if (done) {
-        return;
-      }
-      const events = (rest + value).split('\n\n');
-      rest = events.pop();
-      for (const event of events) {
-        const fields = Object.fromEntries(event.split('\n').map(line => line.split(/: ?(.*)/s)));
-        last = fields.id || last;
-        if (fields.event === 'put' || fields.event === 'delete') {
-          changed({key: JSON.parse(fields.data).key, deleted: fields.event === 'delete'});
-        }
-      }
+/** All that a scope, {key} or {prefix}, holds now or at a revision: a Map by key. */
+export async function readAll({key, prefix}, revision) {
+  if (key !== undefined) {
+    const entry = await read(key, revision);
+    return new Map(entry && [[key, entry]]);
+  }
+  const all = new Map();
+  for (let next = route('keys', {prefix, revision, values: true, limit: 1000}); next;) {
+    const page = await json(next);
+    page.keys.forEach(entry => all.set(entry.key, entry));
+    next = page.next;
+    if (all.has(undefined)) {
+      throw new Error(`A key below “${prefix}” has a name that is not text. Use the command line.`);
     }
-  };
-  const again = async () => {
-    while (!stopping.signal.aborted) {
-      try {
-        await listen();
-      } catch (failure) {
-        if (failure.status === 410) {
-          last = '';
-        }
-      }
-      connected(false);
-      await new Promise(resolve => { setTimeout(resolve, 1000 + Math.random() * 2000); });
+    if (all.size > KEYS_MAX) {
+      throw new Error(`“${prefix}” holds more than 10,000 keys. Choose a smaller folder, or use the command line.`);
     }
-  };
-  again();
-  return () => stopping.abort();
+  }
+  return all;
+}
+
+/** The first `wanted` folders and keys of one level, as scopes, and whether it has more. */
+export async function level(prefix, wanted, values) {
+  const scopes = [];
+  let after;
+  do {
+    const part = await get('folders', {prefix, after, values, limit: Math.min(1000, wanted - scopes.length)});
+    scopes.push(...part.folders.map(folder => ({prefix: folder})), ...part.keys);
+    after = part.after;
+  } while (after && scopes.length < wanted);
+  return {scopes, more: after !== undefined};
 }

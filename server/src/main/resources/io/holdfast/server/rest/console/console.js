@@ -1,153 +1,146 @@
+// The frame around all pages, and which page an address means.
 import * as api from './api.js';
-import {element, fill, say} from './dom.js';
-import {create, showEntry} from './entry.js';
-import {showMembers} from './members.js';
+import {applicationsPage} from './applications.js';
+import {address, element, fill, problem, say} from './dom.js';
+import {editPage, newKeyPage} from './editor.js';
+import {entryPage} from './entry.js';
+import {folderHistoryPage, folderPage} from './folder.js';
+import {changed, every, throttled, watch} from './live.js';
+import {checkCluster, membersPage, showTrouble} from './members.js';
+import {loadRights, rights} from './rights.js';
+import {searchPage} from './search.js';
+import {exportPage, importPage, promotePage} from './transfer.js';
 import {Tree} from './tree.js';
+import {usersPage} from './users.js';
 
-const page = document.getElementById('page');
-const account = document.getElementById('account');
-const dialog = document.getElementById('sign-in');
-const live = document.getElementById('live');
+const CHECK_MILLIS = 10_000;
+const THEME = 'holdfast-theme';
 
-const addressOf = key => `#/key/${encodeURIComponent(key)}`;
+/** `render(name, signal)` gives a page's content; the signal says when the page is left. */
+const PAGES = new Map(Object.entries({
+  folder: {render: folderPage, title: 'Keys', inTree: 'folder'},
+  history: {render: folderHistoryPage, title: 'History', inTree: 'folder'},
+  import: {render: importPage, title: 'Import', inTree: 'folder'},
+  export: {render: exportPage, title: 'Export', inTree: 'folder'},
+  promote: {render: promotePage, title: 'Promote', inTree: 'folder'},
+  new: {render: newKeyPage, title: 'New key', inTree: 'folder'},
+  key: {render: entryPage, title: 'Key', inTree: 'key'},
+  edit: {render: editPage, title: 'Edit', inTree: 'key'},
+  search: {render: searchPage, title: 'Search'},
+  applications: {render: applicationsPage, title: 'Applications', section: 'applications'},
+  members: {render: membersPage, title: 'Members', section: 'members'},
+  users: {render: usersPage, title: 'Access', section: 'users'},
+}));
 
-function goTo(key) {
-  if (location.hash === addressOf(key)) {
-    show();
-  } else {
-    location.hash = addressOf(key);
-  }
-}
-
-const tree = new Tree(document.getElementById('tree'), goTo);
-
-/** One dialog at a time, however many answers ask for it. */
-let asking;
-
-function askToSignIn(reason = 'This store wants to know who you are.') {
-  asking ??= signIn(reason).finally(() => { asking = undefined; });
-  return asking;
-}
-
-/** Asks until somebody has signed in, or does not want to. */
-async function signIn(reason) {
-  const {user, password} = dialog.querySelector('form').elements;
-  for (let why = reason; why !== undefined;) {
-    document.getElementById('sign-in-reason').textContent = why;
-    dialog.returnValue = '';
-    dialog.showModal();
-    await new Promise(resolve => { dialog.addEventListener('close', resolve, {once: true}); });
-    if (dialog.returnValue !== 'in') {
-      throw new api.Refusal(401, {title: 'You have not signed in.'});
-    }
-    try {
-      await api.signIn(user.value, password.value);
-      why = undefined;
-    } catch (refusal) {
-      why = refusal.message;
-    }
-    password.value = '';
-  }
-  showAccount();
-}
-
-function showAccount() {
-  account.hidden = false;
-  account.textContent = api.user() ? `Sign out ${api.user()}` : 'Sign in';
-}
+const byId = id => document.getElementById(id);
+const main = byId('page');
+const tree = new Tree(byId('tree'));
+let showing;
 
 async function show() {
-  const [, kind, name] = location.hash.split('/');
+  showing?.abort();
+  showing = new AbortController();
+  const {signal} = showing;
+  const [, kind, ...path] = location.hash.split('/');
+  const {render, title, inTree, section = 'keys'} = PAGES.get(kind) ?? PAGES.get('folder');
+  byId('keys').hidden = section !== 'keys';
+  for (const link of byId('sections').children) {
+    link.ariaCurrent = link.dataset.section === section ? 'true' : null;
+  }
+  let content;
   try {
-    if (kind === 'key') {
-      const key = decodeURIComponent(name);
-      document.title = `${key} – Holdfast`;
-      await showEntry(page, key, goTo);
-      tree.mark(key);
-    } else if (kind === 'members') {
-      document.title = 'Members – Holdfast';
-      await showMembers(page);
-    } else if (kind === 'search') {
-      await showFound(decodeURIComponent(name));
-    } else {
-      document.title = 'Holdfast';
-      fill(page, element('h2', {}, 'Keys'),
-        element('p', {}, 'Choose a key on the left, search for one above, or make a new one.'));
-    }
+    const name = decodeURIComponent(path.join('/'));
+    document.title = [name, title, 'Holdfast'].filter(Boolean).join(' – ');
+    tree.reveal(inTree, inTree ? name : '');
+    content = await render(name, signal);
   } catch (failure) {
-    fill(page, element('p', {class: 'bad'}, failure.message));
+    content = [element('h1', {}, title), problem(failure.message)];
+  }
+  if (!signal.aborted) {
+    fill(main, content);
   }
 }
 
-async function showFound(text) {
-  document.title = `${text} – Holdfast`;
-  const list = element('ul', {});
-  const state = element('p', {class: 'quiet', role: 'status'}, 'Looking …');
-  fill(page, element('h2', {}, `Keys and values with “${text}”`), state, list);
-  let lookedAt = 0;
-  let after;
-  do {
-    const part = await api.search(text, after);
-    lookedAt += part.lookedAt;
-    after = part.after;
-    list.append(...part.keys.filter(entry => entry.key !== undefined).map(entry => element('li', {},
-      element('a', {href: addressOf(entry.key), class: 'key'}, entry.key),
-      element('span', {class: 'quiet'}, ` ${(entry.value ?? '').slice(0, 80)}`))));
-    state.textContent = `${list.children.length} found in ${lookedAt} keys${after ? ' so far' : ''}`;
-  } while (after && list.children.length < 500 && list.isConnected);
-}
-
-/** What somebody may read who may not read everything. */
-async function readable() {
-  const {roles = []} = await api.call('auth/user/get', {name: api.user()});
-  const all = await Promise.all(roles.map(role => api.call('auth/role/get', {role})));
-  return all.flatMap(role => role.perm ?? [])
-    .filter(permission => permission.permType !== 'WRITE')
-    .map(permission => new TextDecoder().decode(Uint8Array.from(atob(permission.key ?? ''), c => c.charCodeAt(0))));
-}
-
-async function start() {
-  let prefixes = [''];
-  try {
-    await tree.show();
-  } catch (refusal) {
-    if (refusal.status !== 403) {
-      throw refusal;
-    }
-    prefixes = await readable();
-    await tree.show(prefixes);
-  }
-  showAccount();
-  api.watch(prefixes[0] ?? '', ({key}) => {
-    tree.changed(key).catch(failure => say(failure.message));
-    if (location.hash === addressOf(key) && !page.querySelector('textarea')) {
-      show();
-    }
-  }, connected => {
-    live.textContent = connected ? 'live' : 'not connected: changes of others are not shown';
-  });
+async function navigate() {
+  document.querySelector('dialog.wide')?.close();
   await show();
+  main.scrollTop = 0;
+  if (!byId('tree').contains(document.activeElement)) {
+    (main.querySelector('[data-focus]') ?? main).focus();
+  }
 }
 
-api.onSignInNeeded(askToSignIn);
-account.addEventListener('click', async () => {
-  if (api.user()) {
+/** Rights and the cluster's health are no keys, so no watch tells of them. */
+const check = throttled(async () => {
+  try {
+    if (await loadRights() || !showing) {
+      watch(rights.roots);
+      changed();
+      if (!main.querySelector('form')) {
+        await show();
+      }
+    }
+    showAccount();
+    await checkCluster();
+  } catch (failure) {
+    showAccount();
+    showTrouble(failure.message);
+  }
+});
+
+function showAccount() {
+  byId('account').hidden = !rights.usersOn;
+  fill(byId('account'), api.isSignedIn() ? `Sign out ${rights.user ?? ''}` : 'Sign in');
+}
+
+function showTheme() {
+  const chosen = localStorage.getItem(THEME);
+  document.documentElement.style.colorScheme = chosen ?? '';
+  byId('theme').ariaPressed = chosen ? chosen === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+}
+
+byId('theme').addEventListener('click', () => {
+  localStorage.setItem(THEME, byId('theme').ariaPressed === 'true' ? 'light' : 'dark');
+  showTheme();
+});
+byId('account').addEventListener('click', () => {
+  if (api.isSignedIn()) {
     api.signOut();
+    history.replaceState(null, '', '#/');
+    location.reload();
   } else {
-    await askToSignIn('As whom?');
+    api.signIn();
   }
-  location.reload();
 });
-document.getElementById('new-key').addEventListener('click', () => create(page, goTo));
-document.getElementById('search').addEventListener('submit', event => {
+byId('skip').addEventListener('click', event => {
   event.preventDefault();
-  const text = document.getElementById('text').value.trim();
-  if (text) {
-    location.hash = `#/search/${encodeURIComponent(text)}`;
+  main.focus();
+});
+byId('search').addEventListener('submit', event => {
+  event.preventDefault();
+  const text = byId('text').value.trim();
+  if (location.hash === address('search', text)) {
+    navigate();
+  } else if (text) {
+    location.hash = address('search', text);
   }
 });
-window.addEventListener('hashchange', () => {
-  show();
-  page.focus();
+document.addEventListener('keydown', event => {
+  if (event.key === '/' && !event.target.closest('input, textarea, select, dialog')) {
+    event.preventDefault();
+    byId('text').select();
+    byId('text').focus();
+  }
 });
-start().catch(failure => fill(page, element('p', {class: 'bad'}, failure.message)));
+document.addEventListener('visibilitychange', () => watch(rights.roots));
+window.addEventListener('signedin', () => {
+  check();
+  changed();
+});
+window.addEventListener('hashchange', navigate);
+// Why a button's action failed.
+window.addEventListener('unhandledrejection', ({reason}) => say(reason.message, 15_000));
+
+showTheme();
+every(CHECK_MILLIS, check);
+check();

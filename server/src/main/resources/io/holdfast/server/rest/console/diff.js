@@ -1,12 +1,13 @@
-import {element} from './dom.js';
+// How two values differ, line by line.
+import {count, element, note, size} from './dom.js';
 
 /** More would take too long to compare: such texts are shown one after the other. */
 const CELLS_MAX = 4e6;
+const LINES_MAX = 2000;
+const CONTEXT_LINES = 2;
 
 /** The lines of two texts in one list: {kind: 'same' | 'removed' | 'added', line}. */
-export function compare(before, after) {
-  const a = before.split('\n');
-  const b = after.split('\n');
+function compare(a, b) {
   let start = 0;
   while (start < a.length && start < b.length && a[start] === b[start]) {
     start++;
@@ -50,21 +51,54 @@ function middle(a, b, lines) {
   return result;
 }
 
-/** Shows what changes from one text to another; unchanged lines only near a change. */
-export function difference(before, after) {
-  const all = compare(before, after);
-  const near = all.map((entry, at) => all.slice(Math.max(0, at - 2), at + 3).some(other => other.kind !== 'same'));
-  if (!near.includes(true)) {
-    return element('p', {class: 'quiet'}, 'No difference.');
+export const sameValue = (one, other) => one?.value === other?.value && one?.valueBase64 === other?.valueBase64;
+
+function linesOf(entry) {
+  if (!entry) {
+    return [];
   }
-  const signs = {same: '  ', removed: '- ', added: '+ '};
-  const shown = [];
-  all.forEach((entry, at) => {
-    if (near[at]) {
-      shown.push(element('div', {class: entry.kind}, signs[entry.kind] + entry.line));
-    } else if (near[at - 1] || at === 0) {
-      shown.push(element('div', {class: 'quiet'}, '  …'));
-    }
-  });
-  return element('div', {class: 'diff', role: 'group', 'aria-label': 'What changes', tabindex: '0'}, ...shown);
+  return entry.value?.split('\n') ?? [`(binary, ${size(atob(entry.valueBase64).length)})`];
+}
+
+/** A line with the words marked in which it differs from the one that it replaces. */
+function marked(line, other) {
+  const [own, others] = [line, other].map(text => text.split(/([^\p{L}\p{N}])/u));
+  const shorter = Math.min(own.length, others.length);
+  let start = 0;
+  while (start < shorter && own[start] === others[start]) {
+    start++;
+  }
+  let end = 0;
+  while (end < shorter - start && own.at(-1 - end) === others.at(-1 - end)) {
+    end++;
+  }
+  const part = (from, to) => own.slice(from, to).join('');
+  return [part(0, start), element('mark', {}, part(start, own.length - end).replaceAll('\r', '\\r')), part(own.length - end)];
+}
+
+function row(all, at) {
+  const {kind, line} = all[at];
+  if (kind === 'same') {
+    return element('div', {}, line);
+  }
+  const [tag, opposite, step] = kind === 'added' ? ['ins', 'removed', -1] : ['del', 'added', 1];
+  const isPair = all[at + step]?.kind === opposite && all[at - step]?.kind !== kind && all[at + 2 * step]?.kind !== opposite;
+  return element(tag, {}, isPair ? marked(line, all[at + step].line) : line);
+}
+
+/** Shows what changes from one entry to another, either of which may be absent; unchanged lines only near a change. */
+export function difference(before, after) {
+  if (sameValue(before, after)) {
+    return note('The value is the same.');
+  }
+  const all = compare(linesOf(before), linesOf(after));
+  const near = all.map((entry, at) =>
+    all.slice(Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1).some(other => other.kind !== 'same'));
+  if (!near.includes(true)) {
+    return note('The binary values differ.');
+  }
+  const shown = [...all.keys()].filter(at => near[at] || near[at - 1] || at === 0);
+  return element('div', {class: 'diff'},
+    shown.slice(0, LINES_MAX).map(at => (near[at] ? row(all, at) : element('div', {class: 'quiet'}, '…'))),
+    shown.length > LINES_MAX && element('div', {}, `${count(shown.length - LINES_MAX, 'more line')} not shown`));
 }

@@ -1,40 +1,78 @@
+// Who belongs to the cluster, who leads, who lags, how full each member is, and alarms.
 import * as api from './api.js';
-import {element, facts, fill} from './dom.js';
+import {badge, count, element, facts, fill, note, size, table} from './dom.js';
+import {changed, every, livePart} from './live.js';
 
-const megabytes = bytes => (Number(bytes) < 1 << 20 ? `${Math.ceil(Number(bytes) / 1024)} KiB`
-  : `${(Number(bytes) / (1 << 20)).toFixed(1)} MiB`);
+const REFRESH_MILLIS = 2000;
+/** Beyond it a member says itself that it is not ready. */
+const LAG_ENTRIES_MAX = 5000;
+const NEARLY_FULL = 0.8;
+const ALARMS = {
+  NOSPACE: 'puts are refused. Delete keys and compact, or raise the quota, then run holdfast alarm disarm.',
+  CORRUPT: 'its data differs from that of the others, and reads and writes are refused.',
+};
 
-/** Ids are numbers of 64 bits, as text. */
-const hexadecimal = id => BigInt(id).toString(16);
+const nameOf = member => member.name || member.id;
 
-/** Who belongs to the cluster, who leads, and what ails it. */
-export async function showMembers(page) {
-  const [members, status, alarms] = await Promise.all([
-    api.call('cluster/member/list'), api.call('maintenance/status'),
-    api.call('maintenance/alarm', {action: 'GET'}).catch(() => ({}))]);
-  const id = members.header.member_id;
-  fill(page,
-    element('h2', {}, 'Members'),
-    (alarms.alarms ?? []).length === 0 ? null
-      : element('p', {class: 'bad', role: 'alert'},
-        alarms.alarms.map(alarm => `ALARM ${alarm.alarm} on ${hexadecimal(alarm.memberID)}`).join(', ')),
-    element('table', {},
-      element('thead', {}, element('tr', {},
-        ...['Name', 'Id', 'Role', 'For clients', 'For members'].map(head => element('th', {scope: 'col'}, head)))),
-      element('tbody', {}, ...members.members.map(member => element('tr', {},
-        element('td', {}, member.name || '(not started)'),
-        element('td', {}, hexadecimal(member.ID)),
-        element('td', {}, member.isLearner ? 'learner' : member.ID === status.leader ? 'leader' : 'follower',
-          member.ID === id ? ', answers you' : ''),
-        element('td', {}, (member.clientURLs ?? []).join(' ')),
-        element('td', {}, (member.peerURLs ?? []).join(' ')))))),
-    element('h3', {}, 'The member that answers'),
-    facts([
-      ['Release', status.version],
-      ['Revision', status.header.revision],
-      ['All records', megabytes(status.dbSizeInUse ?? status.dbSize)],
-      ['Quota', status.dbSizeQuota ? megabytes(status.dbSizeQuota) : ''],
-      ['Behind the log by', `${BigInt(status.raftIndex ?? 0) - BigInt(status.raftAppliedIndex ?? 0)} entries`],
-      ['Ails', (status.errors ?? []).join(', ')],
-    ]));
+function troublesOf({members, alarms}) {
+  return [
+    ...(members.some(member => member.role === 'leader') ? [] : ['This member knows no leader: it can neither read nor write keys.']),
+    ...alarms.map(({type, member: id}) => `Alarm ${type} on ${nameOf(members.find(member => member.id === id) ?? {id})}: ${ALARMS[type]}`),
+    ...members.flatMap(member => [
+      !member.reachable && 'does not answer',
+      member.lagEntries > LAG_ENTRIES_MAX && 'is far behind',
+      member.quotaBytes > 0 && member.sizeBytes > NEARLY_FULL * member.quotaBytes && 'has used more than 80 % of its quota',
+    ].filter(Boolean).map(trouble => `Member ${nameOf(member)} ${trouble}.`)),
+  ];
 }
+
+/** The line above every page. It is touched only when it changes, since screen readers then read it out. */
+export function showTrouble(text) {
+  const banner = document.getElementById('trouble');
+  if (banner.textContent !== text) {
+    fill(banner, text || null);
+    // What could not be read a moment ago may be readable now.
+    changed();
+  }
+}
+
+export async function checkCluster() {
+  const cluster = await api.get('members');
+  showTrouble(troublesOf(cluster).join(' '));
+  return cluster;
+}
+
+export function membersPage(name, signal) {
+  const part = livePart(signal, () => false, async () => {
+    const {members, alarms, answeredBy, revision, term} = await checkCluster();
+    members.sort((one, other) => nameOf(one).localeCompare(nameOf(other)));
+    return [
+      element('div', {class: 'tiles'}, facts([
+        ['Members that answer', `${members.filter(member => member.reachable).length} of ${members.length}`],
+        ['Leader', members.find(member => member.role === 'leader')?.name ?? 'none'],
+        ['Alarms', [...new Set(alarms.map(alarm => alarm.type))].join(', ') || 'none'],
+        ['Revision', revision], ['Term', term]])),
+      table('Members', ['Member', 'Role', 'Lag', 'Space', 'Client URLs', 'Peer URLs'], members.map(member => [
+        [element('strong', {}, member.name || '(not started)'), note(member.id, member.id === answeredBy && ' · serves this page')],
+        badge(member.role, member.role === 'leader' ? 'accent' : ''),
+        lag(member), space(member),
+        element('code', {}, member.clientUrls.join(' ')), element('code', {}, member.peerUrls.join(' '))])),
+    ];
+  });
+  every(REFRESH_MILLIS, part.refresh, signal);
+  return [element('h1', {}, 'Members'), part];
+}
+
+function lag({reachable, lagEntries}) {
+  if (!reachable) {
+    return badge('no answer', 'bad');
+  }
+  if (lagEntries === undefined) {
+    return 'not told by its release';
+  }
+  return lagEntries === 0 ? badge('up to date', 'good')
+    : badge(count(lagEntries, 'entry', 'entries'), lagEntries > LAG_ENTRIES_MAX ? 'warn' : '');
+}
+
+const space = ({sizeBytes, quotaBytes}) => sizeBytes !== undefined && [size(sizeBytes), quotaBytes > 0 && [` of ${size(quotaBytes)}`,
+  element('meter', {value: sizeBytes / quotaBytes, high: NEARLY_FULL, 'aria-label': 'Part of the quota that is used'})]];

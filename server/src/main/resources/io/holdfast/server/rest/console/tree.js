@@ -1,153 +1,159 @@
-import * as api from './api.js';
-import {element, say} from './dom.js';
+import {address, element, fill} from './dom.js';
+import {onChange, throttled} from './live.js';
+import {foldersAbove, nameOf, visibleLevel} from './rights.js';
+
+const ITEMS_STEP = 200;
 
 /**
- * The tree that the slashes in keys make. Only what is open is asked for, so that it does not matter
- * how much there is. Arrow keys walk through it, as ARIA's pattern for trees has it.
+ * The tree that the slashes in keys make. Only open folders are read, and only their first items, so that
+ * it does not matter how much there is. Arrow keys walk through it, as ARIA's pattern for trees has it.
  */
 export class Tree {
-  constructor(root, open) {
-    this.root = root;
-    this.open = open;
+  /** How many items each open folder shows, by its prefix. */
+  #open = new Map([['', ITEMS_STEP]]);
+  /** What was read of open folders, and has not changed since. */
+  #levels = new Map();
+  #root;
+  #selected;
+  #scrolledTo;
+  #refresh = throttled(() => this.#render());
+  #renderings = 0;
+
+  constructor(root) {
+    this.#root = root;
     root.addEventListener('keydown', event => this.#walk(event));
-    root.addEventListener('click', event => {
-      const item = event.target.closest('[role=treeitem]');
-      if (item) {
-        this.#choose(item);
-      }
+    root.addEventListener('click', ({target, offsetX}) => target.matches('[role=treeitem]')
+      && this.#choose(target, offsetX < parseFloat(getComputedStyle(target).paddingLeft)));
+    onChange(key => {
+      [...this.#levels.keys()].filter(prefix => key === undefined || key.startsWith(prefix))
+        .forEach(prefix => this.#levels.delete(prefix));
+      this.#refresh();
     });
   }
 
-  /** Shows the first level, or the prefixes that this visitor may read. */
-  async show(prefixes = ['']) {
-    this.prefixes = prefixes;
-    this.root.replaceChildren();
-    if (prefixes.length === 1 && prefixes[0] === '') {
-      await this.#fill(this.root, '');
-    } else {
-      this.root.append(...prefixes.map(prefix => this.#item(prefix, prefix, true)));
-    }
-    this.root.querySelector('[role=treeitem]')?.setAttribute('tabindex', '0');
+  /** Marks the key or folder that the page shows, and opens the folders above it. */
+  reveal(kind, name) {
+    this.#selected = address(kind, name);
+    foldersAbove(name).filter(prefix => !this.#open.has(prefix)).forEach(prefix => this.#open.set(prefix, ITEMS_STEP));
+    this.#render();
   }
 
-  #item(name, path, isFolder) {
-    // Without a label, what lies in a folder would be a part of its name.
-    const item = element('li',
-      {role: 'treeitem', tabindex: '-1', 'aria-label': name, 'aria-expanded': isFolder && 'false'},
-      element('span', {}, name));
-    item.path = path;
-    return item;
+  /** The visible rows of a folder and of the open ones in it. */
+  async #rows(prefix, level) {
+    if (!this.#levels.has(prefix)) {
+      this.#levels.set(prefix, visibleLevel(prefix, this.#open.get(prefix)).catch(failure => ({scopes: [], failure})));
+    }
+    const {scopes, more, failure} = await this.#levels.get(prefix);
+    const rows = await Promise.all(scopes.filter(scope => !scope.keyBase64).map(async (scope, at) => {
+      const name = nameOf(scope);
+      const kind = scope.key === undefined ? 'folder' : 'key';
+      const row = {kind, name, level, text: name.slice(prefix.length) || name, position: at + 1, total: more ? -1 : scopes.length};
+      return kind === 'folder' && this.#open.has(name) ? [row, ...await this.#rows(name, level + 1)] : [row];
+    }));
+    if (more || rows.length === 0) {
+      rows.push([{kind: 'more', name: prefix, level, text: failure?.message ?? (more ? 'more …' : 'no keys')}]);
+    }
+    return rows.flat();
   }
 
-  async #fill(list, prefix, after) {
-    const level = await api.folders(prefix, after);
-    const entries = [
-      ...level.folders.map(path => ({path, isFolder: true})),
-      ...level.keys.filter(entry => entry.key !== undefined).map(entry => ({path: entry.key, isFolder: false})),
-    ].sort((one, other) => (one.path < other.path ? -1 : 1));
-    list.append(...entries.map(({path, isFolder}) => this.#item(path.slice(prefix.length) || path, path, isFolder)));
-    if (level.after) {
-      const more = this.#item('more …', '', false);
-      more.more = async () => {
-        more.remove();
-        await this.#fill(list, prefix, level.after);
-      };
-      list.append(more);
+  /** Items that stay are not made anew, so that focus and clicks outlast changes of the store. */
+  async #render() {
+    const rendering = ++this.#renderings;
+    const rows = await this.#rows('', 1);
+    if (rendering !== this.#renderings) {
+      return;
     }
-    if (!list.firstChild) {
-      list.append(element('li', {role: 'none', class: 'quiet'}, 'No keys.'));
-    }
-  }
-
-  async #choose(item) {
-    this.#focus(item);
-    try {
-      if (item.more) {
-        await item.more();
-      } else if (item.getAttribute('aria-expanded') === 'true') {
-        this.#close(item);
-      } else if (item.getAttribute('aria-expanded') === 'false') {
-        await this.#expand(item);
+    const focusedAt = [...this.#root.children].indexOf(document.activeElement);
+    const former = new Map([...this.#root.children].map(item => [item.address, item]));
+    const items = rows.map(row => this.#item(row, former.get(address(row.kind, row.name))));
+    items.forEach(item => former.delete(item.address));
+    former.forEach(item => item.remove());
+    let next = this.#root.firstChild;
+    for (const item of items) {
+      if (item === next) {
+        next = next.nextSibling;
       } else {
-        this.open(item.path);
+        this.#root.insertBefore(item, next);
       }
-    } catch (failure) {
-      say(failure.message);
+    }
+    const selected = items.find(item => item.address === this.#selected);
+    if (focusedAt < 0) {
+      this.#makeTabStop(selected ?? items[0]);
+    } else if (!this.#root.contains(document.activeElement)) {
+      this.#focus(items[focusedAt] ?? items.at(-1));
+    }
+    if (selected !== this.#scrolledTo) {
+      selected?.scrollIntoView({block: 'nearest'});
+      this.#scrolledTo = selected;
     }
   }
 
-  async #expand(item) {
-    item.setAttribute('aria-expanded', 'true');
-    const list = element('ul', {role: 'group'});
-    await this.#fill(list, item.path);
-    if (item.getAttribute('aria-expanded') === 'true') {
-      item.querySelector(':scope > ul')?.remove();
-      item.append(list);
+  #item(row, item = element('li', {role: 'treeitem', tabindex: '-1', class: row.kind})) {
+    const own = address(row.kind, row.name);
+    if (item.textContent !== row.text) {
+      fill(item, row.text);
+    }
+    item.style.setProperty('--level', row.level);
+    return Object.assign(item, {
+      row, address: own, title: row.name, ariaLevel: row.level, ariaPosInSet: row.position, ariaSetSize: row.total,
+      ariaSelected: own === this.#selected, ariaExpanded: row.kind === 'folder' ? this.#open.has(row.name) : null,
+    });
+  }
+
+  /** Shows that many items of a folder; 0 closes it. */
+  #show(prefix, wanted) {
+    this.#levels.delete(prefix);
+    if (wanted === 0) {
+      this.#open.delete(prefix);
+    } else {
+      this.#open.set(prefix, wanted);
+    }
+    this.#render();
+  }
+
+  #choose(item, atArrow = false) {
+    const {kind, name} = item.row;
+    this.#focus(item);
+    if (kind === 'more') {
+      this.#show(name, this.#open.get(name) + ITEMS_STEP);
+    } else if (kind === 'folder' && (atArrow || location.hash === item.address)) {
+      this.#show(name, this.#open.has(name) ? 0 : ITEMS_STEP);
+    } else {
+      if (kind === 'folder' && !this.#open.has(name)) {
+        this.#open.set(name, ITEMS_STEP);
+      }
+      location.hash = item.address;
     }
   }
 
-  #close(item) {
-    item.setAttribute('aria-expanded', 'false');
-    item.querySelector(':scope > ul')?.remove();
+  #makeTabStop(item) {
+    this.#root.querySelector('[tabindex="0"]')?.setAttribute('tabindex', '-1');
+    item.tabIndex = 0;
   }
 
   #focus(item) {
-    this.root.querySelectorAll('[tabindex="0"]').forEach(other => other.setAttribute('tabindex', '-1'));
-    item.setAttribute('tabindex', '0');
-    item.focus();
-  }
-
-  /** Marks the key that is shown. */
-  mark(key) {
-    this.root.querySelectorAll('[aria-selected]').forEach(item => item.removeAttribute('aria-selected'));
-    const shown = [...this.root.querySelectorAll('[role=treeitem]')].find(item => item.path === key && !item.more);
-    shown?.setAttribute('aria-selected', 'true');
-  }
-
-  /** Reads the folder again that a key has come to, or gone from, if it is open. */
-  async changed(key) {
-    const folder = key.slice(0, key.lastIndexOf('/', key.length - 2) + 1);
-    const items = [...this.root.querySelectorAll('[role=treeitem]')];
-    const known = items.some(item => item.path === key);
-    const parent = items.find(item => item.path === folder && item.getAttribute('aria-expanded') === 'true');
-    const exists = known && (await api.read(key)) !== undefined;
-    if (known && exists) {
-      return;
-    }
-    if (parent) {
-      await this.#expand(parent);
-    } else if (folder === '' || !items.some(item => item.path !== '' && key.startsWith(item.path))) {
-      const open = items.filter(item => item.getAttribute('aria-expanded') === 'true').map(item => item.path);
-      await this.show(this.prefixes);
-      for (const path of open) {
-        const item = [...this.root.querySelectorAll('[role=treeitem]')].find(other => other.path === path);
-        if (item) {
-          await this.#expand(item);
-        }
-      }
+    if (item) {
+      this.#makeTabStop(item);
+      item.focus();
     }
   }
 
   #walk(event) {
-    const items = [...this.root.querySelectorAll('[role=treeitem]')];
-    const at = items.indexOf(document.activeElement);
-    if (at < 0) {
-      return;
-    }
-    const item = items[at];
-    const expanded = item.getAttribute('aria-expanded');
+    const item = event.target;
+    const items = [...this.#root.children];
     const steps = {
-      ArrowDown: () => this.#focus(items[Math.min(at + 1, items.length - 1)]),
-      ArrowUp: () => this.#focus(items[Math.max(at - 1, 0)]),
+      ArrowDown: () => this.#focus(item.nextSibling),
+      ArrowUp: () => this.#focus(item.previousSibling),
       Home: () => this.#focus(items[0]),
-      End: () => this.#focus(items[items.length - 1]),
-      ArrowRight: () => (expanded === 'false' ? this.#choose(item) : expanded && this.#focus(items[at + 1] ?? item)),
-      ArrowLeft: () => (expanded === 'true' ? this.#close(item)
-        : this.#focus(item.parentElement.closest('[role=treeitem]') ?? item)),
+      End: () => this.#focus(items.at(-1)),
+      ArrowRight: () => (item.ariaExpanded === 'false' ? this.#show(item.row.name, ITEMS_STEP)
+        : item.ariaExpanded && this.#focus(item.nextSibling)),
+      ArrowLeft: () => (item.ariaExpanded === 'true' ? this.#show(item.row.name, 0)
+        : this.#focus(items.slice(0, items.indexOf(item)).findLast(other => other.row.level < item.row.level))),
       Enter: () => this.#choose(item),
       ' ': () => this.#choose(item),
     };
-    if (steps[event.key]) {
+    if (steps[event.key] && !event.altKey && !event.metaKey) {
       event.preventDefault();
       steps[event.key]();
     }

@@ -1,0 +1,140 @@
+// Work with keys: odd ones, contested ones, and whole folders.
+import assert from 'node:assert/strict';
+import {readFile} from 'node:fs/promises';
+import {
+  button, call, confirm, dialog, entries, item, link, look, main, open, page, play, put, see, send, signIn, stored, textbox,
+  turnUsersOn, value,
+} from './visitor.mjs';
+
+async function edit(text) {
+  await link('Edit').click();
+  await textbox('Value').fill(text);
+  await button('Review changes').click();
+}
+
+await play({
+  async 'text stays text'() {
+    await turnUsersOn();
+    const script = '<script>alert(1)</script><img src=x onerror=alert(2)>';
+    const key = `odd/..//ü ?#%&+${script}`;
+    await put(key, script);
+    await open('search/alert');
+    await signIn('root');
+    await main.getByRole('link').click();
+    assert.equal(await value.innerText(), script);
+    await edit(`${script}!`);
+    assert.equal(await dialog.locator('ins').textContent(), `${script}!`);
+    await confirm('Save');
+    await see('>!', value);
+    await look('script');
+    assert.equal(await page.locator('#columns :is(script, img)').count(), 0);
+    assert.deepEqual(await stored(key), {'': `${script}!`});
+  },
+
+  async 'an edit keeps lease, type and line ends; a draft outlasts a look elsewhere'() {
+    const lease = BigInt((await call('lease/grant', {TTL: 3600})).ID).toString(16);
+    await send('PUT', `/api/v1/keys/edit/leased?lease=${lease}`, 'a,1\r\nb,2', {'Content-Type': 'text/csv'});
+    await open('edit/edit/leased');
+    await textbox('Value').fill('a,1\nb,3');
+    await link('edit/').click();
+    await link('leased').waitFor();
+    await page.goBack();
+    await button('Review changes').click();
+    await confirm('Save');
+    await see('b,3', value);
+    const [entry] = await entries('edit/leased');
+    assert.deepEqual([entry.value, entry.contentType, entry.lease], ['a,1\r\nb,3', 'text/csv', lease]);
+  },
+
+  async 'changes of others appear, and are not overwritten'() {
+    await put('edit/contested', 'first');
+    await item('contested').click();
+    await see('first', value);
+    await put('edit/contested', 'second');
+    await see('second', value);
+    await edit('mine');
+    await put('edit/contested', 'theirs');
+    await button('Save').click();
+    await see('Somebody else has changed');
+    await look('conflict');
+    await button('Save').click();
+    await see('No change is ticked');
+    assert.deepEqual(await stored('edit/contested'), {'': 'theirs'});
+    await dialog.getByRole('checkbox').check();
+    await confirm('Save');
+    await see('mine', value);
+  },
+
+  async 'import and export'() {
+    await put('staging/obsolete', 'x');
+    await open('import/staging/');
+    await textbox('Or paste the text').fill('a: 1\nb: [');
+    await button('Review changes').click();
+    await see('line 2');
+    await look('import');
+    const buffer = Buffer.from('\ufeffdb/host=staging-db\r\ndb/pool=20\r\nmotd=Grüße\r\n', 'utf16le');
+    await page.getByLabel('File', {exact: true}).setInputFiles({name: 'shop.Properties', mimeType: 'text/plain', buffer});
+    await page.getByLabel('Delete keys that the file lacks').check();
+    await button('Review changes').click();
+    await see('3 to add, 1 to delete');
+    assert.deepEqual(await stored('staging/'), {obsolete: 'x'});
+    await confirm('Import');
+    await page.getByLabel('Include subfolders').check();
+    await link('db/pool').waitFor();
+    await look('folder');
+    await link('Export').click();
+    await page.getByLabel('Format').selectOption('JSON');
+    await see('"db/pool"');
+    await look('export');
+    const [file] = await Promise.all([page.waitForEvent('download'), button('Download').click()]);
+    assert.deepEqual(JSON.parse(await readFile(await file.path())), {'db/host': 'staging-db', 'db/pool': '20', motd: 'Grüße'});
+  },
+
+  async 'promotion of a part, its undoing, and the way back to a revision'() {
+    const first = await put('production/db/host', 'production-db');
+    await put('production/db/pool', '10');
+    await link('Promote').click();
+    await textbox('To the folder').fill('production');
+    await button('Review changes').click();
+    await dialog.getByLabel('production/db/host').uncheck();
+    await look('promote');
+    await confirm('Promote');
+    assert.deepEqual(await stored('production/'), {'db/host': 'production-db', 'db/pool': '20', motd: 'Grüße'});
+    const later = await put('production/motd', 'later');
+    await see(`Revision ${later}`);
+    await look('history');
+    await button(`Undo revision ${later - 1}`).click();
+    await see('changed again later');
+    await confirm('Undo');
+    assert.deepEqual(await stored('production/'), {'db/host': 'production-db', 'db/pool': '10', motd: 'later'});
+    await button('Restore a revision by number').click();
+    await dialog.getByLabel('Revision').fill(String(first));
+    await button('Review changes').click();
+    await confirm('Restore');
+    assert.deepEqual(await stored('production/'), {'db/host': 'production-db'});
+  },
+
+  async 'a deleted folder, too large for one transaction, comes back in steps'() {
+    await Promise.all(Array.from({length: 130}, (unused, at) => put(`large/${at}`, [at])));
+    const contents = async () => (await entries('large/')).map(entry => [entry.key, entry.value, entry.valueBase64]);
+    const before = await contents();
+    const {header} = await call('kv/deleterange', {key: btoa('large/'), range_end: btoa('large0')});
+    await open('history/large/');
+    await button(`Undo revision ${header.revision}`).click();
+    await button('Undo', dialog).click();
+    await see('too much for one transaction');
+    assert.deepEqual(await contents(), []);
+    await confirm('Apply in steps');
+    assert.deepEqual(await contents(), before);
+    await button('Older').click();
+    await button('Newer').waitFor();
+  },
+
+  async 'deleting a folder spares what a program holds'() {
+    await open('folder/edit/');
+    await button('Delete folder').click();
+    await confirm('Delete');
+    await item('contested').waitFor({state: 'detached'});
+    assert.deepEqual(Object.keys(await stored('edit/')), ['leased']);
+  },
+});

@@ -1,0 +1,84 @@
+// The instances that report which revision they run, and whether their keys have changed since.
+import * as api from './api.js';
+import {prefixRange, toWire} from './bytes.js';
+import {address, badge, bar, count, element, note, table, time} from './dom.js';
+import {livePart} from './live.js';
+import {mayRead, rights} from './rights.js';
+
+const REPORTS = 'holdfast/instances/';
+const MOODS = {current: 'good', behind: 'warn', unknown: ''};
+
+export function applicationsPage(name, signal) {
+  let watched = [REPORTS];
+  return [element('h1', {}, 'Applications'), livePart(signal, key => watched.some(prefix => key.startsWith(prefix)), async () => {
+    const scopes = mayRead({prefix: REPORTS}) ? [{prefix: REPORTS}] : rights.roots.filter(root => root.prefix?.startsWith(REPORTS));
+    if (scopes.length === 0) {
+      return note('This page needs the right to read ', element('code', {}, REPORTS), ', or an application’s folder in it.');
+    }
+    const entries = (await Promise.all(scopes.map(scope => api.readAll(scope)))).flatMap(all => [...all.values()]);
+    const reports = entries.map(reportIn).filter(Boolean);
+    watched = [REPORTS, ...new Set(reports.flatMap(report => report.prefixes))];
+    const asked = new Map();
+    const instances = await Promise.all(reports.map(async report => ({...report, state: await stateOf(report, asked)})));
+    return [
+      [...Map.groupBy(instances, instance => instance.application)].map(application),
+      entries.length > reports.length && note(`Left out as unreadable: ${count(entries.length - reports.length, 'key')} below ${REPORTS}.`),
+      note('An instance is listed while it runs with ', element('code', {}, 'holdfast.config.report=true'), '.'),
+    ];
+  })];
+}
+
+/** Undefined for a value that is no report: any program may write there. */
+function reportIn({key, value}) {
+  try {
+    const {format, instance, revision, since, prefixes} = JSON.parse(value);
+    const isWhole = format === 1 && Number.isSafeInteger(revision) && revision >= 0
+      && [instance, since, ...prefixes].every(text => text.isWellFormed()) && Array.isArray(prefixes);
+    return isWhole ? {application: key.slice(REPORTS.length).split('/')[0], instance, revision, since, prefixes} : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param {Map} asked answers so far, since most instances of an application run the same revision */
+async function stateOf({prefixes, revision}, asked) {
+  const states = await Promise.all(prefixes.map(prefix => {
+    const question = `${revision} ${prefix}`;
+    if (!asked.has(question)) {
+      asked.set(question, mayRead({prefix}) ? stateOfPrefix(prefix, revision) : 'unknown');
+    }
+    return asked.get(question);
+  }));
+  return ['behind', 'unknown'].find(state => states.includes(state)) ?? 'current';
+}
+
+/** Behind if a key is newer than the revision, or if there are fewer keys than then. */
+async function stateOfPrefix(prefix, revision) {
+  const range = toWire(prefixRange(prefix));
+  const now = await api.call('kv/range', {...range, min_mod_revision: revision + 1, keys_only: true, limit: 1});
+  if (now.kvs) {
+    return 'behind';
+  }
+  if (revision > Number(now.header.revision)) {
+    return 'unknown';
+  }
+  try {
+    return (await api.call('kv/range', {...range, revision, count_only: true})).count === now.count ? 'current' : 'behind';
+  } catch (refusal) {
+    // Configuration that has not changed for long is older than the history.
+    if (refusal.message.includes('compacted')) {
+      return 'current';
+    }
+    throw refusal;
+  }
+}
+
+function application([name, instances]) {
+  const current = instances.filter(instance => instance.state === 'current').length;
+  instances.sort((one, other) => one.instance.localeCompare(other.instance));
+  return element('section', {},
+    bar(element('h2', {}, name), badge(`${current} of ${instances.length} current`, current === instances.length ? 'good' : 'warn')),
+    table(`Instances of ${name}`, ['Instance', 'State', 'Revision', 'Since', 'Reads'], instances.map(one => [
+      element('strong', {}, one.instance), badge(one.state, MOODS[one.state]), one.revision, time(one.since),
+      bar(one.prefixes.map(prefix => element('a', {href: address('history', prefix), class: 'key'}, prefix)))])));
+}

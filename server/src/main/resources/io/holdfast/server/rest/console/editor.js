@@ -1,0 +1,79 @@
+// Changing a value, and making a new key.
+import * as api from './api.js';
+import {address, bar, button, element, field, form, input, note, select, submit} from './dom.js';
+import {heading} from './heading.js';
+import {review, sameEntry} from './review.js';
+
+const TYPES = {
+  'text/plain; charset=utf-8': 'Text',
+  'application/json': 'JSON',
+  'application/yaml': 'YAML',
+  'text/x-java-properties': 'Properties',
+};
+
+/** What was typed and not saved, with the entry that it began from, by the page's address. It lasts as long as the tab. */
+const drafts = new Map();
+
+window.addEventListener('beforeunload', event => drafts.size > 0 && event.preventDefault());
+
+export async function editPage(key) {
+  const page = address('edit', key);
+  const before = drafts.has(page) ? drafts.get(page).before : await api.read(key);
+  if (before?.valueBase64 !== undefined) {
+    throw new Error('This value is not text. It can be changed with holdfast put.');
+  }
+  return [heading(key), editor({page, key, before, back: address('key', key)})];
+}
+
+export const newKeyPage = prefix => [
+  element('h1', {}, 'New key'),
+  editor({page: address('new', prefix), key: prefix, isNew: true, back: address('folder', prefix)}),
+];
+
+function editor({page, key, before, isNew, back}) {
+  const start = drafts.get(page) ?? before ?? {key, value: '', contentType: Object.keys(TYPES)[0]};
+  const name = isNew && input('key', {required: true, class: 'key', 'data-focus': true});
+  const area = element('textarea', {spellcheck: 'false', autocapitalize: 'off', 'data-focus': true});
+  const type = select('type', {[start.contentType]: start.contentType, ...TYPES});
+  area.value = start.value;
+  type.value = start.contentType;
+  if (isNew) {
+    name.value = start.key;
+  }
+  const typed = () => ({key: isNew ? name.value : key, value: withLineEndsOf(before, area.value), contentType: type.value});
+  const leave = target => {
+    drafts.delete(page);
+    location.replace(target);
+  };
+  const made = form(async () => {
+    const after = typed();
+    if (isNew && await api.read(after.key)) {
+      throw new Error('There is a key of this name already.');
+    }
+    const changes = sameEntry(before, after) ? [] : [{key: after.key, before, after, warning: warningAbout(after)}];
+    if (await review('Review your change', 'Save', changes)) {
+      leave(address('key', after.key));
+    }
+  },
+  drafts.has(page) && note('This is your unsaved draft. Cancel drops it.'),
+  isNew && field('Name, with slashes for folders', name), field('Value', area), field('Type', type),
+  bar(submit('Review changes'), button('Cancel', () => leave(back)), element('kbd', {class: 'quiet'}, 'Ctrl+Enter')));
+  made.addEventListener('input', () => drafts.set(page, {...typed(), before}));
+  made.addEventListener('keydown', event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && made.requestSubmit());
+  return made;
+}
+
+/** A text area makes every line end LF. */
+const withLineEndsOf = (before, text) =>
+  (before?.value.includes('\r\n') && !/(?<!\r)\n/.test(before.value) ? text.replaceAll('\n', '\r\n') : text);
+
+function warningAbout({key, value, contentType}) {
+  if (contentType.includes('json') || key.endsWith('.json')) {
+    try {
+      JSON.parse(value);
+    } catch (failure) {
+      return `This is not JSON: ${failure.message}`;
+    }
+  }
+  return key === key.trim() ? undefined : 'The name begins or ends with a blank.';
+}

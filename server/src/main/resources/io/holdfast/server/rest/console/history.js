@@ -1,0 +1,78 @@
+// What changed in a key or a folder, by whom and when, and the ways back.
+import * as api from './api.js';
+import {difference} from './diff.js';
+import {ask, bar, button, count, element, field, input, keyLink, note, time} from './dom.js';
+import {livePart, within} from './live.js';
+import {changesBetween, kindOf, review, sameEntry} from './review.js';
+import {mayChange} from './rights.js';
+
+const UNFOLDED_KEYS = 3;
+
+export function historyOf(scope, signal) {
+  /** Where each page begins that was turned to. Only the first page changes. */
+  const pages = [];
+  const turn = (text, step) => button(text, () => {
+    step();
+    part.refresh();
+    part.scrollIntoView();
+  });
+  const part = livePart(signal, key => pages.length === 0 && within(scope)(key), async () => {
+    const start = pages.at(-1);
+    const {changes, before, compactRevision} = await api.get('changes', {...scope, before: start});
+    return [
+      changes.length === 0 ? note('The store has no changes of it.')
+        : element('ol', {class: 'history', 'aria-label': 'History'},
+          changes.map((change, at) => revisionItem(scope, change, at === 0 && !start))),
+      compactRevision > 0 && note(`Changes up to revision ${compactRevision} have been compacted.`),
+      changes.length > 0 && !changes.some(change => change.at)
+        && note('Who and when are recorded by members that run with ', element('code', {}, '--audit-log'), '.'),
+      bar(start && turn('Newer', () => pages.pop()), before && turn('Older', () => pages.at(-1) === before || pages.push(before)),
+        mayChange(scope) && button('Restore a revision by number', () => askForRevision(scope))),
+    ];
+  });
+  return part;
+}
+
+function revisionItem(scope, change, isNewest) {
+  const {modRevision: revision, keys, by, at} = change;
+  const items = keys.map(one => element('div', {class: 'change'},
+    scope.key === undefined && bar(one.key === undefined ? `base64: ${one.keyBase64}`
+      : keyLink(one.key, one.key.slice(scope.prefix.length) || one.key), kindOf(one)),
+    difference(one.before, one.after)));
+  const others = count(change.count - UNFOLDED_KEYS, 'more key');
+  return element('li', {class: 'card'},
+    bar(element('strong', {}, `Revision ${revision}`), scope.key !== undefined && kindOf(keys[0]),
+      element('span', {class: 'quiet grow'}, by && ['by ', element('strong', {}, by), ' · '], at && time(at)),
+      mayChange(scope) && !isNewest && button('Restore', async () => review(...await restoring(scope, revision)),
+        {'aria-label': `Restore revision ${revision}`, title: 'Make everything here as it was after this change'}),
+      keys.every(one => one.key !== undefined && mayChange(one)) && button('Undo', () => undo(scope, change),
+        {'aria-label': `Undo revision ${revision}`, title: 'Take back this change alone'})),
+    items.slice(0, UNFOLDED_KEYS),
+    items.length > UNFOLDED_KEYS && element('details', {},
+      element('summary', {'aria-label': `${others} of revision ${revision}`}, others), items.slice(UNFOLDED_KEYS)),
+    change.count > keys.length && note(`The first ${keys.length} of ${count(change.count, 'key')} are listed.`));
+}
+
+async function restoring(scope, revision) {
+  const [now, then] = await Promise.all([api.readAll(scope), api.readAll(scope, revision)]);
+  return [`Restore revision ${revision}`, 'Restore', changesBetween(now, then, true)];
+}
+
+async function askForRevision(scope) {
+  let plan;
+  if (await ask('Restore a revision', 'Review changes', async data => { plan = await restoring(scope, data.get('revision')); },
+    field('Revision', input('revision', {type: 'number', min: 1, required: true})))) {
+    await review(...plan);
+  }
+}
+
+/** Takes back one revision, and leaves alone the keys that it did not touch. */
+async function undo(scope, {modRevision: revision, keys, count: total}) {
+  const scopes = total > keys.length ? [scope] : keys.map(({key}) => ({key}));
+  const readAt = async at => new Map((await Promise.all(scopes.map(one => api.readAll(one, at)))).flatMap(part => [...part]));
+  const [earlier, later, now] = await Promise.all([readAt(revision - 1), readAt(revision), readAt()]);
+  await review(`Undo revision ${revision}`, 'Undo', changesBetween(now, earlier, true)
+    .filter(({key}) => !sameEntry(earlier.get(key), later.get(key)))
+    .map(change => (sameEntry(change.before, later.get(change.key)) ? change
+      : {...change, skipped: true, warning: 'This key was changed again later. Tick it to take that back as well.'})));
+}

@@ -1,0 +1,185 @@
+// The one way in which the console writes keys: show the differences, then apply them if nobody was quicker.
+// A change is {key, before, after, warning, skipped}; `before` and `after` are entries, or undefined for no key.
+import * as api from './api.js';
+import {difference, sameValue} from './diff.js';
+import {badge, bar, button, closed, count, dialog, element, fill, form, note, problem, say, submit} from './dom.js';
+import {changed} from './live.js';
+import {mayChange} from './rights.js';
+
+const SHOWN_STEP = 100;
+const STEP_KEYS = 64;
+const REQUEST_BYTES_MAX = 1 << 20;
+
+export const sameEntry = (one, other) => sameValue(one, other) && one?.contentType === other?.contentType;
+
+export function kindOf({before, after}) {
+  if (!after) {
+    return badge('deleted', 'bad');
+  }
+  return before ? badge('changed') : badge('added', 'good');
+}
+
+/** What makes keys hold what is wanted. Both are Maps by key; with `only`, keys that are not wanted go. */
+export function changesBetween(now, wanted, only) {
+  return [...new Set([...wanted.keys(), ...(only ? now.keys() : [])])].sort()
+    .map(key => ({key, before: now.get(key), after: wanted.get(key)}))
+    .filter(({before, after}) => !sameEntry(before, after))
+    .map(sparingLeases);
+}
+
+/** Locks and registrations belong to running programs: they are neither copied nor removed unasked. */
+function sparingLeases(change) {
+  const {before, after} = change;
+  if (after?.lease && !before) {
+    return {...change, skipped: true, warning: 'This value went with a lease. Written from here, it never expires.'};
+  }
+  return before?.lease && !after ? {...change, skipped: true, warning: 'A program holds this key with a lease.'} : change;
+}
+
+const toRequest = ({key, before, after}) => ({
+  key,
+  modRevision: before?.modRevision ?? 0,
+  ...(after ? {value: after.value, valueBase64: after.valueBase64, contentType: after.contentType, lease: before?.lease}
+    : {deleted: true}),
+});
+
+/** Shows changes in a dialog; resolves with whether they were applied. */
+export function review(title, verb, changes) {
+  if (changes.length === 0) {
+    say('Nothing to change: the store holds this already.');
+    return Promise.resolve(false);
+  }
+  return closed(new Review(title, verb, changes).box);
+}
+
+class Review {
+  #shown = SHOWN_STEP;
+  #stepKeys = Infinity;
+  #written = 0;
+  #content = element('div');
+  #tally = element('span', {class: 'quiet', role: 'status'});
+  #verb;
+  #changes;
+
+  constructor(title, verb, changes) {
+    this.#verb = verb;
+    this.#changes = changes.map(change => (mayChange(change) ? change
+      : {...change, skipped: true, warning: 'You may not change this key.'}));
+    this.box = dialog(title, this.#content);
+    this.box.className = 'wide';
+    this.#render();
+  }
+
+  #chosen() {
+    return this.#changes.filter(change => !change.skipped);
+  }
+
+  /** The focus goes to the list, so that a second Enter cannot confirm what nobody has seen. */
+  #render(notice) {
+    const hidden = this.#changes.length - this.#shown;
+    const list = element('div', {class: 'changes', role: 'group', 'aria-label': 'What changes', tabindex: '0'},
+      this.#changes.slice(0, this.#shown).map(change => this.#item(change)),
+      hidden > 0 && button(`Show more of the other ${count(hidden, 'key')}`, () => {
+        const top = list.scrollTop;
+        this.#shown *= 2;
+        this.#render(notice).scrollTop = top;
+      }));
+    fill(this.#content, notice && problem(notice), form(() => this.#apply(), list,
+      bar(this.#changes.some(mayChange) && submit(this.#verb), button('Cancel', () => this.box.close()), this.#tally)));
+    this.#showTally();
+    list.focus();
+    return list;
+  }
+
+  #showTally() {
+    const chosen = this.#chosen();
+    fill(this.#tally, Object.entries({
+      'to add': chosen.filter(change => !change.before).length,
+      'to change': chosen.filter(change => change.before && change.after).length,
+      'to delete': chosen.filter(change => !change.after).length,
+      'left out': this.#changes.length - chosen.length,
+      'written': this.#written,
+    }).filter(([, number]) => number > 0).map(([what, number]) => `${number} ${what}`).join(', '));
+  }
+
+  #item(change) {
+    const {key, before, after, theirs, warning} = change;
+    const tick = (this.#changes.length > 1 || change.skipped) && element('input', {
+      type: 'checkbox',
+      checked: !change.skipped,
+      disabled: !mayChange(change),
+      onchange: () => {
+        change.skipped = !tick.checked;
+        this.#showTally();
+      },
+    });
+    return element('div', {class: 'change'},
+      bar(element(tick ? 'label' : 'span', {class: 'check key'}, tick, key), kindOf(change)),
+      warning && element('p', {class: 'notice warn'}, warning),
+      theirs && [note('Their change:'), difference(theirs.before, before), note('What yours would do now:')],
+      difference(before, after),
+      before && after && before.contentType !== after.contentType
+        && note(`The type changes from ${before.contentType} to ${after.contentType ?? 'none'}.`));
+  }
+
+  async #apply() {
+    if (this.#chosen().length === 0) {
+      throw new Error('No change is ticked.');
+    }
+    try {
+      while (this.#chosen().length > 0 && this.box.open) {
+        const step = this.#chosen().slice(0, this.#stepKeys);
+        if (await this.#write(step)) {
+          continue;
+        }
+        const wasWhole = this.#stepKeys === Infinity;
+        this.#stepKeys = Math.min(STEP_KEYS, Math.ceil(step.length / 2));
+        if (wasWhole) {
+          this.#verb = 'Apply in steps';
+          this.#render('This is too much for one transaction, and nothing was written. '
+            + 'It can be applied in steps; applications then see the states in between.');
+          return;
+        }
+      }
+      say(`${count(this.#written, 'change')} applied.`);
+      this.box.close('done');
+    } catch (refusal) {
+      if (refusal.status !== 412) {
+        throw refusal;
+      }
+      await this.#conflict(refusal.problem.keys);
+    } finally {
+      changed();
+    }
+  }
+
+  /** Resolves with false if the step is too large and can be split. */
+  async #write(step) {
+    const request = step.map(toRequest);
+    if (step.length > 1 && new Blob([JSON.stringify(request)]).size > REQUEST_BYTES_MAX) {
+      return false;
+    }
+    try {
+      await api.batch(request);
+    } catch (refusal) {
+      if (refusal.status === 413 && step.length > 1) {
+        return false;
+      }
+      throw refusal;
+    }
+    this.#written += step.length;
+    this.#changes = this.#changes.filter(change => !step.includes(change));
+    this.#showTally();
+    return true;
+  }
+
+  /** Contested keys come first, and are left out until the visitor ticks them again. */
+  async #conflict(keys) {
+    const contested = await Promise.all(this.#changes.filter(change => keys.includes(change.key))
+      .map(async change => ({...change, theirs: {before: change.before}, before: await api.read(change.key), skipped: true})));
+    this.#changes = [...contested, ...this.#changes.filter(change => !keys.includes(change.key))];
+    this.#render(`Somebody else has changed ${count(keys.length, 'key')} meanwhile. `
+      + `${this.#written === 0 ? 'Nothing was written' : `It stopped after ${count(this.#written, 'key')}`}. `
+      + 'Tick a key to replace their change with yours.');
+  }
+}

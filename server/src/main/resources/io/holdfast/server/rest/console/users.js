@@ -1,0 +1,122 @@
+// Users and roles, for root; everybody else sees what they may do themselves.
+import * as api from './api.js';
+import {OPEN_END, fromWire, rangeOf, scopeOf, textOf, toWire} from './bytes.js';
+import {ask, badge, bar, button, checkbox, element, field, input, note, select, table} from './dom.js';
+import {changed, livePart} from './live.js';
+import {rights} from './rights.js';
+
+const KINDS = {READ: 'read', READWRITE: 'read and write', WRITE: 'write'};
+const PRIVILEGES = ['COMPACT', 'CHANGE_MEMBERS', 'ALARM', 'DEFRAGMENT', 'HASH', 'SNAPSHOT', 'MOVE_LEADER', 'DOWNGRADE', 'AUDIT'];
+
+const privilegeName = privilege => privilege.toLowerCase().replace('_', '-');
+
+export const usersPage = (name, signal) =>
+  [element('h1', {}, 'Access'), livePart(signal, () => false, async () => (rights.root ? administration() : ownRights()))];
+
+function keysIn(range) {
+  const scope = scopeOf(range);
+  if (scope) {
+    return scope.key ?? `${scope.prefix}*`;
+  }
+  return `from ${textOf(range.from)} ${range.to === OPEN_END ? 'on' : `up to ${textOf(range.to)}`}`;
+}
+
+const ownRights = () => [
+  note(`What ${rights.user ?? 'a guest'} may do. Users and roles are managed by those who have the role root.`),
+  table('Your rights', ['Keys', 'Right'],
+    ['read', 'write'].flatMap(kind => rights[kind].map(range => [element('code', {}, keysIn(range)), kind]))),
+];
+
+/** A button that opens a form. `fields` makes the form's content. */
+const action = ({text, title, verb = text, kind}, change, fields) => button(text, async () => {
+  await ask(title, verb, change, fields());
+  changed();
+}, {'aria-label': title, class: kind});
+
+const nameField = () => field('Name', input('name', {required: true}));
+const passwordField = () => field('Password', input('password', {type: 'password', autocomplete: 'new-password', required: true}));
+
+const choices = (legend, name, all, held, textOfChoice = String) => all.length > 0 && element('fieldset', {},
+  element('legend', {}, legend), all.map(one => checkbox(name, textOfChoice(one), held.includes(one), one)));
+
+/** Grants first, so that somebody who gives up their own role root does that last. */
+async function adjust(held, wanted, grant, revoke) {
+  for (const one of wanted.filter(name => !held.includes(name))) {
+    await grant(one);
+  }
+  for (const one of held.filter(name => !wanted.includes(name))) {
+    await revoke(one);
+  }
+}
+
+async function administration() {
+  const [{users = []}, {roles = []}] = await Promise.all([api.call('auth/user/list'), api.call('auth/role/list')]);
+  return [
+    !rights.usersOn && element('p', {class: 'notice warn'}, 'Users are off: whoever reaches this port may do everything. ',
+      element('code', {}, 'holdfast auth init'), ' turns them on.'),
+    bar(element('h2', {class: 'grow'}, 'Users'), action({text: 'Add user', title: 'Add user', kind: 'main'},
+      data => api.call('auth/user/add', Object.fromEntries(data)), () => [nameField(), passwordField()])),
+    users.length === 0 ? note('There are none.')
+      : table('Users', ['User', 'Roles', 'Actions'], await Promise.all(users.map(name => userRow(name, roles)))),
+    bar(element('h2', {class: 'grow'}, 'Roles'), action({text: 'Add role', title: 'Add role', kind: 'main'},
+      data => api.call('auth/role/add', Object.fromEntries(data)), nameField)),
+    roles.length === 0 ? note('There are none.')
+      : table('Roles', ['Role', 'Allows', 'Actions'], await Promise.all(roles.map(role => roleRow(role, roles)))),
+  ];
+}
+
+async function userRow(name, allRoles) {
+  const {roles = []} = await api.call('auth/user/get', {name});
+  return [element('strong', {}, name), bar(roles.map(role => badge(role))), bar(
+    action({text: 'Roles', title: `Roles of ${name}`, verb: 'Save'},
+      data => adjust(roles, data.getAll('role'),
+        role => api.call('auth/user/grant', {user: name, role}), role => api.call('auth/user/revoke', {name, role})),
+      () => choices('Roles', 'role', [...new Set([...allRoles, 'root'])], roles)),
+    action({text: 'Password', title: `Password of ${name}`, verb: 'Save'},
+      data => api.call('auth/user/changepw', {name, password: data.get('password')}), passwordField),
+    !(name === 'root' && rights.usersOn) && action({text: 'Delete', title: `Delete user ${name}`, kind: 'danger'},
+      () => api.call('auth/user/delete', {name}), () => note('Programs that sign in as this user are refused from then on.')))];
+}
+
+async function roleRow(role, allRoles) {
+  if (role === 'root') {
+    return [element('strong', {}, role), 'everything', null];
+  }
+  const [{perm = []}, {includes = [], privileges = []}] =
+    await Promise.all([api.call('auth/role/get', {role}), api.call('holdfast/role/get', {role})]);
+  const permissionText = one => [`${KINDS[one.permType ?? 'READ']} `, element('code', {}, keysIn(fromWire(one)))];
+  const places = Object.keys(perm);
+  const save = async data => {
+    for (const {key, range_end} of perm.filter((one, place) => !data.getAll('kept').includes(String(place)))) {
+      await api.call('auth/role/revoke', {role, key, range_end});
+    }
+    await adjust(includes, data.getAll('included'),
+      included => api.call('holdfast/role/include', {role, included}), included => api.call('holdfast/role/exclude', {role, included}));
+    await adjust(privileges, data.getAll('privilege'),
+      one => api.call('holdfast/role/privilege/grant', {role, privileges: [one]}),
+      one => api.call('holdfast/role/privilege/revoke', {role, privileges: [one]}));
+  };
+  return [element('strong', {}, role),
+    [perm.map(one => element('div', {}, permissionText(one))),
+      bar(includes.map(other => badge(`includes ${other}`)), privileges.map(one => badge(privilegeName(one), 'warn')))],
+    bar(grantButton(role),
+      action({text: 'Edit', title: `Edit role ${role}`, verb: 'Save'}, save, () => [
+        choices('Keys', 'kept', places, places, place => permissionText(perm[place])),
+        choices('Includes the roles', 'included', allRoles.filter(other => other !== role && other !== 'root'), includes),
+        choices('Operator’s work', 'privilege', PRIVILEGES, privileges, privilegeName)]),
+      action({text: 'Delete', title: `Delete role ${role}`, kind: 'danger'},
+        () => api.call('auth/role/delete', {role}), () => note('Its users lose what it allows.')))];
+}
+
+const grantButton = role => action({text: 'Grant keys', title: `Grant keys to ${role}`, verb: 'Grant'}, data => {
+  const [extent, name] = [data.get('extent'), data.get('keys')];
+  if ((extent === 'all') !== (name === '')) {
+    throw new Error('Name a prefix or a key, or choose “All keys” and name none.');
+  }
+  const range = rangeOf(extent === 'key' ? {key: name} : {prefix: name});
+  return api.call('auth/role/grant', {name: role, perm: {permType: data.get('kind'), ...toWire(range)}});
+}, () => [
+  field('Right', select('kind', KINDS)),
+  field('For', select('extent', {prefix: 'Keys that begin with', key: 'One key', all: 'All keys'})),
+  field('Prefix or key', input('keys', {class: 'key'})),
+]);
