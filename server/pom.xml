@@ -94,6 +94,13 @@
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
     </dependency>
+    <!-- S3's protocol for the archive: one small jar without dependencies, which looks for no
+         credentials by itself. Loaded only for an s3:// archive. -->
+    <dependency>
+      <groupId>com.github.davidmoten</groupId>
+      <artifactId>aws-lightweight-client-java</artifactId>
+      <version>0.1.24</version>
+    </dependency>
     <!-- The state machine's store. -->
     <dependency>
       <groupId>com.h2database</groupId>

@@ -52,6 +52,7 @@ public class MemberApplication implements QuarkusApplication {
       return end(refused);
     }
     observed.observe(member::health, member::counters, member::backups);
+    observed.observeArchive(member::archive);
     GracefulEnd end = GracefulEnd.onSignal(clients, member);
     member.removed().thenAccept(end::afterRemoval);
     member

@@ -105,6 +105,7 @@ final class MemberStart {
             .forceNewCluster(options.forceNewCluster())
             .timings(timings)
             .audit(audit);
+    options.archive().ifPresent(config::archive);
     options.walDir().ifPresent(config::walDirectory);
     options.backupSchedule().ifPresent(config::backupSchedule);
     options.encryptionKeys().map(KeyRing::open).ifPresent(config::encryptionKeys);

@@ -3,6 +3,7 @@ package io.holdfast.server.app;
 import io.holdfast.server.app.log.LogRotation;
 import io.holdfast.server.encryption.KeySource;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.AutoCompaction;
 import io.holdfast.server.member.config.BackupSchedule;
@@ -52,6 +53,7 @@ public record ServerOptions(
     Pages pages,
     Logging logging,
     Optional<BackupSchedule> backupSchedule,
+    Optional<ArchiveOptions> archive,
     boolean forceNewCluster,
     String reportedEtcdVersion,
     List<String> warnings) {

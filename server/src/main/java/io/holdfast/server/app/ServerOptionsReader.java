@@ -1,5 +1,6 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.app.flag.ArchiveFlags;
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
@@ -88,6 +89,7 @@ public final class ServerOptionsReader {
         new ServerOptions.Pages(accessControl(), values.bool(Flags.ENABLE_GRPC_GATEWAY)),
         new LoggingOptionsReader(values, this::path).read(),
         backupSchedule(),
+        ArchiveFlags.read(values),
         values.bool(Flags.FORCE_NEW_CLUSTER),
         reportedEtcdVersion(),
         Stream.of(values.warnings(), warnings, tls.warnings()).flatMap(List::stream).toList());

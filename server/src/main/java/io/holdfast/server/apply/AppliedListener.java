@@ -2,6 +2,7 @@ package io.holdfast.server.apply;
 
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.raft.Entry;
 import java.util.List;
 
 /** Follows the applier, on the loop thread; must be short. */
@@ -20,6 +21,9 @@ public interface AppliedListener {
    * before to tell does so now.
    */
   default void compacting() {}
+
+  /** One entry has been applied, and has left the store at this revision. */
+  default void entryApplied(Entry entry, long revision) {}
 
   /** A snapshot has replaced the whole state; the store of before must not be read any more. */
   default void stateReplaced(MvccStore store) {}

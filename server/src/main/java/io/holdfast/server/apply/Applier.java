@@ -331,6 +331,9 @@ public final class Applier implements StateMachine {
       // A new leader's entry of its own term is empty.
       applyCommand(entry.data());
     }
+    for (int i = 0; i < listeners.size(); i++) {
+      listeners.get(i).entryApplied(entry, store.currentRevision());
+    }
   }
 
   private void applyCommand(byte[] data) {

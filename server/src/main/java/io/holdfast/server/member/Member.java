@@ -15,6 +15,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.raft.RaftStatus;
+import io.holdfast.server.service.ArchiveCounters;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.BackupCounters;
 import io.holdfast.server.service.ClusterService;
@@ -205,6 +206,11 @@ public final class Member implements AutoCloseable {
   /** What became of the scheduled backups; empty when none are scheduled. */
   public Optional<BackupCounters> backups() {
     return duties.backups().map(ScheduledBackups::counters);
+  }
+
+  /** What became of archiving; empty when the log is not archived. */
+  public Optional<ArchiveCounters> archive() {
+    return duties.archive();
   }
 
   /** The figures for metrics. */

@@ -2,6 +2,7 @@ package io.holdfast.server.ops;
 
 import io.holdfast.server.admission.Admission;
 import io.holdfast.server.admission.Door;
+import io.holdfast.server.service.ArchiveCounters;
 import io.holdfast.server.service.BackupCounters;
 import io.holdfast.server.service.IntegrityCounters;
 import io.holdfast.server.service.MemberCounters;
@@ -96,6 +97,7 @@ public class MemberMetrics extends Collector {
               families.tenants(counters.tenants());
             });
     member.backups().ifPresent(backups -> backups(families, backups));
+    member.archive().ifPresent(archive -> archive(families, archive));
     if (audit.isOn()) {
       families.counter(
           "holdfast_audit_records_total", "Records written to the audit.", audit.writtenTotal());
@@ -181,6 +183,48 @@ public class MemberMetrics extends Collector {
         "etcd_debugging_snap_installed_total",
         "Snapshots of a leader installed here.",
         counters.snapshotsInstalledTotal());
+  }
+
+  private static void archive(MetricFamilies families, ArchiveCounters archive) {
+    families.gauge(
+        "holdfast_archive_revision",
+        "Up to which revision this member has archived.",
+        archive.revision());
+    families.gauge(
+        "holdfast_archive_reached_timestamp_seconds",
+        "Up to which time this member has archived; 0 before its first base.",
+        archive.reachedMillis() / 1000);
+    families.gauge(
+        "holdfast_archive_pending_bytes",
+        "Entries that wait in memory for the archive.",
+        archive.pendingBytes());
+    families.counter(
+        "holdfast_archive_bases_total", "Whole states archived.", archive.basesTotal());
+    families.counter(
+        "holdfast_archive_failures_total",
+        "Attempts to archive that failed.",
+        archive.failuresTotal());
+    families.counter(
+        "holdfast_archive_gaps_total",
+        "Stretches of the log that this member could not archive while it ran.",
+        archive.gapsTotal());
+    ArchiveCounters.Rehearsals rehearsals = archive.rehearsals();
+    families.counter(
+        "holdfast_archive_rehearsal_success_total",
+        "Rehearsed restores that led to this member's state.",
+        rehearsals.succeededTotal());
+    families.counter(
+        "holdfast_archive_rehearsal_failures_total",
+        "Rehearsed restores that failed or led to another state.",
+        rehearsals.failedTotal());
+    families.gauge(
+        "holdfast_archive_rehearsal_last_success_timestamp_seconds",
+        "When a rehearsal last succeeded; 0 for not since the start.",
+        rehearsals.lastSuccessMillis() / 1000);
+    families.gauge(
+        "holdfast_archive_rehearsal_last_duration_seconds",
+        "How long that one took.",
+        rehearsals.lastDurationNanos() / 1e9);
   }
 
   private static void backups(MetricFamilies families, BackupCounters backups) {

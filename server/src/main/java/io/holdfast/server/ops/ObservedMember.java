@@ -1,5 +1,6 @@
 package io.holdfast.server.ops;
 
+import io.holdfast.server.service.ArchiveCounters;
 import io.holdfast.server.service.BackupCounters;
 import io.holdfast.server.service.HealthFacts;
 import io.holdfast.server.service.MemberCounters;
@@ -20,6 +21,7 @@ public class ObservedMember {
       Supplier<Optional<BackupCounters>> backups) {}
 
   private volatile Sources sources;
+  private volatile Supplier<Optional<ArchiveCounters>> archive = Optional::empty;
 
   /**
    * Begins to observe a member.
@@ -37,6 +39,16 @@ public class ObservedMember {
             Objects.requireNonNull(health),
             Objects.requireNonNull(counters),
             Objects.requireNonNull(backups));
+  }
+
+  /** Begins to observe the member's archiving; the figures come without waiting. */
+  public void observeArchive(Supplier<Optional<ArchiveCounters>> figures) {
+    archive = Objects.requireNonNull(figures);
+  }
+
+  /** Empty while the member recovers, or when it archives nothing. */
+  Optional<ArchiveCounters> archive() {
+    return archive.get();
   }
 
   /** What became of scheduled backups; empty while the member recovers, or when there are none. */

@@ -517,6 +517,7 @@ public final class Flags {
           "The etcd API level told to clients, which choose features by it.");
 
   static {
+    ArchiveFlags.addTo(TABLE);
     TlsFlags.addTo(TABLE);
     InertFlags.addTo(TABLE);
   }

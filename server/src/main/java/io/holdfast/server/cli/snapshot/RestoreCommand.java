@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  holdfast snapshot restore backup.db",
       "  holdfast snapshot restore default.etcd",
+      "  holdfast snapshot restore --archive /archive --to-time 2026-03-01T14:05:00Z",
       "  holdfast snapshot restore backup.db --name m1 --data-dir m1.holdfast \\",
       "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380 \\",
       "      --initial-advertise-peer-urls http://10.0.0.1:2380 --initial-cluster-token new"
@@ -50,7 +52,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The backup; or give --archive.")
   private Path file;
 
   @Option(
@@ -115,6 +121,8 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Take a file without its SHA-256; all else is checked nevertheless.")
   private boolean hashSkipped;
 
+  @Mixin private ArchivedState archived;
+
   @Override
   public Integer call() {
     if (revisionBump < 0) {
@@ -123,7 +131,13 @@ final class RestoreCommand implements Callable<Integer> {
     if (revisionBump > 0 != markCompacted) {
       throw usage("--bump-revision and --mark-compacted go together: give both or none");
     }
-    Restore.Result result = restored();
+    if (archived.isAskedFor() == (file != null)) {
+      throw usage(
+          file == null
+              ? "say what to restore: a FILE, or --archive"
+              : "a FILE holds one state: leave it out to go to a revision or time of an --archive");
+    }
+    Restore.Result result = file == null ? restoredFromArchive() : restored(file);
     System.out.printf(
         "Restored %d %s at revision %d into %s: member %x of new cluster %x%n",
         result.keyCount(),
@@ -140,10 +154,38 @@ final class RestoreCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Restore.Result restored() {
+  private Restore.Result restoredFromArchive() {
+    MemberConfig member = member();
+    if (member.initialCluster().size() > 1) {
+      // An archive may grow or expire between two runs, and the members would differ for ever.
+      throw usage(
+          "all members must be restored from the same state: make a file with `holdfast snapshot"
+              + " extract FILE --archive ...` once, and restore each member from it");
+    }
+    Restore.checkTarget(new RealDisk(), member);
+    try {
+      Path extracted = Files.createTempFile(scratchDirectory(), "holdfast-", ".db");
+      try {
+        archived.extract(extracted);
+        return restored(extracted);
+      } finally {
+        Files.deleteIfExists(extracted);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("nothing was restored: " + SaveCommand.reason(e), e);
+    }
+  }
+
+  /** Beside the data directory where possible: the system's temporary one may be small. */
+  private Path scratchDirectory() {
+    Path parent = directory().toAbsolutePath().normalize().getParent();
+    return Files.isWritable(parent) ? parent : Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  private Restore.Result restored(Path backup) {
     Disk disk = new RealDisk();
     try {
-      Path saved = SavedFile.meantBy(disk, file);
+      Path saved = SavedFile.meantBy(disk, backup);
       Restore.Plan plan =
           new Restore.Plan(
               saved, member(), revisionBump, hashSkipped, Optional.ofNullable(etcdWalDirectory));
@@ -152,7 +194,7 @@ final class RestoreCommand implements Callable<Integer> {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "nothing was restored from " + file + ": " + SaveCommand.reason(e), e);
+          "nothing was restored from " + backup + ": " + SaveCommand.reason(e), e);
     }
   }
 

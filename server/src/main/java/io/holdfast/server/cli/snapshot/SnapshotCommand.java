@@ -11,7 +11,13 @@ import picocli.CommandLine.Spec;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description = "Save, check and restore backups of a store.",
-    subcommands = {SaveCommand.class, StatusCommand.class, RestoreCommand.class},
+    subcommands = {
+      SaveCommand.class,
+      StatusCommand.class,
+      RestoreCommand.class,
+      ListCommand.class,
+      ExtractCommand.class
+    },
     footer = {
       "",
       "Examples:",

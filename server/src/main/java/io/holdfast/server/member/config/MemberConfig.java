@@ -47,6 +47,7 @@ import java.util.TreeMap;
  * @param reportedVersion the etcd version that Status reports
  * @param product this release, as backups tell of their origin
  * @param backupSchedule when and where backups are made by themselves
+ * @param archive where and how the log is archived
  * @param forceNewCluster whether the member becomes the only one of its cluster at this start
  * @param timings told how long work takes
  * @param audit told who did what
@@ -81,6 +82,7 @@ public record MemberConfig(
     String reportedVersion,
     String product,
     Optional<BackupSchedule> backupSchedule,
+    Optional<ArchiveOptions> archive,
     boolean forceNewCluster,
     MemberTimings timings,
     AuditTrail audit,
@@ -141,6 +143,7 @@ public record MemberConfig(
     private String reportedVersion = "3.6.0";
     private String product = "unversioned";
     private Optional<BackupSchedule> backupSchedule = Optional.empty();
+    private Optional<ArchiveOptions> archive = Optional.empty();
     private boolean forceNewCluster;
     private MemberTimings timings = MemberTimings.NONE;
     private AuditTrail audit = AuditTrail.OFF;
@@ -278,6 +281,11 @@ public record MemberConfig(
       return this;
     }
 
+    public Builder archive(ArchiveOptions options) {
+      archive = Optional.of(options);
+      return this;
+    }
+
     public Builder auth(AuthOptions options) {
       auth = options;
       return this;
@@ -339,6 +347,7 @@ public record MemberConfig(
           reportedVersion,
           product,
           backupSchedule,
+          archive,
           forceNewCluster,
           timings,
           audit,

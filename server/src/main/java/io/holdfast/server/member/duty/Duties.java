@@ -1,10 +1,12 @@
 package io.holdfast.server.member.duty;
 
+import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.opening.Resources;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.usecase.UseCases;
+import io.holdfast.server.service.ArchiveCounters;
 import io.holdfast.server.service.DutyCounters;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * The last stage of a member: what it does by itself. A new duty is a class of its own and a line
@@ -23,6 +26,7 @@ public final class Duties implements AutoCloseable {
   private final DataComparison comparison;
   private final Scrubber scrubber;
   private final Optional<ScheduledBackups> backups;
+  private final Optional<Supplier<ArchiveCounters>> archive;
   private final List<Turns> duties = new ArrayList<>();
   private Optional<ScheduledFuture<?>> ticks = Optional.empty();
 
@@ -57,6 +61,24 @@ public final class Duties implements AutoCloseable {
     }
     AutoCompactor.of(member, replica.commands()).ifPresent(this::add);
     backups.ifPresent(this::add);
+    archive = member.config().archive().map(options -> addArchiving(options, resources));
+  }
+
+  private Supplier<ArchiveCounters> addArchiving(ArchiveOptions options, Resources resources) {
+    MemberContext member = replica.context();
+    ExecutorService rehearsing = worker(member, "-rehearsal", resources);
+    // With room for the last turn behind one that has not begun.
+    ExecutorService writing =
+        resources.ended(member.environment().workers(member.config().name() + "-archive", 1, 2));
+    LogArchiver archiver = resources.opened(new LogArchiver(member, options, writing));
+    member.applier().addListener(archiver);
+    add(archiver);
+    RestoreRehearsal rehearsal =
+        new RestoreRehearsal(replica, archiver, options.rehearsalInterval(), rehearsing);
+    if (!options.rehearsalInterval().isZero()) {
+      add(rehearsal);
+    }
+    return () -> archiver.counters(rehearsal.counters());
   }
 
   /** Of its own, so that what takes long keeps no reader waiting. */
@@ -96,6 +118,11 @@ public final class Duties implements AutoCloseable {
   /** Empty when none are scheduled. */
   public Optional<ScheduledBackups> backups() {
     return backups;
+  }
+
+  /** Empty when the log is not archived. */
+  public Optional<ArchiveCounters> archive() {
+    return archive.map(Supplier::get);
   }
 
   /** What each duty has taken so far. */

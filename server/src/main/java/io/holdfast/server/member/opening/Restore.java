@@ -118,10 +118,7 @@ public final class Restore {
     Path target = plan.member().dataDirectory().toAbsolutePath().normalize();
     Optional<Path> walTarget =
         plan.member().walDirectory().map(path -> path.toAbsolutePath().normalize());
-    requireUnused("--data-dir", target, Set.of(BUILDING));
-    for (Path wal : walTarget.stream().toList()) {
-      requireUnused("--wal-dir", wal, Set.of());
-    }
+    checkTarget(disk, plan.member());
     boolean targetMade = create(target);
     boolean walMade = walTarget.isPresent() && create(walTarget.get());
     Path building = target.resolve(BUILDING);
@@ -271,7 +268,22 @@ public final class Restore {
     }
   }
 
-  private void requireUnused(String flag, Path directory, Set<String> leftovers) {
+  /**
+   * Refuses what {@link #run} would refuse before it reads the backup.
+   *
+   * @throws StartupException when the configuration contradicts itself, or a directory is in use
+   */
+  public static void checkTarget(Disk disk, MemberConfig member) {
+    InitialCluster.checkInitialCluster(member);
+    requireUnused(
+        disk, "--data-dir", member.dataDirectory().toAbsolutePath().normalize(), Set.of(BUILDING));
+    member
+        .walDirectory()
+        .ifPresent(
+            wal -> requireUnused(disk, "--wal-dir", wal.toAbsolutePath().normalize(), Set.of()));
+  }
+
+  private static void requireUnused(Disk disk, String flag, Path directory, Set<String> leftovers) {
     try {
       if (disk.exists(directory) && !leftovers.containsAll(disk.list(directory))) {
         throw new StartupException(

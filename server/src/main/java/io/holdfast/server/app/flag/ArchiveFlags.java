@@ -1,0 +1,119 @@
+package io.holdfast.server.app.flag;
+
+import io.holdfast.server.backup.archive.ArchivePlace;
+import io.holdfast.server.member.config.ArchiveOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The flags of the log's archive. */
+public final class ArchiveFlags {
+  private static final List<Flag> ROWS = new ArrayList<>();
+  private static final FlagType TIME = new FlagType.Time();
+
+  private static final Flag ARCHIVE =
+      used(
+          "archive",
+          new FlagType.Text("place"),
+          "",
+          "Archive the log in this directory or s3://BUCKET/PREFIX, to restore to any revision or"
+              + " time. Members may share one.");
+  private static final Flag INTERVAL =
+      used(
+          "archive-interval",
+          TIME,
+          "10s",
+          "How often new entries are archived: what is lost with all members' disks.");
+  private static final Flag BASE_INTERVAL =
+      used(
+          "archive-base-interval",
+          TIME,
+          "24h",
+          "How often the whole state is archived; a restore applies the log from there on.");
+  private static final Flag RETENTION =
+      used(
+          "archive-retention",
+          TIME,
+          "168h",
+          "How far back a restore can go; what is older is deleted.");
+  private static final Flag REHEARSAL_INTERVAL =
+      used(
+          "archive-rehearsal-interval",
+          TIME,
+          "6h",
+          "How often the member tries a restore and compares hashes; 0s for never.");
+  private static final Flag ENDPOINT =
+      used(
+          "archive-s3-endpoint",
+          new FlagType.Text("url"),
+          "",
+          "The server of an s3:// archive: https://HOST[:PORT].");
+  private static final Flag REGION =
+      used(
+          "archive-s3-region", new FlagType.Text("text"), "us-east-1", "The region of its bucket.");
+  private static final Flag CREDENTIALS =
+      used(
+          "archive-s3-credentials-file",
+          new FlagType.Text("path"),
+          "",
+          "A file with aws_access_key_id and aws_secret_access_key; read at each request.");
+
+  private ArchiveFlags() {}
+
+  /**
+   * Empty when the log is not to be archived.
+   *
+   * @throws UsageException when the flags do not fit together
+   */
+  public static Optional<ArchiveOptions> read(FlagValues values) {
+    if (values.text(ARCHIVE).isEmpty()) {
+      for (Flag flag : ROWS) {
+        if (!values.text(flag).equals(flag.defaultValue())) {
+          throw new UsageException(values.written(flag) + " does nothing without --archive");
+        }
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ArchiveOptions(
+            place(values),
+            atLeastASecond(values, INTERVAL),
+            atLeastASecond(values, BASE_INTERVAL),
+            atLeastASecond(values, RETENTION),
+            values.duration(REHEARSAL_INTERVAL).isZero()
+                ? Duration.ZERO
+                : atLeastASecond(values, REHEARSAL_INTERVAL),
+            ArchiveOptions.usualPendingBytesMax()));
+  }
+
+  private static ArchivePlace place(FlagValues values) {
+    try {
+      return ArchivePlace.of(
+          values.text(ARCHIVE),
+          values.text(ENDPOINT),
+          values.text(REGION),
+          values.text(CREDENTIALS));
+    } catch (IllegalArgumentException unusable) {
+      throw new UsageException(unusable.getMessage());
+    }
+  }
+
+  private static Duration atLeastASecond(FlagValues values, Flag flag) {
+    if (values.duration(flag).toSeconds() < 1) {
+      throw values.unusable(flag, "give at least 1s");
+    }
+    return values.duration(flag);
+  }
+
+  static void addTo(Map<String, Flag> table) {
+    ROWS.forEach(flag -> table.put(flag.name(), flag));
+  }
+
+  private static Flag used(String name, FlagType type, String defaultValue, String text) {
+    Flag flag = new Flag(name, Flag.Group.MEMBER, type, defaultValue, Flag.Support.USED, text);
+    ROWS.add(flag);
+    return flag;
+  }
+}

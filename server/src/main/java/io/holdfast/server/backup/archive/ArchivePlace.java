@@ -1,0 +1,89 @@
+package io.holdfast.server.backup.archive;
+
+import io.holdfast.server.disk.Disk;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Where an archive lies, as the flags of a member and of the command line say it. */
+public sealed interface ArchivePlace {
+  /**
+   * Sends and writes nothing yet.
+   *
+   * @throws IOException when the credentials cannot be read
+   */
+  ArchiveStore open(Disk disk) throws IOException;
+
+  /** A directory. */
+  record Folder(Path path) implements ArchivePlace {
+    @Override
+    public ArchiveStore open(Disk disk) {
+      return new FolderStore(disk, path.toAbsolutePath().normalize());
+    }
+  }
+
+  /**
+   * A bucket of a server that speaks S3's protocol.
+   *
+   * @param prefix empty, or with a slash at its end
+   */
+  record Bucket(URI endpoint, String region, String name, String prefix, Path credentials)
+      implements ArchivePlace {
+    @Override
+    public ArchiveStore open(Disk disk) throws IOException {
+      S3Credentials.read(credentials);
+      return new S3Store(this);
+    }
+  }
+
+  /**
+   * Reads the flags; those that were not given are empty.
+   *
+   * @throws IllegalArgumentException saying which to correct. No URL is quoted: it may hold a
+   *     password
+   */
+  static ArchivePlace of(String archive, String endpoint, String region, String credentials) {
+    if (!archive.toLowerCase(Locale.ROOT).startsWith("s3:") && !archive.contains("://")) {
+      if (!endpoint.isEmpty() || !credentials.isEmpty()) {
+        throw new IllegalArgumentException(
+            "the --archive-s3 flags need --archive=s3://BUCKET/PREFIX");
+      }
+      return new Folder(Path.of(archive));
+    }
+    Matcher url = Pattern.compile("(?i)s3://(\\w[\\w.-]*)((?:/\\w[\\w.-]*)*)/*").matcher(archive);
+    if (!url.matches()) {
+      throw new IllegalArgumentException(
+          "--archive: give a directory, or s3://BUCKET/PREFIX with names of A-Z, a-z, 0-9, . _ -");
+    }
+    if (credentials.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--archive-s3-credentials-file is missing: credentials are taken from nowhere else");
+    }
+    if (!region.matches("[\\w-]+")) {
+      throw new IllegalArgumentException("--archive-s3-region: give a name such as eu-west-1");
+    }
+    return new Bucket(
+        server(endpoint),
+        region,
+        url.group(1),
+        (url.group(2) + "/").substring(1),
+        Path.of(credentials));
+  }
+
+  private static URI server(String endpoint) {
+    Matcher url =
+        Pattern.compile("(https?)://([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/*")
+            .matcher(endpoint.toLowerCase(Locale.ROOT));
+    if (!url.matches()) {
+      throw new IllegalArgumentException(
+          "--archive-s3-endpoint: give the server as https://HOST[:PORT], without bucket or user");
+    }
+    // The Host header leaves the usual port out, and so must the signature over it.
+    String usual = url.group(1).equals("https") ? ":443" : ":80";
+    String port = url.group(3) == null || url.group(3).equals(usual) ? "" : url.group(3);
+    return URI.create(url.group(1) + "://" + url.group(2) + port);
+  }
+}

@@ -1,0 +1,156 @@
+package io.holdfast.server.cli.snapshot;
+
+import io.holdfast.server.backup.BackupAbout;
+import io.holdfast.server.backup.BackupReader;
+import io.holdfast.server.backup.BackupWriter;
+import io.holdfast.server.backup.archive.Chain;
+import io.holdfast.server.backup.archive.ChainReplay;
+import io.holdfast.server.backup.archive.Position;
+import io.holdfast.server.backup.archive.RestorePoint;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.disk.Disk;
+import io.holdfast.server.disk.DiskFile;
+import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.encryption.KeyRing;
+import io.holdfast.server.encryption.KeySource;
+import io.holdfast.server.node.port.SnapshotContent;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that name a state in an archive, and the way from there to a backup file. */
+final class ArchivedState {
+  @Mixin private ArchiveLocation location;
+
+  @Option(
+      names = "--to-revision",
+      paramLabel = "number",
+      description = "The state right after this revision was made (default: the latest).")
+  private Long revision;
+
+  @Option(
+      names = "--to-time",
+      paramLabel = "time",
+      description = "The state at this time, with its zone: 2026-03-01T14:05:00Z.")
+  private String time;
+
+  @Option(
+      names = "--encryption-key-file",
+      paramLabel = "path",
+      description = "The members' keys, if the archive has encrypted values; they stay encrypted.")
+  private Path keyFile;
+
+  @Option(
+      names = "--encryption-key-command",
+      paramLabel = "text",
+      description = "A command that prints those keys.")
+  private String keyCommand;
+
+  boolean isAskedFor() {
+    return location.isGiven() || revision != null || time != null;
+  }
+
+  /** Writes the state as a backup; the file gets its name when it is checked and durable. */
+  void extract(Path file) throws IOException {
+    KeyRing keys = keys();
+    RestorePoint point = point();
+    List<String> failures = new ArrayList<>();
+    for (Chain chain : point.chains()) {
+      try {
+        extract(chain, point.position(), keys, file);
+        failures.forEach(failure -> System.err.println("Passed over " + failure));
+        System.out.println("Took " + point.position() + " from " + chain.name());
+        return;
+      } catch (IOException e) {
+        failures.add(chain.name() + ": " + SaveCommand.reason(e));
+      }
+    }
+    throw new IOException(String.join("; ", failures));
+  }
+
+  private static void extract(Chain chain, Position position, KeyRing keys, Path file)
+      throws IOException {
+    Disk disk = new RealDisk();
+    Path scratch = Files.createTempDirectory(file.getParent(), "holdfast-replay-");
+    new ChainReplay(disk, scratch, keys, () -> {})
+        .run(
+            chain,
+            position.index(),
+            (state, base) -> {
+              Path part = scratch.resolve("backup");
+              BackupAbout about =
+                  new BackupAbout(
+                      base.product(), base.clusterId(), base.memberId(), position.millis());
+              try (DiskFile created = disk.open(part, Disk.Mode.CREATE);
+                  OutputStream out = new BufferedOutputStream(Files.newOutputStream(part));
+                  SnapshotContent content = state.openSnapshot(state.confState())) {
+                BackupWriter.write(content, about, out);
+                created.sync();
+              }
+              new BackupReader(disk, part, false, bytes -> {}).read(record -> {});
+              return Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            });
+    disk.syncDirectory(file.getParent());
+  }
+
+  private RestorePoint point() throws IOException {
+    if (revision != null && time != null) {
+      throw usage("give --to-revision or --to-time, not both");
+    }
+    if (time != null) {
+      Instant wanted = instant();
+      return RestorePoint.ofTime(location.chains(), wanted);
+    }
+    return revision == null
+        ? RestorePoint.latest(location.chains())
+        : RestorePoint.ofRevision(location.chains(), revision);
+  }
+
+  /** Also with spaces, and with the zones that {@code date} and logs write. */
+  private Instant instant() {
+    String text =
+        time.strip()
+            .toUpperCase(Locale.ROOT)
+            .replaceFirst("^(\\S{10}) ", "$1T")
+            .replace(" ", "")
+            .replace(',', '.')
+            .replace("UTC", "Z")
+            .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
+    try {
+      return OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeParseException e) {
+      throw usage(
+          "--to-time "
+              + time
+              + ": give date, time and zone, as in 2026-03-01T14:05:00Z or 2026-03-01T15:05+01:00");
+    }
+  }
+
+  private KeyRing keys() {
+    if (keyFile != null && keyCommand != null) {
+      throw usage("give --encryption-key-file or --encryption-key-command, not both");
+    }
+    if (keyFile != null) {
+      return KeyRing.open(new KeySource.KeyFile(keyFile));
+    }
+    return keyCommand == null
+        ? KeyRing.empty()
+        : KeyRing.open(new KeySource.KeyCommand(keyCommand));
+  }
+
+  private static CommandFailure usage(String message) {
+    return new CommandFailure(ExitCodes.USAGE, message, "");
+  }
+}

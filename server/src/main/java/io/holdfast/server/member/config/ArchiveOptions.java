@@ -1,0 +1,26 @@
+package io.holdfast.server.member.config;
+
+import io.holdfast.server.backup.archive.ArchivePlace;
+import java.time.Duration;
+
+/**
+ * How a member archives its log.
+ *
+ * @param interval how long applied entries wait to be written
+ * @param baseInterval after how long a new chain begins
+ * @param retention how far back a restore can go
+ * @param rehearsalInterval how often a restore is tried; zero for never
+ * @param pendingBytesMax how much may wait in memory for an archive that is away
+ */
+public record ArchiveOptions(
+    ArchivePlace place,
+    Duration interval,
+    Duration baseInterval,
+    Duration retention,
+    Duration rehearsalInterval,
+    long pendingBytesMax) {
+  /** 64 MiB, or a sixteenth of the heap where that is less. */
+  public static long usualPendingBytesMax() {
+    return Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+  }
+}

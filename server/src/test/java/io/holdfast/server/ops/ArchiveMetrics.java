@@ -1,0 +1,20 @@
+package io.holdfast.server.ops;
+
+import io.holdfast.server.member.Member;
+
+/** The archive's metrics as a scraper gets them, for tests in other packages. */
+public final class ArchiveMetrics {
+  private ArchiveMetrics() {}
+
+  public static double value(Member member, String name) {
+    ObservedMember observed = new ObservedMember();
+    observed.observeArchive(member::archive);
+    return new MemberMetrics(observed)
+        .collect().stream()
+            .flatMap(family -> family.samples.stream())
+            .filter(sample -> sample.name.equals(name))
+            .findFirst()
+            .orElseThrow()
+            .value;
+  }
+}
