@@ -87,6 +87,7 @@ final class MemberStart {
             .strictReconfigCheck(options.reconfiguration().strictCheck())
             .maxLearners(options.reconfiguration().learnersMax())
             .autoPromoteLearners(options.reconfiguration().autoPromoteLearners())
+            .replaceDeadMembersAfter(options.reconfiguration().replaceDeadMembersAfter())
             .heartbeatIntervalMillis(raft.heartbeatIntervalMillis())
             .electionTimeoutMillis(raft.electionTimeoutMillis())
             .snapshotCount(raft.snapshotCountEntries())

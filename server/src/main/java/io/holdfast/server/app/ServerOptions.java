@@ -60,7 +60,10 @@ public record ServerOptions(
 
   /** What changes of the membership are held to. */
   public record Reconfiguration(
-      boolean strictCheck, int learnersMax, boolean autoPromoteLearners) {}
+      boolean strictCheck,
+      int learnersMax,
+      boolean autoPromoteLearners,
+      Duration replaceDeadMembersAfter) {}
 
   /** The pace of the member's Raft. */
   public record Raft(

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /** Turns flags' values into {@link ServerOptions} and refuses what does not fit together. */
 public final class ServerOptionsReader {
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
+  private static final int ELECTIONS_BEFORE_REPLACEMENT_MIN = 10;
   private static final Duration BACKUP_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Duration PROGRESS_INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration SCRUB_INTERVAL_MIN = Duration.ofSeconds(1);
@@ -78,7 +79,8 @@ public final class ServerOptionsReader {
         new ServerOptions.Reconfiguration(
             values.bool(Flags.STRICT_RECONFIG_CHECK),
             (int) values.whole(Flags.MAX_LEARNERS),
-            values.bool(Flags.AUTO_PROMOTE_LEARNERS)),
+            values.bool(Flags.AUTO_PROMOTE_LEARNERS),
+            replaceDeadMembersAfter()),
         raft(),
         limits(),
         integrity(),
@@ -93,6 +95,24 @@ public final class ServerOptionsReader {
         values.bool(Flags.FORCE_NEW_CLUSTER),
         reportedEtcdVersion(),
         Stream.of(values.warnings(), warnings, tls.warnings()).flatMap(List::stream).toList());
+  }
+
+  private Duration replaceDeadMembersAfter() {
+    Flag flag = Flags.REPLACE_DEAD_MEMBERS_AFTER;
+    Duration silence = values.duration(flag);
+    if (silence.isZero()) {
+      return silence;
+    }
+    if (silence.toMillis()
+        < ELECTIONS_BEFORE_REPLACEMENT_MIN * values.whole(Flags.ELECTION_TIMEOUT)) {
+      throw values.unusable(
+          flag, "give at least ten times --election-timeout, and more than a reboot takes: 30m");
+    }
+    if (values.bool(Flags.AUTO_PROMOTE_LEARNERS)) {
+      throw values.unusable(
+          flag, "it needs a learner that stands by: leave --auto-promote-learners out");
+    }
+    return silence;
   }
 
   private Optional<KeySource> encryptionKeys() {

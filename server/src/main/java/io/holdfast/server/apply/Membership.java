@@ -60,6 +60,21 @@ public record Membership(
     return member != null && member.learner();
   }
 
+  /** Whether a member is a learner for good, which serves reads and watches. */
+  public boolean isReadOnly(long memberId) {
+    return isLearner(memberId) && ReadOnlyIds.includes(memberId);
+  }
+
+  /** Whether a learner has taken over a dead member's vote, and its record does not say so yet. */
+  public boolean isSuccessor(long memberId) {
+    return isLearner(memberId) && confState.voters().contains(memberId);
+  }
+
+  /** The learners that may get a vote, in the order of their ids. */
+  public List<MemberRecord> promotable() {
+    return learners().stream().filter(member -> !isReadOnly(member.memberId())).toList();
+  }
+
   public boolean isRemoved(long memberId) {
     return removedIds.contains(memberId);
   }
@@ -82,7 +97,7 @@ public record Membership(
   /**
    * Whether a change may be made to this membership.
    *
-   * @param learnersMax how many learners there may be
+   * @param learnersMax how many learners there may be, besides read-only members
    * @throws io.holdfast.server.error.StoreException with etcd's error when it may not
    */
   public void check(Command.MembershipChange change, int learnersMax) {
@@ -94,7 +109,9 @@ public record Membership(
         throw EtcdError.MEMBER_ID_EXISTS.asException();
       }
       checkUnused(add.memberId(), add.peerUrls());
-      if (add.learner() && learners().size() >= learnersMax) {
+      if (add.learner()
+          && !ReadOnlyIds.includes(add.memberId())
+          && promotable().size() >= learnersMax) {
         throw EtcdError.TOO_MANY_LEARNER_MEMBERS_IN_CLUSTER.asException();
       }
       return;
@@ -103,8 +120,8 @@ public record Membership(
         find(change.memberId()).orElseThrow(EtcdError.MEMBER_NOT_FOUND::asException);
     if (change instanceof Command.MemberUpdate update) {
       checkUnused(update.memberId(), update.peerUrls());
-    } else if (change instanceof Command.MemberPromote && !member.learner()
-        || change instanceof Command.MemberJoined && !isJoining(member.memberId())) {
+    } else if ((change instanceof Command.MemberPromote && !member.learner())
+        || (change instanceof Command.MemberJoined && !isJoining(member.memberId()))) {
       throw EtcdError.MEMBER_NOT_LEARNER.asException();
     } else if (change instanceof Command.MemberRemove
         && !member.learner()

@@ -81,6 +81,9 @@ public enum EtcdError {
       "etcdserver: can only promote a learner member which is in sync with leader"),
   MEMBER_NOT_LEARNER(
       StatusCode.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
+  MEMBER_IS_READ_ONLY(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: a read-only member is never promoted: remove it, and add it as a voter"),
   TOO_MANY_LEARNER_MEMBERS_IN_CLUSTER(
       StatusCode.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
   CLUSTER_ID_MISMATCH(StatusCode.FAILED_PRECONDITION, "etcdserver: cluster ID mismatch"),

@@ -89,7 +89,8 @@ public final class ClientApi implements AutoCloseable {
     leaderGate =
         new LeaderGate(
             () -> useCases.health().get().hasLeader(), options.electionTimeoutMillis(), longCalls);
-    LearnerGate learnerGate = new LearnerGate(useCases.cluster()::isLearner);
+    LearnerGate learnerGate =
+        new LearnerGate(useCases.cluster()::isLearner, useCases.cluster()::isReadOnly);
     health = new HealthGrpcService(useCases.health());
     List<ServerServiceDefinition> gated = new ArrayList<>();
     UnsentAnswers unsent = UnsentAnswers.ofMemory();
@@ -100,6 +101,8 @@ public final class ClientApi implements AutoCloseable {
       ServerServiceDefinition readable = ReadableRequests.of(service.bindService());
       if (service instanceof MaintenanceGrpcService) {
         readable = ServerInterceptors.intercept(readable, new SnapshotForms());
+      } else if (service instanceof ClusterGrpcService) {
+        readable = ServerInterceptors.intercept(readable, ClusterGrpcService::noteReadOnly);
       }
       ServerServiceDefinition open =
           service instanceof KvGrpcService

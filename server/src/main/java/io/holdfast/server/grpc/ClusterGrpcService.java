@@ -1,5 +1,10 @@
 package io.holdfast.server.grpc;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.ClusterGrpc;
 import io.holdfast.api.etcdserverpb.Member;
@@ -19,6 +24,12 @@ import java.util.List;
 
 /** {@code etcdserverpb.Cluster}. */
 final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
+  private static final String READ_ONLY_NAME = "holdfast-read-only";
+  private static final Metadata.Key<String> READ_ONLY_HEADER =
+      Metadata.Key.of(READ_ONLY_NAME, Metadata.ASCII_STRING_MARSHALLER);
+  private static final Context.Key<Boolean> READ_ONLY =
+      Context.keyWithDefault(READ_ONLY_NAME, false);
+
   private final ClusterService cluster;
 
   ClusterGrpcService(ClusterService cluster) {
@@ -41,7 +52,10 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
   public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
     Answers.send(
         observer,
-        () -> cluster.memberAdd(request.getPeerURLsList(), request.getIsLearner()),
+        () ->
+            READ_ONLY.get()
+                ? cluster.memberAddReadOnly(request.getPeerURLsList())
+                : cluster.memberAdd(request.getPeerURLsList(), request.getIsLearner()),
         (header, added) ->
             MemberAddResponse.newBuilder()
                 .setHeader(header)
@@ -87,6 +101,14 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
                 .setHeader(header)
                 .addAllMembers(messages(members))
                 .build());
+  }
+
+  /** etcd's request has no field for a read-only member: a metadata entry asks for one. */
+  static <Q, R> ServerCall.Listener<Q> noteReadOnly(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    boolean wanted = Boolean.parseBoolean(headers.get(READ_ONLY_HEADER));
+    return Contexts.interceptCall(
+        Context.current().withValue(READ_ONLY, wanted), call, headers, next);
   }
 
   private static List<Member> messages(List<ClusterMember> members) {

@@ -2,19 +2,34 @@ package io.holdfast.server.grpc;
 
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.holdfast.api.etcdserverpb.AlarmRequest;
+import io.holdfast.api.etcdserverpb.AuthGrpc;
+import io.holdfast.api.etcdserverpb.ClusterGrpc;
 import io.holdfast.api.etcdserverpb.KVGrpc;
+import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.RangeRequest;
+import io.holdfast.api.etcdserverpb.TxnRequest;
+import io.holdfast.api.etcdserverpb.WatchGrpc;
+import io.holdfast.api.holdfastpb.AuditGrpc;
+import io.holdfast.api.holdfastpb.RolesGrpc;
+import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.server.error.EtcdError;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Refuses on a learner what etcd refuses there: everything but its status, its snapshot, and ranges
  * that may be stale. A learner may be far behind, and its clients should go to a voter.
+ *
+ * <p>A read-only member also serves watches, all reads, signing in and its own upkeep. It refuses
+ * the rest with the same error, on which clients turn to another member.
  */
 final class LearnerGate implements ServerInterceptor {
   private static final Set<String> ALLOWED =
@@ -23,12 +38,39 @@ final class LearnerGate implements ServerInterceptor {
           MaintenanceGrpc.getSnapshotMethod().getFullMethodName());
   private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
 
+  private static final String TXN = KVGrpc.getTxnMethod().getFullMethodName();
+  private static final String ALARM = MaintenanceGrpc.getAlarmMethod().getFullMethodName();
+  private static final Set<String> ALLOWED_WHEN_READ_ONLY =
+      Stream.of(
+              KVGrpc.getRangeMethod(),
+              KVGrpc.getRangeStreamMethod(),
+              WatchGrpc.getWatchMethod(),
+              LeaseGrpc.getLeaseTimeToLiveMethod(),
+              LeaseGrpc.getLeaseLeasesMethod(),
+              ElectionGrpc.getLeaderMethod(),
+              ElectionGrpc.getObserveMethod(),
+              ClusterGrpc.getMemberListMethod(),
+              AuthGrpc.getAuthenticateMethod(),
+              AuthGrpc.getAuthStatusMethod(),
+              AuthGrpc.getUserGetMethod(),
+              AuthGrpc.getRoleGetMethod(),
+              RolesGrpc.getGetMethod(),
+              AuditGrpc.getAuthorsMethod(),
+              MaintenanceGrpc.getHashMethod(),
+              MaintenanceGrpc.getHashKVMethod(),
+              MaintenanceGrpc.getDefragmentMethod())
+          .map(MethodDescriptor::getFullMethodName)
+          .collect(Collectors.toUnmodifiableSet());
+
   private final BooleanSupplier learner;
+  private final BooleanSupplier readOnly;
 
   /**
    * @param learner whether this member is one now; asked at every call
+   * @param readOnly whether it is one that serves
    */
-  LearnerGate(BooleanSupplier learner) {
+  LearnerGate(BooleanSupplier learner, BooleanSupplier readOnly) {
+    this.readOnly = readOnly;
     this.learner = learner;
   }
 
@@ -39,11 +81,12 @@ final class LearnerGate implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     String method = call.getMethodDescriptor().getFullMethodName();
-    if (ALLOWED.contains(method)) {
+    boolean serves = readOnly.getAsBoolean();
+    if (ALLOWED.contains(method) || (serves && ALLOWED_WHEN_READ_ONLY.contains(method))) {
       return next.startCall(call, headers);
     }
-    if (method.equals(RANGE)) {
-      return new RangeListener<>(next.startCall(call, headers), call);
+    if (method.equals(RANGE) || (serves && (method.equals(TXN) || method.equals(ALARM)))) {
+      return new RequestFilter<>(next.startCall(call, headers), call);
     }
     refuse(call);
     return new ServerCall.Listener<>() {};
@@ -53,19 +96,39 @@ final class LearnerGate implements ServerInterceptor {
     call.close(Failures.status(EtcdError.NOT_SUPPORTED_FOR_LEARNER), new Metadata());
   }
 
-  /** Lets only ranges through that need no leader. */
-  private static final class RangeListener<Q> extends SimpleForwardingServerCallListener<Q> {
+  private static boolean mayPass(Object request) {
+    if (request instanceof RangeRequest range) {
+      return range.getSerializable();
+    }
+    if (request instanceof TxnRequest txn) {
+      return onlyReads(txn);
+    }
+
+    return request instanceof AlarmRequest alarm
+        && alarm.getAction() == AlarmRequest.AlarmAction.GET;
+  }
+
+  private static boolean onlyReads(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .allMatch(
+            step ->
+                step.hasRequestRange()
+                    || (step.hasRequestTxn() && onlyReads(step.getRequestTxn())));
+  }
+
+  /** For calls whose request decides. */
+  private static final class RequestFilter<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ServerCall<Q, ?> call;
     private boolean refused;
 
-    RangeListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call) {
+    RequestFilter(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call) {
       super(listener);
       this.call = call;
     }
 
     @Override
     public void onMessage(Q message) {
-      if (message instanceof RangeRequest range && !range.getSerializable()) {
+      if (!mayPass(message)) {
         refused = true;
         refuse(call);
       } else {

@@ -2,6 +2,7 @@ package io.holdfast.server.rest;
 
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmType;
+import io.holdfast.server.apply.ReadOnlyIds;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;
@@ -207,7 +208,8 @@ final class HealthEndpoints {
 
   private static CompletionStage<Optional<String>> isVoter(Sources known) {
     Optional<String> reason = Optional.empty();
-    if (known.maintenance().status().body().learner()) {
+    var status = known.maintenance().status();
+    if (status.body().learner() && !ReadOnlyIds.includes(status.header().memberId())) {
       reason = Optional.of("not supported for learner");
     } else if (known.facts().get().joining()) {
       reason = Optional.of("added as a voter, and has no vote before it has caught up");

@@ -16,6 +16,9 @@ public interface ClusterService {
   /** Whether this member itself is a learner now; cheap. */
   boolean isLearner();
 
+  /** Whether it is a learner that serves reads and watches, and has applied its own addition. */
+  boolean isReadOnly();
+
   /**
    * The members, in the order of their ids.
    *
@@ -31,6 +34,9 @@ public interface ClusterService {
    * @param learner whether it is to get the log without a vote, until it is promoted
    */
   CompletionStage<Response<AddedMember>> memberAdd(List<String> peerUrls, boolean learner);
+
+  /** Adds a learner that is never promoted. */
+  CompletionStage<Response<AddedMember>> memberAddReadOnly(List<String> peerUrls);
 
   /**
    * Removes a member for good.

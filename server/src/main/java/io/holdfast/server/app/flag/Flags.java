@@ -199,7 +199,7 @@ public final class Flags {
           "max-learners",
           new FlagType.Whole(0, 1_000, "number"),
           "1",
-          "Most learners in the cluster; the leader's value counts.");
+          "Most learners in the cluster, besides read-only members; the leader's value counts.");
   public static final Flag AUTO_PROMOTE_LEARNERS =
       used(
           Group.CLUSTER,
@@ -207,6 +207,14 @@ public final class Flags {
           BOOL,
           "false",
           "While this member leads: give learners a vote once they have caught up.");
+  public static final Flag REPLACE_DEAD_MEMBERS_AFTER =
+      used(
+          Group.CLUSTER,
+          "replace-dead-members-after",
+          TIME,
+          "0s",
+          "While this member leads: remove a voter that is silent for so long, if a learner can"
+              + " take its place; 0s for never.");
 
   public static final Flag FORCE_NEW_CLUSTER =
       used(

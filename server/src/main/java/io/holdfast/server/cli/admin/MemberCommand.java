@@ -1,8 +1,16 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Member;
 import io.holdfast.driver.admin.Members;
+import io.holdfast.server.apply.ReadOnlyIds;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.ReadOnlyAddition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +80,9 @@ public final class MemberCommand extends Group {
             member.clientUrls());
     if (member.learner()) {
       json.put("isLearner", true);
+      if (ReadOnlyIds.includes(member.id())) {
+        json.put("isReadOnly", true);
+      }
     }
     return json;
   }
@@ -99,18 +110,55 @@ public final class MemberCommand extends Group {
               description = "Where the other members will reach it.")
           List<String> peerUrls,
       @Option(names = "--learner", description = "Let it follow without a vote for now.")
-          boolean learner) {
-    return store.use(
-        "add",
-        "member " + name,
+          boolean learner,
+      @Option(
+              names = "--read-only",
+              description = "Let it serve reads and watches, and never vote.")
+          boolean readOnly) {
+    Access access = store.access();
+    return access.use(
+        Action.ofRoot("add", "member " + name),
         connection -> {
           // Before: the cluster may have to wait for the new member to answer anything after.
           Members members = Administration.of(connection).members();
           List<Member> others = members.list();
           long clusterId = StoreOptions.anyStatus(connection).clusterId();
-          Member added = learner ? members.addLearner(peerUrls) : members.add(peerUrls);
-          return added(name, added, others, clusterId);
+          Member added =
+              readOnly
+                  ? addReadOnly(access, connection, peerUrls)
+                  : learner ? members.addLearner(peerUrls) : members.add(peerUrls);
+          store.print(added(name, added, others, clusterId));
+          return 0;
         });
+  }
+
+  private static Member addReadOnly(Access access, Connection store, List<String> peerUrls) {
+    String voter = voterAmong(store);
+    Member added = ReadOnlyAddition.add(access.toOne(voter), peerUrls);
+    if (!ReadOnlyIds.includes(added.id())) {
+      Administration.of(store).members().remove(added.id());
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          voter + " knows no read-only members; the learner that it added is removed again",
+          "Upgrade all members first.");
+    }
+    return added;
+  }
+
+  private static String voterAmong(Connection store) {
+    List<String> reasons = new ArrayList<>();
+    for (String endpoint : store.endpoints()) {
+      try {
+        if (!Administration.of(store).maintenance().status(endpoint).learner()) {
+          return endpoint;
+        }
+        reasons.add(endpoint + " has no vote");
+      } catch (HoldfastException failed) {
+        reasons.add(failed.getMessage());
+      }
+    }
+    throw new CommandFailure(
+        ExitCodes.FAILED, String.join("; ", reasons), "Add a voting member to --endpoints.");
   }
 
   private static Answer added(String name, Member added, List<Member> others, long clusterId) {

@@ -5,6 +5,7 @@ import io.holdfast.server.encryption.SealedValues;
 import io.holdfast.server.service.MemberTimings;
 import io.holdfast.server.service.audit.AuditTrail;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +30,8 @@ import java.util.TreeMap;
  * @param strictReconfigCheck whether changes that endanger the quorum are refused
  * @param maxLearners how many learners there may be
  * @param autoPromoteLearners whether the leader promotes learners as soon as they have caught up
+ * @param replaceDeadMembersAfter how long a voter may be silent before a learner gets its place;
+ *     zero for ever
  * @param heartbeatIntervalMillis the length of a tick
  * @param electionTimeoutMillis how long a follower waits for its leader, before randomisation
  * @param snapshotCount applied entries between two points from which recovery can start
@@ -66,6 +69,7 @@ public record MemberConfig(
     boolean strictReconfigCheck,
     int maxLearners,
     boolean autoPromoteLearners,
+    Duration replaceDeadMembersAfter,
     int heartbeatIntervalMillis,
     int electionTimeoutMillis,
     long snapshotCount,
@@ -127,6 +131,7 @@ public record MemberConfig(
     private boolean strictReconfigCheck = true;
     private int maxLearners = 1;
     private boolean autoPromoteLearners;
+    private Duration replaceDeadMembersAfter = Duration.ZERO;
     private int heartbeatIntervalMillis = 100;
     private int electionTimeoutMillis = 1000;
     private long snapshotCount = 10_000;
@@ -203,6 +208,11 @@ public record MemberConfig(
 
     public Builder autoPromoteLearners(boolean promote) {
       autoPromoteLearners = promote;
+      return this;
+    }
+
+    public Builder replaceDeadMembersAfter(Duration silence) {
+      replaceDeadMembersAfter = silence;
       return this;
     }
 
@@ -331,6 +341,7 @@ public record MemberConfig(
           strictReconfigCheck,
           maxLearners,
           autoPromoteLearners,
+          replaceDeadMembersAfter,
           heartbeatIntervalMillis,
           electionTimeoutMillis,
           snapshotCount,

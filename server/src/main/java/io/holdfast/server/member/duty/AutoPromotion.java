@@ -62,8 +62,16 @@ final class AutoPromotion implements Duty {
     for (long id : now.confState().learners()) {
       if (now.isJoining(id)) {
         candidates.add(new Command.MemberJoined(id));
-      } else if (member.config().autoPromoteLearners() && isStarted(now, id)) {
+      } else if (member.config().autoPromoteLearners()
+          && isStarted(now, id)
+          && !now.isReadOnly(id)) {
         candidates.add(new Command.MemberPromote(id));
+      }
+    }
+    // Whichever leader finds a replacement half recorded completes it, whatever its own flags say.
+    for (MemberRecord learner : now.promotable()) {
+      if (now.isSuccessor(learner.memberId())) {
+        candidates.add(0, new Command.MemberPromote(learner.memberId()));
       }
     }
     return candidates;
@@ -77,7 +85,10 @@ final class AutoPromotion implements Duty {
     ReconfigurationRules rules =
         new ReconfigurationRules(membership(), member.identity().memberId());
     candidates().stream()
-        .filter(candidate -> isReady(rules, candidate.memberId(), progress))
+        .filter(
+            candidate ->
+                membership().isSuccessor(candidate.memberId())
+                    || isReady(rules, candidate.memberId(), progress))
         .findFirst()
         .ifPresent(
             ready ->

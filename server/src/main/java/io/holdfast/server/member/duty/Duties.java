@@ -8,6 +8,7 @@ import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.service.ArchiveCounters;
 import io.holdfast.server.service.DutyCounters;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,10 @@ public final class Duties implements AutoCloseable {
     add(Duty.atEveryTick("space", replica.commands().space()::tick));
     add(Duty.atEveryTick("watch progress", replica.watches()::tick));
     add(new AutoPromotion(member, useCases.memberships()));
+    Duration patience = member.config().replaceDeadMembersAfter();
+    if (!patience.isZero()) {
+      add(new DeadMemberReplacement(member, useCases.memberships(), patience));
+    }
     add(new MissingLeader(replica));
     if (member.config().integrity().scrubBytesPerSecond() > 0) {
       add(scrubber);

@@ -3,6 +3,7 @@ package io.holdfast.server.member.usecase;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
+import io.holdfast.server.apply.ReadOnlyIds;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;
@@ -55,6 +56,11 @@ public final class ClusterUseCases implements ClusterService {
   }
 
   @Override
+  public boolean isReadOnly() {
+    return membership().isReadOnly(member.identity().memberId());
+  }
+
+  @Override
   public CompletionStage<Response<List<ClusterMember>>> memberList(boolean linearizable) {
     return reads.read(
         linearizable,
@@ -64,13 +70,22 @@ public final class ClusterUseCases implements ClusterService {
 
   @Override
   public CompletionStage<Response<AddedMember>> memberAdd(List<String> peerUrls, boolean learner) {
+    return add(newId(), peerUrls, learner);
+  }
+
+  @Override
+  public CompletionStage<Response<AddedMember>> memberAddReadOnly(List<String> peerUrls) {
+    return add(ReadOnlyIds.of(member.environment().random().nextInt()), peerUrls, true);
+  }
+
+  private CompletionStage<Response<AddedMember>> add(
+      long id, List<String> peerUrls, boolean learner) {
     List<String> urls;
     try {
       urls = PeerUrls.checked(peerUrls);
     } catch (StoreException e) {
       return CompletableFuture.failedStage(e);
     }
-    long id = newId();
     return change(
         new Command.MemberAdd(id, urls, learner),
         members ->
@@ -222,7 +237,7 @@ public final class ClusterUseCases implements ClusterService {
   /** Random, so that the log carries it and no two members ever get the same one. */
   private long newId() {
     long id = member.environment().random().nextLong();
-    return id == 0 ? newId() : id;
+    return id == 0 || ReadOnlyIds.includes(id) ? newId() : id;
   }
 
   private static List<ClusterMember> described(Collection<MemberRecord> members) {

@@ -68,9 +68,37 @@ public final class MembershipChanges implements MembershipAuthority {
     } else if (change instanceof Command.MemberAdd && !mayBeReached()) {
       answer.completeExceptionally(EtcdError.UNHEALTHY_CLUSTER.asException());
     } else {
-      new Attempt(change, answer, member.nanoTime() + member.requestTimeoutNanos()).run();
+      new Attempt(
+              change,
+              progress -> checkedSteps(change, progress),
+              answer,
+              member.nanoTime() + member.requestTimeoutNanos())
+          .run();
     }
     return counted;
+  }
+
+  /**
+   * Removes a dead voter and gives its vote to a learner, in one entry: no leader can end between
+   * the two. The learner's record follows with a {@link Command.MemberPromote}.
+   */
+  public CompletionStage<Changed> replace(long deadId, long spareId) {
+    CompletableFuture<Changed> answer = new CompletableFuture<>();
+    Plan plan =
+        progress -> {
+          if (!new ReconfigurationRules(membership(), member.identity().memberId())
+              .mayReplace(deadId, spareId, progress)) {
+            throw EtcdError.UNHEALTHY_CLUSTER.asException();
+          }
+          return List.of(new Step(Kind.REMOVE, deadId), new Step(Kind.ADD_VOTER, spareId));
+        };
+    new Attempt(
+            new Command.MemberRemove(deadId),
+            plan,
+            answer,
+            member.nanoTime() + member.requestTimeoutNanos())
+        .run();
+    return answer;
   }
 
   /** What became of promotions that were asked for here. Any thread. */
@@ -91,6 +119,22 @@ public final class MembershipChanges implements MembershipAuthority {
 
   private Membership membership() {
     return member.applier().members().membership();
+  }
+
+  private List<Step> checkedSteps(Command.MembershipChange change, List<PeerProgress> progress) {
+    Membership now = membership();
+    if (change instanceof Command.MemberPromote && now.isReadOnly(change.memberId())) {
+      throw EtcdError.MEMBER_IS_READ_ONLY.asException();
+    }
+    if (change instanceof Command.MemberPromote && now.isSuccessor(change.memberId())) {
+      return List.of();
+    }
+    if (now.promotable().stream().anyMatch(learner -> now.isSuccessor(learner.memberId()))) {
+      // The rules count voters by their records.
+      throw new ConfChangeRefused(Rejection.Reason.CHANGE_IN_FLIGHT);
+    }
+    check(change, progress);
+    return steps(change);
   }
 
   private void check(Command.MembershipChange change, List<PeerProgress> progress) {
@@ -138,16 +182,26 @@ public final class MembershipChanges implements MembershipAuthority {
     };
   }
 
+  /** What a change means for Raft; asked on the loop, and throws to refuse. */
+  private interface Plan {
+    List<Step> steps(List<PeerProgress> progress);
+  }
+
   /** One change on its way, until it is in the log or refused for good. */
   private final class Attempt implements Runnable {
     private final Command.MembershipChange change;
+    private final Plan plan;
     private final CompletableFuture<Changed> answer;
     private final long deadlineNanos;
     private Optional<PendingRequests.Pending> request = Optional.empty();
     private boolean repeated;
 
     Attempt(
-        Command.MembershipChange change, CompletableFuture<Changed> answer, long deadlineNanos) {
+        Command.MembershipChange change,
+        Plan plan,
+        CompletableFuture<Changed> answer,
+        long deadlineNanos) {
+      this.plan = plan;
       this.change = change;
       this.answer = answer;
       this.deadlineNanos = deadlineNanos;
@@ -174,7 +228,7 @@ public final class MembershipChanges implements MembershipAuthority {
       if (!status.isConfSettled()) {
         throw new ConfChangeRefused(Rejection.Reason.CHANGE_IN_FLIGHT);
       }
-      check(change, progress);
+      List<Step> steps = plan.steps(progress);
       PendingRequests.Pending registered = pending.register(change, deadlineNanos);
       if (registered.entry().length > ConfChange.CONTEXT_BYTES_MAX) {
         pending.fail(registered.id(), EtcdError.REQUEST_IS_TOO_LARGE.asException());
@@ -182,7 +236,7 @@ public final class MembershipChanges implements MembershipAuthority {
       }
       request = Optional.of(registered);
       registered.result().whenComplete(this::applied);
-      return new ConfChange(steps(change), registered.entry());
+      return new ConfChange(steps, registered.entry());
     }
 
     private void applied(CommandResult result, Throwable failure) {
@@ -210,7 +264,7 @@ public final class MembershipChanges implements MembershipAuthority {
       } else {
         repeated = true;
         forget();
-        Attempt next = new Attempt(change, answer, deadlineNanos);
+        Attempt next = new Attempt(change, plan, answer, deadlineNanos);
         timer.schedule(next, RETRY_MILLIS, TimeUnit.MILLISECONDS);
       }
     }

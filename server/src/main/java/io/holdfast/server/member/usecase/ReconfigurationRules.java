@@ -7,6 +7,7 @@ import io.holdfast.server.raft.PeerProgress;
 import io.holdfast.server.raft.progress.PeerState;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
@@ -86,15 +87,38 @@ public final class ReconfigurationRules {
   public void checkReady(long memberId, List<PeerProgress> progress) {
     PeerProgress learner =
         find(memberId, progress).orElseThrow(EtcdError.MEMBER_NOT_FOUND::asException);
-    long leaderMatch = find(leaderId, progress).map(PeerProgress::matchIndex).orElse(0L);
-    boolean ready =
-        learner.matchIndex() >= READY_PART * leaderMatch
-            && leaderMatch - learner.matchIndex() <= READY_LAG_MAX
-            && learner.state() != PeerState.SNAPSHOT
-            && (memberId == leaderId || learner.recentlyActive());
-    if (!ready) {
+    if (!isInStep(learner, progress)) {
       throw EtcdError.LEARNER_NOT_READY.asException();
     }
+  }
+
+  /**
+   * Whether a learner may take a silent voter's place. The voters that answer must be a quorum by
+   * themselves, so that neither the change nor the cluster after it depends on the learner.
+   */
+  public boolean mayReplace(long deadId, long spareId, List<PeerProgress> progress) {
+    Set<Long> voters = membership.confState().voters();
+    List<Long> answering =
+        progress.stream()
+            .filter(one -> one.memberId() == leaderId || one.recentlyActive())
+            .map(PeerProgress::memberId)
+            .filter(voters::contains)
+            .toList();
+    return voters.contains(deadId)
+        && !answering.contains(deadId)
+        && answering.size() >= quorum(voters.size())
+        && !voters.contains(spareId)
+        && membership.promotable().stream()
+            .anyMatch(spare -> spare.memberId() == spareId && spare.isStarted())
+        && find(spareId, progress).filter(spare -> isInStep(spare, progress)).isPresent();
+  }
+
+  private boolean isInStep(PeerProgress learner, List<PeerProgress> progress) {
+    long leaderMatch = find(leaderId, progress).map(PeerProgress::matchIndex).orElse(0L);
+    return learner.matchIndex() >= READY_PART * leaderMatch
+        && leaderMatch - learner.matchIndex() <= READY_LAG_MAX
+        && learner.state() != PeerState.SNAPSHOT
+        && (learner.memberId() == leaderId || learner.recentlyActive());
   }
 
   private static Optional<PeerProgress> find(long memberId, List<PeerProgress> progress) {
@@ -103,7 +127,7 @@ public final class ReconfigurationRules {
 
   /** A cluster of one may become one of two, although the second has not started yet. */
   private static boolean mayVoteWith(int size, int started) {
-    return size == 2 && started == 1 || started >= quorum(size);
+    return (size == 2 && started == 1) || started >= quorum(size);
   }
 
   private static int started(List<MemberRecord> members) {

@@ -1,0 +1,19 @@
+package io.holdfast.server.apply;
+
+/**
+ * A read-only member is a learner whose id begins with {@code 7ead0000}. Every release stores and
+ * passes on ids, so none can lose the mark; see ADR 47.
+ */
+public final class ReadOnlyIds {
+  private static final long MARK = 0x7ead0000L;
+
+  private ReadOnlyIds() {}
+
+  public static long of(int random) {
+    return (MARK << Integer.SIZE) | Integer.toUnsignedLong(random);
+  }
+
+  public static boolean includes(long memberId) {
+    return (memberId >>> Integer.SIZE) == MARK;
+  }
+}

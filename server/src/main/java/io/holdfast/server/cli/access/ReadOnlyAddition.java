@@ -1,0 +1,50 @@
+package io.holdfast.server.cli.access;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.holdfast.api.etcdserverpb.ClusterGrpc;
+import io.holdfast.api.etcdserverpb.MemberAddRequest;
+import io.holdfast.driver.admin.Member;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Asks for a read-only member, which takes a metadata entry that the driver does not send. */
+public final class ReadOnlyAddition {
+  private static final Metadata.Key<String> READ_ONLY =
+      Metadata.Key.of("holdfast-read-only", Metadata.ASCII_STRING_MARSHALLER);
+
+  private ReadOnlyAddition() {}
+
+  /**
+   * @param voter leads to one member
+   * @return the new member; a plain learner when that member is of an earlier release
+   */
+  public static Member add(Access voter, List<String> peerUrls) {
+    Metadata headers = new Metadata();
+    headers.put(READ_ONLY, "true");
+    Channels channels = new Channels(voter);
+    EventLoopGroup eventLoops = new NioEventLoopGroup(1);
+    ManagedChannel channel = channels.builder(voter.endpoints().get(0), eventLoops).build();
+    try {
+      var added =
+          ClusterGrpc.newBlockingStub(channels.signIn(channel).apply(channel))
+              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+              .withDeadlineAfter(
+                  voter.dialTimeout().plus(voter.commandTimeout()).toMillis(),
+                  TimeUnit.MILLISECONDS)
+              .memberAdd(
+                  MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build())
+              .getMember();
+      return new Member(added.getID(), "", added.getPeerURLsList(), List.of(), true);
+    } catch (StatusRuntimeException failure) {
+      throw voter.explain(Action.ofRoot("add", "a read-only member"), failure);
+    } finally {
+      channel.shutdownNow();
+      eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+  }
+}

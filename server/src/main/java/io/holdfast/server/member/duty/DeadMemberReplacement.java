@@ -1,0 +1,124 @@
+package io.holdfast.server.member.duty;
+
+import io.holdfast.server.apply.MemberRecord;
+import io.holdfast.server.apply.Membership;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.MembershipChanges;
+import io.holdfast.server.member.usecase.ReconfigurationRules;
+import io.holdfast.server.raft.PeerProgress;
+import io.holdfast.server.raft.RaftStatus;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Gives the vote of a member that has been silent for long to a learner that stands by. Without
+ * such a learner nobody is removed. Each leader counts the silence anew.
+ */
+final class DeadMemberReplacement implements Duty {
+  private static final System.Logger LOGGER =
+      System.getLogger(DeadMemberReplacement.class.getName());
+
+  private final MemberContext member;
+  private final MembershipChanges memberships;
+  private final Duration patience;
+
+  // The loop's alone.
+  private final Map<Long, Long> silentSinceNanos = new TreeMap<>();
+  private final Set<Long> reported = new HashSet<>();
+  private long term;
+
+  private volatile boolean replacing;
+
+  DeadMemberReplacement(MemberContext member, MembershipChanges memberships, Duration patience) {
+    this.member = member;
+    this.memberships = memberships;
+    this.patience = patience;
+  }
+
+  @Override
+  public String name() {
+    return "replacement";
+  }
+
+  @Override
+  public Duration period() {
+    return TICK;
+  }
+
+  @Override
+  public boolean leaderOnly() {
+    return true;
+  }
+
+  @Override
+  public void run(long nowNanos) {
+    member.node().execute(this::look);
+  }
+
+  private void look() {
+    RaftStatus status = member.node().status();
+    if (status.term() != term) {
+      term = status.term();
+      silentSinceNanos.clear();
+    }
+    List<PeerProgress> progress = member.node().progress();
+    List<Long> silent =
+        progress.stream()
+            .filter(peer -> peer.voter() && !peer.recentlyActive())
+            .map(PeerProgress::memberId)
+            .filter(id -> id != status.memberId())
+            .toList();
+    silentSinceNanos.keySet().retainAll(silent);
+    reported.retainAll(silent);
+    long now = member.nanoTime();
+    for (long id : silent) {
+      long since = silentSinceNanos.computeIfAbsent(id, first -> now);
+      if (now - since >= patience.toNanos() && status.isConfSettled() && !replacing) {
+        replace(id, progress);
+      }
+    }
+  }
+
+  private void replace(long deadId, List<PeerProgress> progress) {
+    Membership membership = member.applier().members().membership();
+    ReconfigurationRules rules = new ReconfigurationRules(membership, member.identity().memberId());
+    Optional<MemberRecord> spare =
+        membership.promotable().stream()
+            .filter(learner -> rules.mayReplace(deadId, learner.memberId(), progress))
+            .findFirst();
+    if (spare.isPresent()) {
+      replacing = true;
+      memberships
+          .replace(deadId, spare.get().memberId())
+          .whenComplete(
+              (changed, failure) -> {
+                replacing = false;
+                report(
+                    deadId,
+                    failure == null
+                        ? "it is removed, and "
+                            + spare.get().name()
+                            + " votes in its place; add a new learner"
+                        : "replacing it failed: " + failure.getMessage());
+              });
+    } else if (reported.add(deadId)) {
+      report(deadId, "no learner can take its place: add one with `holdfast member add --learner`");
+    }
+  }
+
+  private void report(long deadId, String outcome) {
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "member "
+            + Long.toHexString(deadId)
+            + " was silent for "
+            + patience.toSeconds()
+            + " s; "
+            + outcome);
+  }
+}
