@@ -18,10 +18,18 @@ import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.encryption.KeyRing;
 import io.holdfast.server.encryption.KeySource;
 import io.holdfast.server.member.config.ArchiveOptions;
+import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.node.port.SnapshotStore;
+import io.holdfast.server.node.port.TransportListener;
 import io.holdfast.server.ops.ArchiveMetrics;
+import io.holdfast.server.transport.PeerSecurity;
+import io.holdfast.server.transport.PeerTransportConfig;
+import io.holdfast.server.transport.Peers;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +39,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +163,37 @@ class ArchiveTest {
     damage(object(chains().get(2), 2));
     for (long revision : hashes.keySet()) {
       assertEquals(hashes.get(revision), extractedHash("--to-revision=" + revision));
+    }
+  }
+
+  @Test
+  void aSnapshotFromTheLeaderBeginsANewChain() throws Exception {
+    AtomicBoolean deaf = new AtomicBoolean();
+    try (GrowingCluster cluster =
+        GrowingCluster.start(
+            directory,
+            FIRST_PORT + 5,
+            config -> config.snapshotCount(20).snapshotCatchupEntries(5))) {
+      Member leader = cluster.member(0);
+      cluster.add(1, true);
+      try (Member learner =
+          Member.start(
+              cluster.joiningConfig(1).archive(options(NEVER, NEVER, NEVER)).build(),
+              losingMessagesWhile(deaf))) {
+        awaitArchived(learner, 1);
+        // The leader cuts its log in the background.
+        for (int puts = 100; learner.counters().snapshotsInstalledTotal() == 0; puts *= 2) {
+          deaf.set(true);
+          for (int i = 0; i < puts; i++) {
+            put(leader, "k", "v" + i);
+          }
+          deaf.set(false);
+          awaitArchived(learner, put(leader, "k", "heard"));
+        }
+        awaitArchived(learner, put(leader, "k", "last"));
+        assertEquals(hash(leader), extractedHash());
+        assertTrue(metric(learner, "gaps_total") > 0);
+      }
     }
   }
 
@@ -301,6 +341,34 @@ class ArchiveTest {
     }
     List<String> left = chains().stream().map(chain -> chain.name().text()).toList();
     assertTrue(left.containsAll(List.of(foreign, last.name().text())), left::toString);
+  }
+
+  private static MachineEnvironment losingMessagesWhile(AtomicBoolean deaf) {
+    return new MachineEnvironment(PeerSecurity.plaintext()) {
+      @Override
+      public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
+        Peers real = super.peers(config, snapshots);
+        return proxy(
+            Peers.class,
+            (peers, method, arguments) -> {
+              if (method.getName().equals("start")) {
+                Object node = arguments[0];
+                arguments[0] =
+                    proxy(
+                        TransportListener.class,
+                        (listener, call, given) ->
+                            deaf.get() && call.getReturnType() == void.class
+                                ? null
+                                : call.invoke(node, given));
+              }
+              return method.invoke(real, arguments);
+            });
+      }
+    };
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private Path archive() {

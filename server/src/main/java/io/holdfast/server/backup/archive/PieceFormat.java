@@ -22,7 +22,8 @@ final class PieceFormat {
   static byte[] encode(String chain, Piece piece, List<ArchivedEntry> entries) {
     int entryBytes =
         entries.stream().mapToInt(one -> ENTRY_HEAD_BYTES + one.entry().data().length).sum();
-    ByteBuffer out = ByteBuffer.allocate(2 * Integer.BYTES + entryBytes).putInt(VERSION);
+    byte[] bytes = new byte[2 * Integer.BYTES + entryBytes];
+    ByteBuffer out = ByteBuffer.wrap(bytes).putInt(VERSION);
     for (ArchivedEntry archived : entries) {
       Entry entry = archived.entry();
       out.putLong(entry.index()).putLong(entry.term());
@@ -30,7 +31,8 @@ final class PieceFormat {
       out.putInt(entry.data().length).put(entry.data());
       out.putLong(archived.revision()).putLong(archived.millis());
     }
-    return out.putInt(checksum(chain, piece, out.array())).array();
+    out.putInt(checksum(chain, piece, bytes));
+    return bytes;
   }
 
   static List<ArchivedEntry> decode(String chain, Piece piece, byte[] bytes) throws IOException {

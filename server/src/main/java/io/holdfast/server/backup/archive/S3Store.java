@@ -32,8 +32,9 @@ final class S3Store implements ArchiveStore {
 
   @Override
   public void put(String folder, String name, byte[] content) throws IOException {
-    send(object(folder, name).method(HttpMethod.PUT).requestBody(content))
-        .orElseThrow(this::noBucket);
+    if (send(object(folder, name).method(HttpMethod.PUT).requestBody(content)).isEmpty()) {
+      throw noBucket();
+    }
   }
 
   @Override

@@ -253,6 +253,10 @@ final class LogArchiver implements Duty, AppliedListener, AutoCloseable {
     }
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   void requireOpen() throws IOException {
     if (closed) {
       throw new IOException("the member stops");

@@ -120,7 +120,7 @@ final class RestoreRehearsal implements Duty {
               before.lastSuccessMillis(),
               before.lastDurationNanos());
       LOGGER.log(
-          System.Logger.Level.ERROR,
+          archiver.isClosed() ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
           "the rehearsal of a restore from " + archiver.store() + " failed: " + e);
     } finally {
       running = false;
