@@ -54,6 +54,7 @@ final class AuthOptionsReader {
     return new AuthOptions(
         values.whole(Flags.AUTH_TOKEN_TTL),
         (int) values.whole(Flags.BCRYPT_COST),
+        (int) values.whole(Flags.PASSWORD_MIN_LENGTH),
         signedTokens(),
         issuer());
   }

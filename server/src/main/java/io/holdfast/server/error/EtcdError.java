@@ -109,6 +109,9 @@ public enum EtcdError {
   PREFIX_IS_TAKEN(
       StatusCode.FAILED_PRECONDITION,
       "holdfast: another tenant has keys with this prefix, or a part of them"),
+  PASSWORD_TOO_SHORT(
+      StatusCode.INVALID_ARGUMENT,
+      "holdfast: the password is shorter than the member's --password-min-length"),
   ROLE_IS_NOT_INCLUDED(
       StatusCode.FAILED_PRECONDITION, "holdfast: that role is not included in the other"),
   ROLE_OF_MEMBERS(

@@ -103,6 +103,7 @@ class KnownAttacksIT {
             "http",
             PLAIN,
             "--log-level=debug",
+            "--password-min-length=12",
             "--audit-log=" + folder.resolve("audit.log"));
     authority = new TestAuthority(folder, "authority");
     good = authority.issue("good", "good", "127.0.0.1", "localhost");
@@ -214,6 +215,17 @@ class KnownAttacksIT {
         shakeHands(port, protocol, good);
         assertThrows(IOException.class, () -> shakeHands(port, protocol, revoked), protocol);
       }
+    }
+  }
+
+  /** CVE-2020-15115. */
+  @Test
+  void weakPasswords() throws Exception {
+    for (String call : List.of("auth/user/add", "auth/user/changepw")) {
+      String refusal = post(call, "{'name':'app','password':'" + "ä".repeat(11) + "'}");
+      assertTrue(refusal.contains("--password-min-length"), refusal);
+      String answer = post(call, "{'name':'app','password':'" + "a".repeat(12) + "'}");
+      assertTrue(answer.contains("header"), answer);
     }
   }
 

@@ -246,6 +246,13 @@ public final class Flags {
           new FlagType.Whole(4, 31, "number"),
           "10",
           "The work of hashing a password; each step doubles it.");
+  public static final Flag PASSWORD_MIN_LENGTH =
+      used(
+          Group.SECURITY,
+          "password-min-length",
+          new FlagType.Whole(0, 72, "number"),
+          "0",
+          "The fewest characters of a new password; those that are set stay good.");
   public static final Flag OIDC_ISSUER_URL =
       used(
           Group.SECURITY,

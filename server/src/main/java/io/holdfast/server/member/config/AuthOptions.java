@@ -9,12 +9,14 @@ import java.util.Optional;
  *
  * @param tokenTtlSeconds how long a simple token lives after its last use
  * @param bcryptCost the work of hashing a password, as a power of two; 4 to 31
+ * @param passwordCharactersMin of new passwords
  * @param signedTokens how tokens are signed; empty for simple ones
  * @param issuer whose tokens are taken beside the store's own
  */
 public record AuthOptions(
     long tokenTtlSeconds,
     int bcryptCost,
+    int passwordCharactersMin,
     Optional<JwtOptions> signedTokens,
     Optional<OpenIdOptions> issuer) {
   /** The bounds of bcrypt itself. */
@@ -34,7 +36,7 @@ public record AuthOptions(
 
   /** With the store's own tokens only. */
   public AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOptions> signedTokens) {
-    this(tokenTtlSeconds, bcryptCost, signedTokens, Optional.empty());
+    this(tokenTtlSeconds, bcryptCost, 0, signedTokens, Optional.empty());
   }
 
   /** etcd's: simple tokens of 300 seconds, cost 10. */

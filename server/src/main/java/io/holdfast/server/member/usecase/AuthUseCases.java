@@ -214,6 +214,9 @@ public final class AuthUseCases implements AuthService {
     } catch (StoreException e) {
       return CompletableFuture.failedStage(e);
     }
+    if (password.codePoints().count() < member.config().auth().passwordCharactersMin()) {
+      return refused(EtcdError.PASSWORD_TOO_SHORT);
+    }
     return passwords.hash(password).thenCompose(hash -> change(caller, command.apply(hash)));
   }
 

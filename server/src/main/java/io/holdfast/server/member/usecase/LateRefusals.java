@@ -20,8 +20,8 @@ final class LateRefusals {
       Set.of(EtcdError.QUOTA_OF_REQUESTS, EtcdError.QUOTA_OF_KEYS, EtcdError.QUOTA_OF_BYTES);
 
   // A span, so that those who were refused together do not come back together.
-  private static final long MILLIS_MIN = 100;
-  private static final long MILLIS_MAX = 400;
+  private static final long MILLIS_MIN = 500;
+  private static final long MILLIS_MAX = 1_000;
 
   /** Each keeps a call open; beyond this number refusals are told at once. */
   static final int WAITING_MAX = 4_096;
