@@ -308,6 +308,11 @@ a_member_is_examined() {
   hold_port silent
   ends 1 hold doctor "${flags[@]}" --listen-client-urls "http://127.0.0.1:$port"
   expect 'WRONG ports: cannot listen on' "$said"
+  expect 'checksums of the log are right' "$said"
+  local segments=(h.data/member/wal/*.wal)
+  head -c 6000 /dev/zero | tr '\0' x | dd of="${segments[0]}" bs=1 seek=520 conv=notrunc
+  ends 1 hold doctor "${flags[@]}"
+  expect 'WRONG data: the log is damaged at byte' "$said"
 }
 row 'a member is examined while it runs and while it is down' a_member_is_examined
 
@@ -329,3 +334,98 @@ a_mirror_follows() {
   await 60 copied "b: two words c: '3' "
 }
 row 'a mirror follows, and waits for a store that is away' a_mirror_follows
+
+flags_of_etcdctl() {
+  start_member h --watch-progress-notify-interval 200ms
+  use_store
+  local lease line
+  lease=$(ctl lease grant 3600 | cut -d' ' -f2)
+  ctl put k/b $'say "ä"\n'
+  ctl put k/a 2
+  ctl put k/c 3
+  hold put k/a --ignore-value --lease "$lease"
+  expect '^2$' "$(hold put k/a 4 --ignore-lease --prev-kv)"
+  expect 'k/a' "$(ctl lease timetolive "$lease" --keys)"
+  ends 2 hold put k/a 5 --ignore-value
+  for line in '--sort-by modify --order descend --limit 2' '--sort-by=CREATE --hex --consistency=s'; do
+    # shellcheck disable=SC2086
+    diff <(ctl get --prefix k/ $line) <(hold get --prefix k/ $line)
+  done
+  [ "$(hold get --prefix k/ --keys-only --min-create-rev 3 --max-mod-rev 4)" = k/c ]
+  expect '^\| k/a \| +4 \| +3 \| +6 \|$' "$(ETCDCTL_WRITE_OUT=table hold get k/a)"
+  local program=(sh -c 'env | grep -E "^ETCD_WATCH_(EVENT|KEY|VALUE)" | sort >"$0"; exit 3')
+  ends 1 ctl watch k/b --rev 1 -- "${program[@]}" theirs
+  ends 1 timeout 60 "$root/holdfast" watch k/b --rev 1 -- "${program[@]}" ours
+  diff theirs ours
+  "$root/holdfast" watch --progress-notify -w simple -- -quiet >progress 2>&1 &
+  echo $! >>"$work/pids"
+  await 60 grep -q '^progress notify: 6$' progress
+  echo piped | hold user add root --interactive=false
+  ctl user grant-role root root
+  ctl auth enable
+  export HOLDFAST_USER=root:piped
+  expect '^Downgrade enable success' "$(hold downgrade enable 3.5)"
+  expect '"etcdcluster":"3.5' "$(curl -s "$H/version")"
+  hold downgrade cancel
+  ends 1 hold downgrade validate 3.1
+  hold --endpoints "$H" backup save saved.db
+  [ -s saved.db ]
+}
+row 'flags and commands that people know from etcdctl' flags_of_etcdctl
+
+folders_are_compared() {
+  start_member h
+  use_store
+  ctl put live/port 1
+  ctl put live/port 2
+  ctl put live/only here
+  ctl put next/port 1
+  echo 'port: 1' >next.yaml
+  local other
+  for other in next --file=next.yaml --rev=2; do
+    ends 0 hold diff live "$other" --endpoints "$H"
+    expect '^ *- ?2$' "$said"
+    expect '^ *\+ ?1$' "$said"
+    expect 'live/only' "$said"
+  done
+  expect '"revision":5,' "$(ctl get live/port -w json)"
+}
+row 'a folder is compared with another, a file and its past' folders_are_compared
+
+debug_has_no_secrets() {
+  local key token
+  key=$(hold encryption new-key)
+  echo "$key" >keys
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=h -keyout tls.key -out tls.pem
+  # A careless command: it writes its secrets into the member's log.
+  export ETCD_ENCRYPTION_KEY_COMMAND='VAULT_TOKEN=canary-vault; cat keys tls.key >&2; cat keys'
+  export ETCD_INITIAL_CLUSTER_TOKEN=canary-cluster ETCD_LOG_LEVEL=debug OTHER_SECRET=canary-variable
+  export JAVA_TOOL_OPTIONS=-Dpassword=canary-option
+  start_member h
+  use_store
+  ctl put a canary-value
+  ctl user add root:canary-password
+  ctl user grant-role root root
+  ctl auth enable
+  token=$(curl -sf "$H/v3/auth/authenticate" -d '{"name":"root","password":"canary-password"}' | sed 's/.*"token":"\([^"]*\).*/\1/')
+  curl -sf -H "Authorization: $token" "$H/v3/kv/range" -d '{"key":"YQ=="}'
+  echo "a wrapper says: $ETCD_ENCRYPTION_KEY_COMMAND https://ann:canary-url@vault.invalid" >>"$log"
+  local flags=(--name h --data-dir "$PWD/h.data" --listen-client-urls "$H" --advertise-client-urls "$H"
+    --listen-peer-urls http://127.0.0.1:0)
+  hold debug "${flags[@]}" -o up.zip
+  python3 -m zipfile -e up.zip up
+  expect '^600$' "$(stat -c %a up.zip)"
+  grep 'ready to serve client requests' up/log.txt
+  grep '^etcd_server_has_leader 1' up/metrics.txt
+  grep -m 1 'at io.holdfast.server.node' up/stacks.txt
+  grep -x -- '--log-level=debug' up/settings.txt
+  ends 1 hold debug "${flags[@]}" -o up.zip
+  kill -9 "$pid"
+  await 60 has_ended
+  hold debug "${flags[@]}" -o down.zip --log "$log"
+  python3 -m zipfile -e down.zip down
+  grep 'metrics and stacks: no member' down/missing.txt
+  grep 'a wrapper says' down/log.txt
+  ends 1 grep -rF -e canary -e "${key: -40}" -e "$token" -e "$(sed -n 3p tls.key)" up down
+}
+row 'debug packs what is known of a member, without its secrets' debug_has_no_secrets

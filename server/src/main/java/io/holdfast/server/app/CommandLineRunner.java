@@ -1,6 +1,8 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.cli.DelCommand;
+import io.holdfast.server.cli.DiffCommand;
+import io.holdfast.server.cli.FormVariable;
 import io.holdfast.server.cli.GetCommand;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.TxnCommand;
@@ -54,6 +56,7 @@ final class CommandLineRunner {
     commands.put("watch", WatchCommand::new);
     commands.put("txn", TxnCommand::new);
     commands.put("edit", EditCommand::new);
+    commands.put("diff", DiffCommand::new);
     commands.put("export", ExportCommand::new);
     commands.put("import", ImportCommand::new);
     commands.put("copy", CopyCommand::new);
@@ -65,9 +68,10 @@ final class CommandLineRunner {
     commands.putAll(AdministrationCommands.all());
     commands.put("audit", AuditCommand::new);
     commands.put("cert", CertCommand::new);
-    commands.put("snapshot", SnapshotCommand::new);
+    commands.put("snapshot", CommandLineRunner::snapshot);
     commands.put("bench", BenchCommand::new);
     commands.put("doctor", DoctorCommand::commandLine);
+    commands.put("debug", DebugCommand::commandLine);
     commands.put("demo", DemoCommand::new);
     commands.put("rehearse", RehearseCommand::new);
     commands.put(COMPLETION, CompletionCommand::new);
@@ -89,6 +93,7 @@ final class CommandLineRunner {
     root.getSubcommands()
         .values()
         .forEach(command -> command.getCommandSpec().versionProvider(new Versions.Provider()));
+    root.setDefaultValueProvider(new FormVariable());
     root.setExpandAtFiles(false);
     root.setPosixClusteredShortOptionsAllowed(false);
     root.setOverwrittenOptionsAllowed(true);
@@ -99,6 +104,12 @@ final class CommandLineRunner {
     root.setExecutionExceptionHandler(
         (failure, command, parsed) -> FailureLine.explain(command.getErr(), failure));
     return root;
+  }
+
+  private static CommandLine snapshot() {
+    CommandLine command = new CommandLine(new SnapshotCommand());
+    command.getCommandSpec().aliases("backup");
+    return command;
   }
 
   /** The options follow it anyway, each with what it does. */

@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
-import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.diagnosis.Finding;
+import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.cli.Output;
@@ -22,9 +23,9 @@ final class DoctorCommand implements Callable<Integer> {
       Usage: holdfast doctor [--flag=value ...]
 
       Looks at what a member meets when it starts, and says what is wrong and what mends it: settings,
-      machine, data, certificates, ports, and the other members. Works while the member is down, and
-      changes nothing. Give it the flags, variables or configuration file of the member, and run it as
-      the member's user.
+      machine, data, disk, clock, certificates, ports, and the other members. Works while the member
+      is down, and changes nothing. Give it the flags, variables or configuration file of the member,
+      and run it as the member's user.
 
       Examples:
         holdfast doctor --data-dir /var/lib/holdfast
@@ -56,14 +57,15 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<Finding> findings = findings();
+    List<Finding> findings = findings(spec);
     findings.forEach(finding -> Output.print(finding + "\n"));
     return findings.stream().anyMatch(finding -> finding.weight() == Weight.WRONG)
         ? ExitCodes.FAILED
         : 0;
   }
 
-  private List<Finding> findings() {
+  /** Of the member whose flags this command was given. */
+  static List<Finding> findings(CommandSpec spec) {
     try {
       FlagValues values = FlagOptions.given(spec);
       ServerOptions options = ServerOptionsReader.read(values);

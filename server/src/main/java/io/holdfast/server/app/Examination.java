@@ -1,9 +1,13 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Admission;
-import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.diagnosis.DataExamination;
+import io.holdfast.server.app.diagnosis.Finding;
+import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.SelfSigned;
+import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,11 +17,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,7 +30,6 @@ import java.util.stream.Stream;
 final class Examination {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final Duration EXPIRES_SOON = Duration.ofDays(30);
-  private static final long MIB = 1L << 20;
   private static final int OK = 200;
 
   private final ServerOptions options;
@@ -46,6 +49,7 @@ final class Examination {
     if (isRunning) {
       runningMember();
     } else {
+      add(Weight.FINE, "member", "does not run; holdfast server starts it");
       ports();
     }
     otherMembers();
@@ -79,22 +83,25 @@ final class Examination {
   }
 
   private void certificates() {
-    List<TlsOptions> sides =
-        Stream.of(options.clientTls(), options.peerTls()).flatMap(Optional::stream).toList();
-    // One that a member signs itself would be made here.
-    if (sides.isEmpty() || sides.stream().anyMatch(side -> side.own().isEmpty())) {
+    options.clientTls().ifPresent(tls -> certificates("clients", tls));
+    options.peerTls().ifPresent(tls -> certificates("peers", tls));
+  }
+
+  private void certificates(String side, TlsOptions tls) {
+    // Loading would make the one that a member signs itself.
+    if (tls.own().isEmpty()) {
       return;
     }
     try {
-      TlsSetup.load(options)
-          .expiries()
-          .forEach((door, expiry) -> certificate(door.name().toLowerCase(Locale.ROOT), expiry));
+      TlsMaterial material =
+          TlsMaterial.load(tls, List.of("h2"), new SelfSigned(options.dataDir(), List.of()));
+      certificate(side, tls.own().get().certificate(), material.expiry());
     } catch (StartupException unusable) {
       add(Weight.WRONG, "certificates", unusable.getMessage());
     }
   }
 
-  private void certificate(String side, Instant expiry) {
+  private void certificate(String side, Path file, Instant expiry) {
     Instant now = Instant.now();
     Weight weight =
         expiry.isBefore(now)
@@ -103,7 +110,8 @@ final class Examination {
     add(
         weight,
         "certificates",
-        "the one for "
+        file
+            + " for "
             + side
             + (weight == Weight.WRONG ? " has expired on " : " expires on ")
             + expiry
@@ -121,7 +129,11 @@ final class Examination {
 
   private void runningMember() {
     Optional<MemberUrl> page =
-        options.listenClientUrls().stream()
+        Stream.of(
+                options.listenMetricsUrls(),
+                options.listenClientHttpUrls(),
+                options.listenClientUrls())
+            .flatMap(List::stream)
             .filter(url -> !url.isSecure() && !url.isUnixSocket())
             .findFirst();
     if (page.isEmpty()) {
@@ -189,10 +201,5 @@ final class Examination {
               + unreached.getMessage()
               + "): is it running, and does a firewall let this machine in?");
     }
-  }
-
-  /** A number of bytes for people. */
-  static String mebibytes(long bytes) {
-    return bytes / MIB + " MiB";
   }
 }

@@ -19,6 +19,8 @@ final class FamiliarForms {
   static final Set<String> GROUPS =
       Set.of(
           "snapshot",
+          "backup",
+          "downgrade",
           "member",
           "endpoint",
           "user",
@@ -30,7 +32,7 @@ final class FamiliarForms {
           "alarm");
 
   /** Other names of commands. */
-  private static final Set<String> ALIASES = Set.of("compact");
+  private static final Set<String> ALIASES = Set.of("compact", "backup");
 
   /** What follows these is their value, as it is with those that reach a store. */
   private static final Set<String> WITH_VALUE = Set.of("--timeout", "--write-out", "-w");

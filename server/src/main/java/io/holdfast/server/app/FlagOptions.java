@@ -40,6 +40,8 @@ final class FlagOptions {
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
       given.put(option.longestName().substring(2), lastOf(option.stringValues()));
     }
+    // A command may have options of its own.
+    given.keySet().removeIf(name -> Flags.find(name).isEmpty());
     return FlagValues.of(given, System.getenv());
   }
 

@@ -20,7 +20,7 @@ final class WrongCommandLine {
   private static final String SEE_HELP = " (see --help)";
 
   /** They work against this store as well, so there is no second program for them. */
-  private static final Set<String> ONLY_IN_ETCDCTL = Set.of("check", "downgrade");
+  private static final Set<String> ONLY_IN_ETCDCTL = Set.of("check");
 
   private WrongCommandLine() {}
 

@@ -23,6 +23,11 @@ public final class DelCommand implements Callable<Integer>, Step {
   @Option(names = "--prev-kv", description = "Also show what was deleted.")
   private boolean previous;
 
+  // Accepted for scripts: without it etcdctl pauses before it deletes a range.
+  @SuppressWarnings("UnusedVariable")
+  @Option(names = "--range", hidden = true)
+  private boolean confirmed;
+
   /** To be filled by the library that reads command lines. */
   public DelCommand() {}
 
@@ -46,7 +51,7 @@ public final class DelCommand implements Callable<Integer>, Step {
 
   private int delete(Connection store, DeleteRequest request) {
     DeleteResult result = store.delete(request);
-    try (Output output = new Output()) {
+    try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.deletion(result));
         return 0;

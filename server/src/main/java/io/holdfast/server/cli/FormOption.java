@@ -7,7 +7,8 @@ final class FormOption {
   /** The forms by the name they have on the command line. */
   enum Form {
     simple,
-    json
+    json,
+    table
   }
 
   @Option(
@@ -16,8 +17,19 @@ final class FormOption {
       defaultValue = "simple",
       description =
           "${COMPLETION-CANDIDATES}: bytes as they are, or etcdctl's JSON with keys and values in"
-              + " base64.")
+              + " base64; get can draw a table.")
   private Form form;
+
+  @Option(names = "--hex", description = "Show each byte of keys and values as \\xNN.")
+  private boolean hex;
+
+  Output output() {
+    return new Output(hex);
+  }
+
+  boolean isTable() {
+    return form == Form.table;
+  }
 
   boolean isJson() {
     return form == Form.json;

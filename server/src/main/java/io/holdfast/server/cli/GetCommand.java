@@ -9,6 +9,7 @@ import io.holdfast.driver.RangeResult;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -36,6 +37,7 @@ public final class GetCommand implements Callable<Integer>, Step {
   @Mixin private ConnectionOptions connection;
   @Mixin private RangeOptions keys;
   @Mixin private FormOption form;
+  @Mixin private SelectionOptions selection;
 
   @Option(
       names = "--limit",
@@ -65,6 +67,25 @@ public final class GetCommand implements Callable<Integer>, Step {
       description = "Take the answering member's own state, possibly behind: works without quorum.")
   private boolean serializable;
 
+  /** By etcdctl's names: linearizable, serializable. */
+  enum Level {
+    l,
+    s
+  }
+
+  @Option(
+      names = "--consistency",
+      paramLabel = "l|s",
+      description = "l: linearizable (default); s: the same as --serializable.")
+  void consistency(Level level) {
+    serializable = level == Level.s;
+  }
+
+  // Accepted for scripts: ranges are read bit by bit anyway.
+  @SuppressWarnings("UnusedVariable")
+  @Option(names = "--stream", hidden = true)
+  private boolean streamed;
+
   /** To be filled by the library that reads command lines. */
   public GetCommand() {}
 
@@ -73,6 +94,7 @@ public final class GetCommand implements Callable<Integer>, Step {
     this.keys = keys;
     this.valuesOnly = valuesOnly;
     this.form = new FormOption();
+    this.selection = new SelectionOptions();
   }
 
   @Override
@@ -82,6 +104,9 @@ public final class GetCommand implements Callable<Integer>, Step {
   }
 
   private void checkNumbers() {
+    if (selection.hasNegativeBound()) {
+      throw new ParameterException(spec.commandLine(), "a revision cannot be negative");
+    }
     if (limit < 0 || revision < 0) {
       throw new ParameterException(spec.commandLine(), "--limit and --rev cannot be negative");
     }
@@ -105,7 +130,7 @@ public final class GetCommand implements Callable<Integer>, Step {
 
   private int read(Connection store) {
     RangeRequest request = request();
-    try (Output output = new Output()) {
+    try (Output output = form.output()) {
       if (form.isJson()) {
         return json(store, request, output);
       }
@@ -116,8 +141,9 @@ public final class GetCommand implements Callable<Integer>, Step {
       if (keys.isSingle()) {
         return single(store.range(request), output);
       }
-      try (Stream<KeyValue> found = store.stream(request)) {
-        found.forEach(keyValue -> print(keyValue, output));
+      try (Stream<KeyValue> found =
+          selection.isPlain() ? store.stream(request) : store.range(request).keyValues().stream()) {
+        show(found, output);
       }
       return 0;
     }
@@ -125,6 +151,11 @@ public final class GetCommand implements Callable<Integer>, Step {
 
   /** The number first: an answer of any size is then read and written bit by bit. */
   private int json(Connection store, RangeRequest request, Output output) {
+    if (!selection.isPlain()) {
+      RangeResult selected = store.range(operation());
+      output.line(Json.range(selected));
+      return keys.isSingle() && selected.count() == 0 ? ExitCodes.FAILED : 0;
+    }
     RangeResult all = store.range(request.countOnly());
     output.text("{" + Json.header(all.revision()));
     if (!countOnly && all.count() > 0) {
@@ -147,7 +178,7 @@ public final class GetCommand implements Callable<Integer>, Step {
   }
 
   private RangeRequest request() {
-    RangeRequest request = RangeRequest.of(keys.range());
+    RangeRequest request = selection.applyTo(RangeRequest.of(keys.range()));
     if (limit > 0) {
       request = request.limit(limit);
     }
@@ -164,8 +195,28 @@ public final class GetCommand implements Callable<Integer>, Step {
     if (result.keyValues().isEmpty()) {
       throw new CommandFailure(ExitCodes.FAILED, "no such key: " + keys.key(), "");
     }
-    print(result.keyValues().get(0), output);
+    show(result.keyValues().stream(), output);
     return 0;
+  }
+
+  private void show(Stream<KeyValue> found, Output output) {
+    if (form.isTable()) {
+      output.text(
+          new Table(
+                  List.of("KEY", "VALUE", "VERSION", "MOD REVISION"),
+                  found.map(keyValue -> row(keyValue, output)).toList())
+              .draw());
+    } else {
+      found.forEach(keyValue -> print(keyValue, output));
+    }
+  }
+
+  private static List<String> row(KeyValue found, Output output) {
+    return List.of(
+        output.cell(found.key()),
+        output.cell(found.value()),
+        Long.toString(found.version()),
+        Long.toString(found.modRevision()));
   }
 
   private void print(KeyValue keyValue, Output output) {

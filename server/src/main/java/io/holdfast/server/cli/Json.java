@@ -96,7 +96,7 @@ final class Json {
         + "}";
   }
 
-  private static String range(RangeResult result) {
+  static String range(RangeResult result) {
     return "{"
         + header(result.revision())
         + (result.keyValues().isEmpty() ? "" : ",\"kvs\":" + keyValues(result.keyValues()))

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 
 /** The standard output in bytes, as keys and values are; nothing is decoded on the way. */
 public final class Output implements AutoCloseable {
@@ -26,6 +27,15 @@ public final class Output implements AutoCloseable {
   private final OutputStream stream =
       new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
+  private final boolean hex;
+
+  /**
+   * @param hex whether keys and values are written as {@code \xNN}
+   */
+  Output(boolean hex) {
+    this.hex = hex;
+  }
+
   /** Writes a short answer, as UTF-8 whatever the terminal's language. */
   public static void print(String text) {
     byte[] content = text.getBytes(StandardCharsets.UTF_8);
@@ -36,7 +46,18 @@ public final class Output implements AutoCloseable {
   }
 
   void line(Bytes content) {
-    line(content.toByteArray());
+    if (hex) {
+      line(cell(content));
+    } else {
+      line(content.toByteArray());
+    }
+  }
+
+  /** A key or value as text that stays on one line. */
+  String cell(Bytes content) {
+    return hex
+        ? HexFormat.of().withPrefix("\\x").formatHex(content.toByteArray())
+        : Visible.line(content.asUtf8());
   }
 
   void line(String text) {

@@ -23,6 +23,9 @@ public final class PlainCommand {
    * What the arguments ask for; empty when they hold anything that may need a word of explanation.
    */
   public static Optional<Callable<Integer>> of(String... arguments) {
+    if (FormVariable.value().isPresent()) {
+      return Optional.empty();
+    }
     Map<String, String> reaching = new HashMap<>();
     List<String> switches = new ArrayList<>();
     List<String> words = new ArrayList<>();

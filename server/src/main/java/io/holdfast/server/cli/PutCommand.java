@@ -57,6 +57,12 @@ public final class PutCommand implements Callable<Integer>, Step {
   @Option(names = "--prev-kv", description = "Also show what the key held before.")
   private boolean previous;
 
+  @Option(names = "--ignore-value", description = "Keep the value; the key has to exist.")
+  private boolean keepValue;
+
+  @Option(names = "--ignore-lease", description = "Keep the lease; the key has to exist.")
+  private boolean keepLease;
+
   /** To be filled by the library that reads command lines. */
   public PutCommand() {}
 
@@ -75,29 +81,32 @@ public final class PutCommand implements Callable<Integer>, Step {
     long leaseId = lease == null ? 0 : leaseId();
     // First, since standard input may begin with the password.
     Access access = connection.access();
-    PutRequest request = request(valueToWrite(), leaseId);
+    PutRequest request = request(keepValue ? Bytes.EMPTY : valueToWrite(), leaseId);
     return access.use(new Action("write", key, "write " + key), store -> put(store, request));
   }
 
   private PutRequest request(Bytes content, long leaseId) {
-    PutRequest request = PutRequest.of(Bytes.utf8(key), content);
-    if (lease != null) {
-      request = request.withLease(leaseId);
+    if (keepValue && value != null) {
+      throw new ParameterException(spec.commandLine(), "give only one of VALUE and --ignore-value");
     }
-    return previous ? request.withPrevious() : request;
+    if (keepLease && leaseId != 0) {
+      throw new ParameterException(
+          spec.commandLine(), "give only one of --lease and --ignore-lease");
+    }
+    return new PutRequest(Bytes.utf8(key), content, leaseId, previous, keepValue, keepLease);
   }
 
   @Override
   public PutRequest operation() {
-    if (key.isEmpty() || value == null) {
+    if (key.isEmpty() || (value == null && !keepValue)) {
       throw new ParameterException(spec.commandLine(), "give a KEY and a VALUE");
     }
-    return request(Bytes.utf8(value), lease == null ? 0 : leaseId());
+    return request(keepValue ? Bytes.EMPTY : Bytes.utf8(value), lease == null ? 0 : leaseId());
   }
 
   private int put(Connection store, PutRequest request) {
     PutResult result = store.put(request);
-    try (Output output = new Output()) {
+    try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.put(result));
         return 0;

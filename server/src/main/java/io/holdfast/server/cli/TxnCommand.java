@@ -115,6 +115,8 @@ public final class TxnCommand implements Callable<Integer> {
     try {
       new CommandLine(step)
           .setOverwrittenOptionsAllowed(true)
+          .setCaseInsensitiveEnumValuesAllowed(true)
+          .setExpandAtFiles(false)
           .parseArgs(words.subList(1, words.size()).toArray(String[]::new));
       // Only now are the options looked at together.
       step.operation();
@@ -127,7 +129,7 @@ public final class TxnCommand implements Callable<Integer> {
   private int run(Connection store, TxnRequest request, List<Step> success, List<Step> failure) {
     TxnResult result = store.txn(request);
     List<Step> steps = result.succeeded() ? success : failure;
-    try (Output output = new Output()) {
+    try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.txn(result));
         return 0;

@@ -12,14 +12,21 @@ import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -27,12 +34,17 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast watch}: shows changes as they happen, until Ctrl-C. */
 @Command(
     name = "watch",
+    preprocessor = WatchCommand.ProgramWords.class,
     description = "Show changes as they happen, until Ctrl-C: PUT or DELETE, the key, the value.",
     footer = {
       "",
       "Examples:",
       "  holdfast watch --prefix config/",
       "  holdfast watch greeting --rev 1          from the beginning of the kept history",
+      "  holdfast watch greeting -- ./reload.sh   run a program for each change",
+      "",
+      "The program gets ETCD_WATCH_REVISION and, in quotes, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY",
+      "and ETCD_WATCH_VALUE. If it fails, the watch ends.",
       "",
       "When a member goes away the watch goes on at another one, without a gap."
     })
@@ -51,6 +63,40 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Option(names = "--prev-kv", description = "Also show what the key held before.")
   private boolean previous;
+
+  @Option(
+      names = "--progress-notify",
+      description = "Also show the revision when a member tells it without a change.")
+  private boolean progress;
+
+  private Optional<EventProgram> program = Optional.empty();
+
+  /** Takes the words behind {@code --} for the program, unless the key is still to come. */
+  static final class ProgramWords implements IParameterPreprocessor {
+    @Override
+    @SuppressWarnings("JdkObsolete") // The library hands over a Stack.
+    public boolean preprocess(
+        Stack<String> words, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
+      // The first word is on top.
+      int dashes = words.lastIndexOf("--");
+      if (dashes > 0 && hasKey(words.subList(dashes + 1, words.size()), command)) {
+        List<String> behind = new ArrayList<>(words.subList(0, dashes));
+        Collections.reverse(behind);
+        ((WatchCommand) command.userObject()).program = Optional.of(new EventProgram(behind));
+        words.subList(0, dashes + 1).clear();
+      }
+      return false;
+    }
+
+    private static boolean hasKey(List<String> reversed, CommandSpec command) {
+      int at = reversed.size() - 1;
+      while (at >= 0 && reversed.get(at).startsWith("-")) {
+        OptionSpec option = command.optionsMap().get(reversed.get(at));
+        at -= 1 + (option == null ? 0 : option.arity().min());
+      }
+      return at >= 0;
+    }
+  }
 
   @Override
   public Integer call() {
@@ -71,8 +117,10 @@ public final class WatchCommand implements Callable<Integer> {
     store.range(RangeRequest.of(request.range()).countOnly().consistency(Consistency.SERIALIZABLE));
     CompletableFuture<Void> ended = new CompletableFuture<>();
     PrintWriter err = spec.commandLine().getErr();
-    try (Output output = new Output();
-        Watch watch = store.watch(request, new Printer(output, form.isJson(), err, ended))) {
+    try (Output output = form.output();
+        Watch watch =
+            store.watch(
+                request, new Printer(output, form.isJson(), progress, program, err, ended))) {
       ended.join();
       return watch.isClosed() ? 0 : 1;
     } catch (CompletionException failed) {
@@ -84,7 +132,12 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   private record Printer(
-      Output output, boolean json, PrintWriter err, CompletableFuture<Void> ended)
+      Output output,
+      boolean json,
+      boolean progress,
+      Optional<EventProgram> program,
+      PrintWriter err,
+      CompletableFuture<Void> ended)
       implements WatchListener {
     @Override
     public void onEvents(WatchBatch batch) {
@@ -99,6 +152,14 @@ public final class WatchCommand implements Callable<Integer> {
               + " is compacted; showing only what differs now");
       err.flush();
       print(resync.revision(), resync.differences());
+    }
+
+    @Override
+    public void onProgress(long revision) {
+      if (progress) {
+        output.line(json ? Json.events(revision, List.of()) : "progress notify: " + revision);
+        output.flush();
+      }
     }
 
     @Override
@@ -123,6 +184,7 @@ public final class WatchCommand implements Callable<Integer> {
         }
       }
       output.flush();
+      program.ifPresent(each -> events.forEach(each::run));
     }
   }
 }

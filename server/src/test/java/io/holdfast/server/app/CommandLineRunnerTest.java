@@ -42,7 +42,10 @@ class CommandLineRunnerTest {
         "gte a|unknown command gte; did you mean get? (see --help)",
         "versoin|unknown command versoin; did you mean version? (see --help)",
         "snapshot sav x|unknown command sav; did you mean save? (see --help)",
-        "downgrade x|there is no command downgrade here: use etcdctl downgrade",
+        "check perf|there is no command check here: use etcdctl check",
+        "diff a|give one of OTHER, --file and --rev (see --help)",
+        "diff a b --rev 3|give one of OTHER, --file and --rev (see --help)",
+        "get a --consistency x|--consistency x: give one of l, s (see --help)",
         "lock x --ttl 5|--ttl stands behind the NAME: put options before it (see --help)",
         "elect x|PROPOSAL is missing: what the leader says of itself, such as its address (see"
             + " --help)",
@@ -51,7 +54,7 @@ class CommandLineRunnerTest {
         "lease|say what to do: grant, keep-alive, list, revoke, timetolive (see --help)",
         "--endpoints a get|KEY is missing, as in \"holdfast get greeting\" (see --help)",
         "get a --limit few|--limit few: give a number (see --help)",
-        "get a -w yaml|--write-out yaml: give one of simple, json (see --help)",
+        "get a -w yaml|--write-out yaml: give one of simple, json, table (see --help)",
         "bench puts|LOAD puts: give one of put, get, range, txn, watch (see --help)",
         "snapshot|say what to do: save, status or restore (see --help)",
         "snapshot save|FILE is missing, as in \"holdfast snapshot save backup.db\" (see --help)",
@@ -100,7 +103,7 @@ class CommandLineRunnerTest {
     String commands =
         "server,put,get,del,watch,txn,edit,export,import,copy,make-mirror,history,rollback,lock,elect,"
             + "completion,snapshot,snapshot save,snapshot status,snapshot restore,bench,"
-            + "doctor,demo";
+            + "doctor,debug,diff,downgrade,demo";
     for (String command : commands.split(",", -1)) {
       out.getBuffer().setLength(0);
       assertEquals(0, run(("help " + command).split(" ")));

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.diagnosis.Finding;
+import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,9 +95,26 @@ class ExaminationTest {
     Path file = Files.writeString(member().resolve("wal/0.wal.damaged-1"), "x");
     expect(found(Weight.NOTE), "data: 1 damaged files were set aside.*");
     Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
-    expect(found(Weight.WRONG), "data: it was written at .* set the machine's clock");
+    expect(found(Weight.WRONG), "clock: .* the data was written at .* set the clock.*");
     Files.writeString(member().resolve("wal/0000000000000000-0000000000000000.wal"), "x");
     expect(found(Weight.WRONG), "data: .* is an etcd's.*");
+  }
+
+  @Test
+  void aLogOnAnotherDiskIsLookedAtToo() throws IOException {
+    Files.createDirectories(member().resolve("snap"));
+    Path log = Files.createDirectories(directory.resolve("log"));
+    Files.writeString(log.resolve("0.wal.damaged-1"), "x");
+    flags.put("wal-dir", log.toString());
+    expect(found(Weight.NOTE), "data: 1 damaged files.*");
+    assertTrue(found(Weight.FINE).stream().anyMatch(line -> line.endsWith("free for " + log)));
+  }
+
+  @Test
+  void aCondemnedStoreIsNamed() throws IOException {
+    Files.writeString(
+        Files.createDirectories(member().resolve("snap")).resolve("db.condemned"), "x");
+    expect(found(Weight.WRONG), "data: the member has found its store damaged.*");
   }
 
   @Test

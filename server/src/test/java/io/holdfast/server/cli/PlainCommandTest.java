@@ -82,6 +82,7 @@ class PlainCommandTest {
       Object value = field.get(options);
       if (value instanceof RangeOptions
           || value instanceof FormOption
+          || value instanceof SelectionOptions
           || value instanceof ConnectionOptions) {
         fields(value).forEach((name, text) -> found.put(field.getName() + "." + name, text));
       } else if (!(value instanceof CommandLine.Model.CommandSpec) && !isDefault(value)) {

@@ -42,10 +42,30 @@ public final class MemberPages {
    * @throws CommandFailure saying why there is no such page for this user
    */
   public JsonObject get(String path) {
+    return ask(endpoint -> page(endpoint, request(endpoint, path).GET()));
+  }
+
+  /** The same for a call of the JSON gateway, which may then reach more than one member. */
+  public JsonObject post(String path, JsonObject body) {
+    return ask(
+        endpoint ->
+            page(endpoint, request(endpoint, path).POST(BodyPublishers.ofString(body.encode()))));
+  }
+
+  /** A page that needs no user, whatever its status. */
+  public String text(String path) {
+    return ask(endpoint -> send(request(endpoint, path)).body());
+  }
+
+  private interface Question<T> {
+    T ask(Endpoint endpoint) throws IOException, InterruptedException;
+  }
+
+  private <T> T ask(Question<T> question) {
     String last = "";
     for (Endpoint endpoint : access.endpoints()) {
       try {
-        return page(endpoint, path);
+        return question.ask(endpoint);
       } catch (IOException unreached) {
         last = endpoint + ": " + Reasons.of(unreached);
       } catch (InterruptedException interrupted) {
@@ -60,8 +80,8 @@ public final class MemberPages {
     return action.verb() + " " + action.object();
   }
 
-  private JsonObject page(Endpoint endpoint, String path) throws IOException, InterruptedException {
-    HttpRequest.Builder request = request(endpoint, path).GET();
+  private JsonObject page(Endpoint endpoint, HttpRequest.Builder request)
+      throws IOException, InterruptedException {
     String token = access.login().isPresent() ? token(endpoint, access.login().get()) : "";
     if (!token.isEmpty()) {
       request.header("Authorization", token);

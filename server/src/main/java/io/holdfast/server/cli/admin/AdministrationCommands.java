@@ -23,6 +23,7 @@ public final class AdministrationCommands {
     commands.put("alarm", AlarmCommand::new);
     commands.put("defrag", DefragCommand::new);
     commands.put("move-leader", MoveLeaderCommand::new);
+    commands.put("downgrade", DowngradeCommand::new);
     return commands;
   }
 }

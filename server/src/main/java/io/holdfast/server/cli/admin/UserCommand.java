@@ -3,7 +3,6 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.User;
 import io.holdfast.driver.admin.Users;
-import io.holdfast.server.cli.access.NewPassword;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -51,7 +50,7 @@ public final class UserCommand extends Group {
               description =
                   "The user's name; a password here can be read by others on this machine.")
           String given,
-      @Option(names = FILE, paramLabel = "file", description = FILE_HELP) String file,
+      @Mixin NewPasswordOptions newPassword,
       @Option(names = "--no-password", description = "The user signs in with a certificate only.")
           boolean withoutPassword) {
     int colon = given.indexOf(':');
@@ -62,9 +61,7 @@ public final class UserCommand extends Group {
         withoutPassword
             ? Optional.empty()
             : Optional.of(
-                colon < 0
-                    ? NewPassword.of(name, Optional.ofNullable(file))
-                    : given.substring(colon + 1).toCharArray());
+                colon < 0 ? newPassword.read(name) : given.substring(colon + 1).toCharArray());
     return user.change(
         "add",
         (users, added) ->
@@ -80,9 +77,9 @@ public final class UserCommand extends Group {
   int changePassword(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = USER, description = USER_HELP) String name,
-      @Option(names = FILE, paramLabel = "file", description = FILE_HELP) String file) {
+      @Mixin NewPasswordOptions newPassword) {
     Subject<Users, String> user = user(store, name);
-    char[] password = NewPassword.of(name, Optional.ofNullable(file));
+    char[] password = newPassword.read(name);
     return user.change(
         "change",
         "the password of " + name,

@@ -64,11 +64,17 @@ public final class MirrorCommand implements Callable<Integer> {
   @Option(
       names = "--dest-user",
       paramLabel = "name[:password]",
-      description = "Who asks there. Without these five, it is asked as the source is.")
+      description = "Who asks there. Without these six, it is asked as the source is.")
   private String targetUser;
 
   @Option(names = "--dest-password-file", paramLabel = "file", description = "Its password.")
   private String targetPasswordFile;
+
+  @Option(
+      names = "--dest-password",
+      paramLabel = "text",
+      description = "The same as text, which others on this machine can read.")
+  private String targetPassword;
 
   @Option(
       names = "--dest-cacert",
@@ -125,6 +131,7 @@ public final class MirrorCommand implements Callable<Integer> {
     Map<String, String> given = new HashMap<>();
     given.put("--user", targetUser);
     given.put("--password-file", targetPasswordFile);
+    given.put("--password", targetPassword);
     given.put("--cacert", targetAuthority);
     given.put("--cert", targetCertificate);
     given.put("--key", targetKey);

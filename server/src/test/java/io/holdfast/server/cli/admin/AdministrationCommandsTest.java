@@ -356,7 +356,7 @@ class AdministrationCommandsTest {
       String example = "(?s).*\n  " + name + "[ \n].*";
       assertTrue(command.getUsageMessage().matches(example), name);
     }
-    assertEquals(13 + 45, commands.size());
+    assertEquals(14 + 48, commands.size());
   }
 
   private void shows(String line, String expected) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.app;
+package io.holdfast.server.app.diagnosis;
 
 /**
  * What somebody has to know of one thing that was looked at.
@@ -6,9 +6,9 @@ package io.holdfast.server.app;
  * @param subject what was looked at, a word or two
  * @param text what was found, and what mends it
  */
-record Finding(Weight weight, String subject, String text) {
+public record Finding(Weight weight, String subject, String text) {
   /** How much it matters. */
-  enum Weight {
+  public enum Weight {
     FINE("ok"),
     /** A member runs with it, but not for ever, or not as somebody may think. */
     NOTE("note"),

@@ -1,9 +1,12 @@
-package io.holdfast.server.app;
+package io.holdfast.server.app.diagnosis;
 
-import io.holdfast.server.app.Finding.Weight;
+import io.holdfast.server.app.ServerOptions;
+import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.disk.EtcdFiles;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.disk.SpacePlan;
+import io.holdfast.server.wal.LogCheck;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -14,14 +17,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A member's files and the disk that they lie on. Changes nothing. */
-final class DataExamination {
+public final class DataExamination {
   private static final String SUBJECT = "data";
-  private static final String DAMAGED = ".damaged-";
+  private static final long MIB = 1L << 20;
+  private static final String REPAIR =
+      ": with three voters or more, start the member and it repairs itself; otherwise use holdfast snapshot restore";
 
   /** Less free than so many times the watermark is soon too little. */
   private static final int WATERMARKS_WANTED = 4;
@@ -30,15 +35,15 @@ final class DataExamination {
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
   private final ServerOptions options;
-  private final Path member;
+  private final DataFiles data;
   private final List<Finding> findings = new ArrayList<>();
 
-  DataExamination(ServerOptions options) {
+  public DataExamination(ServerOptions options) {
     this.options = options;
-    this.member = options.dataDir().resolve("member");
+    this.data = DataFiles.of(options);
   }
 
-  List<Finding> findings() {
+  public List<Finding> findings() {
     Path directory = options.dataDir();
     try {
       if (!Files.exists(directory)) {
@@ -53,9 +58,10 @@ final class DataExamination {
             "this user may not use "
                 + directory
                 + ", which belongs to "
-                + Files.getOwner(directory));
+                + Files.getOwner(directory)
+                + ": run as that user, or use chown -R");
         return findings;
-      } else if (EtcdFiles.hasLog(new RealDisk(), member.resolve("wal"))) {
+      } else if (EtcdFiles.hasLog(new RealDisk(), data.log())) {
         add(
             Weight.WRONG,
             directory + " is an etcd's: take its data over with holdfast snapshot restore");
@@ -63,6 +69,9 @@ final class DataExamination {
         files();
       }
       space(existing(directory));
+      if (options.walDir().isPresent()) {
+        space(existing(data.log()));
+      }
     } catch (IOException unreadable) {
       add(Weight.WRONG, "cannot look at " + directory + ": " + unreadable);
     }
@@ -74,44 +83,66 @@ final class DataExamination {
   }
 
   private void files() throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(options.dataDir())) {
-      files = all.filter(Files::isRegularFile).toList();
-    }
-    long bytes = 0;
-    Instant newest = Instant.EPOCH;
-    for (Path file : files) {
-      bytes += Files.size(file);
-      Instant written = Files.getLastModifiedTime(file).toInstant();
-      newest = written.isAfter(newest) ? written : newest;
-    }
-    add(Weight.FINE, Examination.mebibytes(bytes) + " in " + options.dataDir());
-    long damaged = files.stream().filter(file -> file.toString().contains(DAMAGED)).count();
+    List<File> files = data.list();
+    add(
+        Weight.FINE,
+        mebibytes(files.stream().mapToLong(File::length).sum()) + " in " + options.dataDir());
+    files.stream()
+        .filter(file -> !file.canWrite() && file.exists())
+        .findFirst()
+        .ifPresent(file -> add(Weight.WRONG, "this user may not write " + file + ": use chown -R"));
+    long damaged = data.damaged();
     if (damaged > 0) {
       add(
           Weight.NOTE,
           damaged
-              + " damaged files were set aside (*"
-              + DAMAGED
-              + "N): look at the disk, then delete them");
+              + " damaged files were set aside (*.damaged-N): look at the disk, then delete them");
     }
-    if (newest.isAfter(Instant.now().plus(CLOCK_TOLERANCE))) {
-      add(Weight.WRONG, "it was written at " + newest + ", by this clock: set the machine's clock");
+    if (Files.exists(data.member().resolve("snap/db.condemned"))) {
+      add(Weight.WRONG, "the member has found its store damaged" + REPAIR);
     }
+    if (Files.isDirectory(data.log()) && !isInUse()) {
+      LogCheck.damage(new RealDisk(), data.log())
+          .ifPresentOrElse(
+              damage -> add(Weight.WRONG, damage + REPAIR),
+              () -> add(Weight.FINE, "the checksums of the log are right"));
+    }
+    clock(Instant.ofEpochMilli(files.stream().mapToLong(File::lastModified).max().orElse(0)));
+  }
+
+  private void clock(Instant lastWrite) {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    findings.add(
+        lastWrite.isAfter(now.plus(CLOCK_TOLERANCE))
+            ? new Finding(
+                Weight.WRONG,
+                "clock",
+                now
+                    + ", but the data was written at "
+                    + lastWrite
+                    + ": set the clock (timedatectl set-ntp true)")
+            : new Finding(Weight.FINE, "clock", now + ", not before the last write"));
   }
 
   private void space(Path directory) throws IOException {
     FileStore disk = Files.getFileStore(directory);
     long free = disk.getUsableSpace();
     long watermark = SpacePlan.of(disk.getTotalSpace()).watermarkBytes();
-    String text = Examination.mebibytes(free) + " free on the disk of " + directory;
-    if (free < watermark) {
-      add(
-          Weight.WRONG,
-          text + ": nothing can be written below " + Examination.mebibytes(watermark));
-    } else {
-      add(free < WATERMARKS_WANTED * watermark ? Weight.NOTE : Weight.FINE, text);
-    }
+    String text = mebibytes(free) + " free for " + directory;
+    findings.add(
+        free >= WATERMARKS_WANTED * watermark
+            ? new Finding(Weight.FINE, "disk", text)
+            : new Finding(
+                free < watermark ? Weight.WRONG : Weight.NOTE,
+                "disk",
+                text
+                    + ", and puts are refused below "
+                    + mebibytes(watermark)
+                    + ": make room, then holdfast alarm disarm"));
+  }
+
+  private static String mebibytes(long bytes) {
+    return bytes / MIB + " MiB";
   }
 
   private static Path existing(Path directory) {
@@ -123,8 +154,8 @@ final class DataExamination {
   }
 
   /** Whether a member runs on these files. */
-  boolean isInUse() {
-    Path file = member.resolve("lock");
+  public boolean isInUse() {
+    Path file = data.lock();
     if (!Files.isWritable(file)) {
       return false;
     }

@@ -1,0 +1,109 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.app.diagnosis.DebugArchive;
+import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Reasons;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast debug}: one file for whoever is asked for help. */
+@Command(
+    name = "debug",
+    description = "Pack a member's log, metrics, stacks and settings into one file.")
+final class DebugCommand implements Callable<Integer> {
+  private static final String HELP =
+      """
+      Usage: holdfast debug [--output FILE] [--log FILE] [--flag=value ...]
+
+      Packs a member's log, metrics, stacks, settings and what doctor says into one ZIP file, without
+      stored data, passwords, tokens or keys. Give it the flags, variables or configuration file of
+      the member, and run it on its machine as its user. It says what it could not get.
+
+        -o, --output FILE   the file to make (default: holdfast-debug-TIME.zip)
+            --log FILE      the member's log, if the member does not write it to a file
+
+      Examples:
+        holdfast debug --config-file /etc/holdfast.yaml
+        journalctl -u holdfast --since -1h > log.txt; holdfast debug --log log.txt
+
+      A member with TLS only is asked with HOLDFAST_CACERT, HOLDFAST_CERT and HOLDFAST_KEY.
+      """;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "file")
+  private Path output = Path.of("holdfast-debug-" + TIME.format(Instant.now()) + ".zip");
+
+  @Option(names = "--log", paramLabel = "file")
+  private Path log;
+
+  static CommandLine commandLine() {
+    CommandLine command = new CommandLine(new DebugCommand());
+    command.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).build());
+    FlagOptions.addTo(command.getCommandSpec());
+    command.getHelpSectionMap().clear();
+    command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, help -> HELP);
+    return command;
+  }
+
+  @Override
+  public Integer call() {
+    if (Files.exists(output)) {
+      throw unwritable("it exists already");
+    }
+    FlagValues values = FlagOptions.given(spec);
+    DebugArchive archive = new DebugArchive(values, ServerOptionsReader.read(values));
+    archive.collect(Optional.ofNullable(log));
+    archive.add(
+        "version.txt", () -> String.join("\n", new Versions.Provider().getVersion()) + "\n");
+    archive.add(
+        "doctor.txt",
+        () ->
+            DoctorCommand.findings(spec).stream()
+                .map(finding -> finding + "\n")
+                .collect(Collectors.joining()));
+    try {
+      archive.write(output);
+    } catch (NoSuchFileException | AccessDeniedException unusable) {
+      throw unwritable("its folder is missing or not writable");
+    } catch (IOException failure) {
+      throw unwritable(Reasons.of(failure));
+    }
+    archive
+        .missing()
+        .forEach(part -> spec.commandLine().getErr().println("holdfast: without " + part));
+    Output.print(output + "\n");
+    return 0;
+  }
+
+  private CommandFailure unwritable(String reason) {
+    return new CommandFailure(
+        ExitCodes.FAILED,
+        "cannot write " + output + ": " + reason,
+        "Name another file with --output.");
+  }
+}

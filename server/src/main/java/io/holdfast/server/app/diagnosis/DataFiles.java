@@ -1,0 +1,41 @@
+package io.holdfast.server.app.diagnosis;
+
+import io.holdfast.server.app.ServerOptions;
+import io.holdfast.server.disk.SetAside;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Where the files of a member lie. */
+public record DataFiles(Path member, Path log) {
+  public static DataFiles of(ServerOptions options) {
+    Path member = options.dataDir().resolve("member");
+    return new DataFiles(member, options.walDir().orElse(member.resolve("wal")));
+  }
+
+  Path lock() {
+    return member.resolve("lock");
+  }
+
+  /** A running member may delete any of them at any time. */
+  List<File> list() throws IOException {
+    List<File> files = new ArrayList<>();
+    for (Path directory : List.of(member, member.resolve("snap"), log)) {
+      if (!Files.notExists(directory)) {
+        try (Stream<Path> entries = Files.list(directory)) {
+          entries.sorted().map(Path::toFile).filter(File::isFile).forEach(files::add);
+        }
+      }
+    }
+    return files;
+  }
+
+  /** How many files were set aside as damaged. */
+  public long damaged() throws IOException {
+    return list().stream().map(File::getName).filter(SetAside::isSetAside).count();
+  }
+}

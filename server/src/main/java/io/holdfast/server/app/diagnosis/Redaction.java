@@ -1,0 +1,64 @@
+package io.holdfast.server.app.diagnosis;
+
+import io.holdfast.server.app.flag.Flag;
+import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.Flags;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Keeps secrets out of text that leaves the machine. */
+final class Redaction {
+  private static final String MARK = "(withheld)";
+
+  /** Shorter values would be found in harmless words. */
+  private static final int SOUGHT_LENGTH_MIN = 8;
+
+  private static final Set<String> HARMLESS_TEXT = Set.of("name", "auto-compaction-retention");
+  private static final Pattern SECRET_SHAPES =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(?s:-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|\\z))",
+              "\\beyJ[\\w-]+\\.[\\w-]+\\.[\\w-]*", // a JSON Web Token
+              "(?<=://)[^/\\s\"]+(?=@)", // user and password in a URL
+              "(?<=_OPTIONS: ).+", // Java repeats its options when it starts
+              "(?<=Bearer )[^\\s\"]+",
+              "(?<![\\w+/-])[\\w+/-]{43}=", // an encryption key in base64
+              "\\b\\p{XDigit}{64}\\b")); // and in hexadecimal
+
+  private final FlagValues values;
+
+  Redaction(FlagValues values) {
+    this.values = values;
+  }
+
+  /** The flags that were given, one on a line. */
+  String settings() {
+    return given()
+        .map(
+            flag -> "--" + flag.name() + "=" + (isWithheld(flag) ? MARK : values.text(flag)) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  String clean(String text) {
+    String cleaned = text;
+    for (String secret : given().filter(Redaction::isWithheld).map(values::text).toList()) {
+      if (secret.length() >= SOUGHT_LENGTH_MIN) {
+        String inJson = secret.replace("\\", "\\\\").replace("\"", "\\\"");
+        cleaned = cleaned.replace(secret, MARK).replace(inJson, MARK);
+      }
+    }
+    return SECRET_SHAPES.matcher(cleaned).replaceAll(MARK);
+  }
+
+  private Stream<Flag> given() {
+    return Flags.all().stream().filter(values::isGiven);
+  }
+
+  /** Free text may hold anything, so a new flag of that type is withheld without being named. */
+  private static boolean isWithheld(Flag flag) {
+    return flag.type().label().equals("text") && !HARMLESS_TEXT.contains(flag.name());
+  }
+}

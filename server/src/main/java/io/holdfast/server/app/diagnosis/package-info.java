@@ -1,0 +1,5 @@
+/**
+ * Looks at a member's files and process without changing them, for {@code doctor} and {@code
+ * debug}. Runs on the thread of the command, or of a scrape.
+ */
+package io.holdfast.server.app.diagnosis;

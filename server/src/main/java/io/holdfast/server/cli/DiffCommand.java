@@ -1,0 +1,84 @@
+package io.holdfast.server.cli;
+
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.content.CopyCommand;
+import io.holdfast.server.cli.content.ImportCommand;
+import io.holdfast.server.cli.content.RollbackCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast diff}: the preview of {@code copy}, {@code import} or {@code rollback}. */
+@Command(
+    name = "diff",
+    description = "Show how a folder differs from another, a file or its past.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast diff production/shop staging/shop",
+      "  holdfast diff config/shop --file application.yaml",
+      "  holdfast diff config/shop --rev 120000",
+      "",
+      "Lines with - are in FOLDER now, lines with + in the other. Nothing is changed."
+    })
+public final class DiffCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  // Handed on as the command line has them.
+  @SuppressWarnings("UnusedVariable")
+  @Mixin
+  private ConnectionOptions connection;
+
+  @Parameters(index = "0", paramLabel = "FOLDER", description = "The folder to compare.")
+  private String folder;
+
+  @Parameters(index = "1", arity = "0..1", paramLabel = "OTHER", description = "Another folder.")
+  private String other;
+
+  @Option(names = "--file", paramLabel = "file", description = "A file, as import reads it.")
+  private String file;
+
+  @Option(
+      names = "--rev",
+      paramLabel = "revision",
+      description = "The same folder at this revision.")
+  private Long revision;
+
+  @Override
+  public Integer call() throws Exception {
+    if (Stream.of(other, file, revision).filter(Objects::nonNull).count() != 1) {
+      throw new ParameterException(spec.commandLine(), "give one of OTHER, --file and --rev");
+    }
+    if (other != null) {
+      return preview(new CopyCommand(), "--replace", "--", other, folder);
+    }
+    if (file != null) {
+      return preview(new ImportCommand(), "--replace", "--", folder, file);
+    }
+    String prefix = folder.isEmpty() || folder.endsWith("/") ? folder : folder + "/";
+    return preview(new RollbackCommand(), "--", prefix, revision.toString());
+  }
+
+  private int preview(Callable<Integer> command, String... arguments) throws Exception {
+    List<String> words = new ArrayList<>(List.of("--dry-run"));
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
+      if (ConnectionOptions.NAMES.contains(option.longestName())) {
+        words.add(option.longestName() + "=" + option.getValue());
+      }
+    }
+    words.addAll(List.of(arguments));
+    new CommandLine(command).setExpandAtFiles(false).parseArgs(words.toArray(String[]::new));
+    return command.call();
+  }
+}

@@ -1,0 +1,29 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.server.cli.access.NewPassword;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Where the new password of a user comes from. */
+final class NewPasswordOptions {
+  @Option(names = UserCommand.FILE, paramLabel = "file", description = UserCommand.FILE_HELP)
+  private String file;
+
+  @Option(
+      names = "--new-user-password",
+      paramLabel = "text",
+      description = "The new password; others on this machine can read it here.")
+  private String text;
+
+  // Null when not given: the library sets a bare switch to the opposite of its default.
+  @Option(names = "--interactive", description = "With =false, the same as --new-password-file -.")
+  private Boolean interactive;
+
+  char[] read(String user) {
+    if (text != null && !text.isEmpty()) {
+      return text.toCharArray();
+    }
+    boolean isPiped = file == null && Boolean.FALSE.equals(interactive);
+    return NewPassword.of(user, Optional.ofNullable(isPiped ? "-" : file));
+  }
+}
