@@ -67,6 +67,11 @@ public final class Authority {
    * @param subject as openssl writes it, such as {@code /O=house/CN=somebody}
    */
   public Identity issue(String name, String subject, String hosts) {
+    return issue(name, subject, hosts, 7);
+  }
+
+  /** The same, good for so many days. */
+  public Identity issue(String name, String subject, String hosts, int days) {
     openssl(
         List.of(
             "req",
@@ -87,7 +92,7 @@ public final class Authority {
               "x509",
               "-req",
               "-days",
-              "7",
+              Integer.toString(days),
               "-in",
               file("new.csr"),
               "-out",

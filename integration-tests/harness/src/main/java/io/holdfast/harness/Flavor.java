@@ -78,7 +78,7 @@ public enum Flavor {
   abstract void prepare();
 
   /** The launcher that users have, which becomes the server's process; it must be built already. */
-  static Path launcher() {
+  public static Path launcher() {
     String root = System.getProperty("holdfast.root", "../..");
     Path launcher = Path.of(root, "holdfast").toAbsolutePath().normalize();
     if (!Files.isExecutable(launcher)) {

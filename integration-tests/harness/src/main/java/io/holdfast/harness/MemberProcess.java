@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One member as a process; it can be killed and started again on the same data. */
 public final class MemberProcess implements AutoCloseable {
@@ -36,7 +37,8 @@ public final class MemberProcess implements AutoCloseable {
   private final String name;
   private final Path directory;
   private final String endpoint;
-  private final List<String> flags;
+  private List<String> flags;
+  private List<String> program;
   private List<String> wrapper = List.of();
   private Map<String, String> variables = Map.of();
   private Process process;
@@ -48,6 +50,7 @@ public final class MemberProcess implements AutoCloseable {
     this.directory = directory;
     this.endpoint = endpoint;
     this.flags = List.copyOf(flags);
+    this.program = flavor.command();
   }
 
   public String name() {
@@ -66,6 +69,31 @@ public final class MemberProcess implements AutoCloseable {
         .filter(given -> given.startsWith(beginning))
         .map(given -> given.substring(beginning.length()))
         .reduce((first, last) -> last);
+  }
+
+  /** All flags, each as {@code --name=value}. */
+  public List<String> flags() {
+    return flags;
+  }
+
+  /** One more flag from the next start on; it counts before an earlier one of its name. */
+  public MemberProcess withFlag(String flag) {
+    flags = Stream.concat(flags.stream(), Stream.of(flag)).toList();
+    return this;
+  }
+
+  /** The program and its leading arguments from the next start on: another release. */
+  public MemberProcess runBy(List<String> command) {
+    program = List.copyOf(command);
+    return this;
+  }
+
+  /** The value of a metric without labels; NaN when the member does not answer or lacks it. */
+  public double metric(String metric) {
+    return get("/metrics")
+        .flatMap(page -> page.lines().filter(line -> line.startsWith(metric + " ")).findFirst())
+        .map(line -> Double.parseDouble(line.substring(metric.length() + 1)))
+        .orElse(Double.NaN);
   }
 
   /** What stands before the command from the next start on: a tracer, a network namespace. */
@@ -110,7 +138,7 @@ public final class MemberProcess implements AutoCloseable {
       starts++;
       Files.createDirectories(directory);
       List<String> command = new ArrayList<>(wrapper);
-      command.addAll(flavor.command());
+      command.addAll(program);
       command.addAll(flags);
       ProcessBuilder builder =
           new ProcessBuilder(command)

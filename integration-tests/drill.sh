@@ -1,0 +1,15 @@
+#!/bin/bash
+# Runs the drills that take too long for the build. Further arguments go to Maven.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+case ${1:-} in
+  alerts) test=AlertDrillsIT ;;
+  upgrade) test=RollingUpgradeSoak ;;
+  *) echo "usage: $0 alerts | upgrade [-Dholdfast.upgrade.from=COMMIT]" >&2; exit 2 ;;
+esac
+shift
+
+# With CI set, a missing program fails a drill instead of skipping it.
+CI=true exec ./mvnw -B -ntp -pl integration-tests/scenarios -am package -Dtest="$test" -DexcludedGroups=none \
+  -Dsurefire.failIfNoSpecifiedTests=false -Dsurefire.timeout=0 "$@"

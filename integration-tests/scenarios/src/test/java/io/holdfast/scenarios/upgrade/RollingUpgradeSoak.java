@@ -1,0 +1,163 @@
+package io.holdfast.scenarios.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Maintenance;
+import io.holdfast.harness.Cluster;
+import io.holdfast.harness.Etcdctl;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.MemberProcess;
+import io.holdfast.harness.Programs;
+import io.holdfast.harness.Programs.Outcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * docs/upgrading.md under load: two members of an earlier commit go to today's program and back,
+ * then all three go forward. Each leads once after each change.
+ */
+@Tag("soak")
+class RollingUpgradeSoak {
+  private static final String EARLIER = System.getProperty("holdfast.upgrade.from", "aa925a8");
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir private Path directory;
+
+  @Test
+  void nothingIsLostForwardOrBack() {
+    List<String> earlier = List.of(buildEarlier(), "server");
+    List<String> today = Flavor.HOLDFAST.command();
+    try (Cluster cluster =
+        Cluster.prepare(
+            Flavor.HOLDFAST,
+            3,
+            directory,
+            "--snapshot-count=100",
+            "--snapshot-catchup-entries=20",
+            "--corrupt-check-time=3s",
+            "--bcrypt-cost=4")) {
+      cluster.members().forEach(member -> member.runBy(earlier));
+      cluster.start();
+      addUsersAndLease(cluster);
+      try (Connection store = connect(cluster.endpoints(), "app");
+          Ledger ledger = new Ledger(store)) {
+        ledger.awaitWrites(1000);
+        for (int index : List.of(0, 1)) {
+          replace(cluster, cluster.member(index), today, ledger);
+        }
+        for (int index : List.of(1, 0)) {
+          replace(cluster, cluster.member(index), earlier, ledger);
+        }
+        for (MemberProcess member : cluster.members()) {
+          replace(cluster, member, today, ledger);
+        }
+      }
+    }
+  }
+
+  private static String buildEarlier() {
+    Path script = Flavor.launcher().resolveSibling("integration-tests/build-commit.sh");
+    Outcome built =
+        Programs.run(List.of(script.toString(), EARLIER), Map.of(), Duration.ofMinutes(20));
+    assertEquals(0, built.exitCode(), built.err());
+    return built.out().strip();
+  }
+
+  private static void addUsersAndLease(Cluster cluster) {
+    Etcdctl etcdctl = new Etcdctl(cluster.endpoints());
+    String lease = etcdctl.run("lease", "grant", "3600").out().split(" ", -1)[1];
+    for (String line :
+        List.of(
+            "put leased x --lease " + lease,
+            "user add root:secret",
+            "user grant-role root root",
+            "user add app:secret",
+            "role add app",
+            "role grant-permission app --prefix=true readwrite " + Ledger.PREFIX,
+            "user grant-role app app",
+            "auth enable")) {
+      Outcome outcome = etcdctl.run(line.split(" ", -1));
+      assertEquals(0, outcome.exitCode(), outcome.err());
+    }
+  }
+
+  private static void replace(
+      Cluster cluster, MemberProcess member, List<String> program, Ledger ledger) {
+    member.terminate(PATIENCE);
+    // More than the others keep of their logs, so that snapshots pass between the versions too.
+    ledger.awaitWrites(300);
+    member.runBy(program).start().awaitReady(PATIENCE);
+    assertFalse(member.log().contains("damaged"), member::log);
+    verify(member, ledger);
+    lead(cluster, member);
+    ledger.awaitWrites(200);
+    compareMembers(cluster);
+    System.out.printf(
+        "%s runs %s, %.0f snapshots installed: %s%n",
+        member.name(),
+        program.get(0),
+        member.metric("etcd_debugging_snap_installed_total"),
+        ledger);
+  }
+
+  private static void verify(MemberProcess member, Ledger ledger) {
+    try (Connection app = connect(member.endpoint(), "app");
+        Connection root = connect(member.endpoint(), "root")) {
+      ledger.verifyAt(app);
+      KeyRange leased = KeyRange.single("leased");
+      String refusal = assertThrows(HoldfastException.class, () -> app.range(leased)).getMessage();
+      assertTrue(refusal.contains("permission denied"), refusal);
+      long lease = root.range(leased).keyValues().get(0).leaseId();
+      assertEquals(List.of(lease), Administration.of(root).leases().list());
+    }
+  }
+
+  private static void lead(Cluster cluster, MemberProcess member) {
+    try (Connection root = connect(cluster.endpoints(), "root")) {
+      Administration administration = Administration.of(root);
+      administration
+          .members()
+          .moveLeader(administration.maintenance().status(member.endpoint()).memberId());
+    }
+  }
+
+  private static void compareMembers(Cluster cluster) {
+    try (Connection root = connect(cluster.endpoints(), "root")) {
+      Maintenance maintenance = Administration.of(root).maintenance();
+      long revision =
+          cluster.endpointList().stream()
+              .mapToLong(endpoint -> maintenance.status(endpoint).revision())
+              .min()
+              .orElseThrow();
+      assertEquals(
+          1,
+          cluster.endpointList().stream()
+              .map(endpoint -> maintenance.hash(endpoint, revision).hash())
+              .distinct()
+              .count(),
+          "different hashes");
+      assertEquals(List.of(), maintenance.alarms(), cluster::logTails);
+    }
+  }
+
+  private static Connection connect(String endpoints, String user) {
+    Properties login = new Properties();
+    login.setProperty("user", user);
+    login.setProperty("password", "secret");
+    return Drivers.connect("etcd://" + endpoints + "/?requestTimeout=30s", login);
+  }
+}
