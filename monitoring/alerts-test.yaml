@@ -57,7 +57,7 @@ tests:
           - exp_labels: {job: holdfast, severity: critical}
             exp_annotations:
               summary: 'holdfast: only 1 members answer, which is no majority: nothing can be written'
-              runbook: docs/alerts.md#holdfastnoquorum
+              runbook: docs/alerts/HoldfastNoQuorum.md
 
   - name: one of three does not answer
     interval: 1m
@@ -72,7 +72,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n3, severity: warning}
             exp_annotations:
               summary: 'n3 has not answered for 5 minutes'
-              runbook: docs/alerts.md#holdfastmemberdown
+              runbook: docs/alerts/HoldfastMemberDown.md
 
   - name: no leader is known
     interval: 1m
@@ -85,7 +85,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: critical}
             exp_annotations:
               summary: 'n1 knows no leader'
-              runbook: docs/alerts.md#holdfastnoleader
+              runbook: docs/alerts/HoldfastNoLeader.md
 
   - name: leaders come and go
     interval: 1m
@@ -98,7 +98,7 @@ tests:
           - exp_labels: {job: holdfast, severity: warning}
             exp_annotations:
               summary: 'holdfast has changed its leader 15 times in 15 minutes'
-              runbook: docs/alerts.md#holdfastleaderchanges
+              runbook: docs/alerts/HoldfastLeaderChanges.md
 
   - name: a tenth of the puts fails
     interval: 1m
@@ -112,7 +112,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, grpc_method: Put, severity: critical}
             exp_annotations:
               summary: '10 % of the Put calls fail at n1'
-              runbook: docs/alerts.md#holdfastcallsfail
+              runbook: docs/alerts/HoldfastCallsFail.md
 
   - name: all puts take between 0.2 and 0.4 seconds
     interval: 1m
@@ -126,8 +126,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, instance: n1, grpc_method: Put, severity: warning}
             exp_annotations:
-              summary: '1 in 100 Put calls takes more than 398m s at n1'
-              runbook: docs/alerts.md#holdfastcallsslow
+              summary: '1 in 100 Put calls takes more than 398ms at n1'
+              runbook: docs/alerts/HoldfastCallsSlow.md
 
   - name: another member answers late
     interval: 1m
@@ -141,8 +141,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, instance: n1, To: a2, severity: warning}
             exp_annotations:
-              summary: 'n1 waits 398m s for answers of member a2'
-              runbook: docs/alerts.md#holdfastnetworkslow
+              summary: 'n1 waits 398ms for answers of member a2'
+              runbook: docs/alerts/HoldfastNetworkSlow.md
 
   - name: writes find no majority
     interval: 1m
@@ -155,7 +155,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
               summary: '10 writes a second fail at n1'
-              runbook: docs/alerts.md#holdfastproposalsfail
+              runbook: docs/alerts/HoldfastProposalsFail.md
 
   - name: every sync takes a second
     interval: 1m
@@ -169,8 +169,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
-              summary: 'the disk of n1 takes 995m s to make a write durable'
-              runbook: docs/alerts.md#holdfastdiskslow
+              summary: 'the disk of n1 takes 995ms to make a write durable'
+              runbook: docs/alerts/HoldfastDiskSlow.md
 
   - name: 96 of 100 bytes are used
     interval: 1m
@@ -184,7 +184,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: critical}
             exp_annotations:
               summary: 'n1 has used 96% of its quota: soon nothing can be put'
-              runbook: docs/alerts.md#holdfastquotaused
+              runbook: docs/alerts/HoldfastQuotaUsed.md
 
   - name: it grows by a third of the quota in an hour
     interval: 1m
@@ -198,7 +198,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
               summary: 'n1 reaches its quota within 4 hours if it goes on growing so'
-              runbook: docs/alerts.md#holdfastgrowsfast
+              runbook: docs/alerts/HoldfastGrowsFast.md
 
   - name: the disk fills up
     interval: 1m
@@ -212,7 +212,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: critical}
             exp_annotations:
               summary: 'n1 has only 100MiB of disk left'
-              runbook: docs/alerts.md#holdfastdiskfull
+              runbook: docs/alerts/HoldfastDiskFull.md
 
   - name: there is no space left
     interval: 1m
@@ -225,7 +225,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, alarm_type: NOSPACE, severity: critical}
             exp_annotations:
               summary: 'n1 has the alarm NOSPACE: requests are refused'
-              runbook: docs/alerts.md#holdfastalarm
+              runbook: docs/alerts/HoldfastAlarm.md
 
   - name: something read was not what was written
     interval: 1m
@@ -238,7 +238,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: critical}
             exp_annotations:
               summary: 'n1 has met data that is not what was written'
-              runbook: docs/alerts.md#holdfastdamage
+              runbook: docs/alerts/HoldfastDamage.md
 
   - name: ten days are left
     interval: 1m
@@ -251,12 +251,13 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, port: peers, severity: warning}
             exp_annotations:
               summary: 'the certificate of n1 for peers expires in 10d 0h 0m 0s'
-              runbook: docs/alerts.md#holdfastcertificateexpires
+              runbook: docs/alerts/HoldfastCertificateExpires.md
 
   - name: no backup has succeeded for two days
     interval: 1m
     input_series:
       - {series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast", instance="n1"}', values: '0x3000'}
+      - {series: 'process_start_time_seconds{job="holdfast", instance="n1"}', values: '0x1000 60000x1000 120000x1000'}
     alert_rule_test:
       - eval_time: 48h
         alertname: HoldfastBackupOld
@@ -264,7 +265,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
               summary: 'the last backup of n1 is older than a day'
-              runbook: docs/alerts.md#holdfastbackupold
+              runbook: docs/alerts/HoldfastBackupOld.md
 
   - name: clients are turned away
     interval: 1m
@@ -277,7 +278,7 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
               summary: 'n1 turns clients away: it may open too few files'
-              runbook: docs/alerts.md#holdfastconnectionsrefused
+              runbook: docs/alerts/HoldfastConnectionsRefused.md
 
   - name: records found no room
     interval: 1m
@@ -290,4 +291,38 @@ tests:
           - exp_labels: {job: holdfast, instance: n1, severity: warning}
             exp_annotations:
               summary: 'n1 could not write 15 records of its audit'
-              runbook: docs/alerts.md#holdfastauditincomplete
+              runbook: docs/alerts/HoldfastAuditIncomplete.md
+
+  - name: a learner and one of three voters are down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '0x30'}
+      - {series: 'up{job="holdfast", instance="n4"}', values: '1 0x30'}
+      - {series: 'etcd_server_is_learner{job="holdfast", instance="n4"}', values: '1 stale'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: HoldfastNoQuorum}
+
+  - name: clients wait for a lock
+    interval: 1m
+    input_series:
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Lock", le="10"}', values: '0x60'}
+      - {series: 'grpc_server_handling_seconds_bucket{job="holdfast", instance="n1", grpc_type="unary", grpc_method="Lock", le="+Inf"}', values: '0+60x60'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: HoldfastCallsSlow}
+
+  - name: an etcd in the same Prometheus has no leader
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_has_leader{job="etcd", instance="n1"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: HoldfastNoLeader}
+
+  - name: a new member has not made its first backup yet
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast", instance="n1"}', values: '_x1600 0x100'}
+      - {series: 'process_start_time_seconds{job="holdfast", instance="n1"}', values: '_x1600 96000x100'}
+    alert_rule_test:
+      - {eval_time: 28h, alertname: HoldfastBackupOld}

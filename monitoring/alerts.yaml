@@ -1,15 +1,18 @@
-# Alerts for Prometheus, for members that are scraped by a job with "holdfast" in its name. docs/alerts.md says what each
-# means and what to do. Those with etcd's counterparts have its thresholds.
+# Alerts for Prometheus, for members that are scraped by a job with "holdfast" in its name. docs/alerts/ has a runbook
+# for each. Those with etcd's counterparts have its thresholds.
 groups:
   - name: holdfast
     rules:
       - alert: HoldfastNoQuorum
-        expr: sum by (job) (up{job=~".*holdfast.*"}) < floor(count by (job) (up{job=~".*holdfast.*"}) / 2) + 1
+        # Learners have no vote; one that is down is known by what it said last.
+        expr: >-
+          sum by (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1)
+          <= count by (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1) / 2
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: only {{ $value }} members answer, which is no majority: nothing can be written"
-          runbook: docs/alerts.md#holdfastnoquorum
+          runbook: docs/alerts/HoldfastNoQuorum.md
 
       - alert: HoldfastMemberDown
         expr: up{job=~".*holdfast.*"} == 0
@@ -17,90 +20,91 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has not answered for 5 minutes"
-          runbook: docs/alerts.md#holdfastmemberdown
+          runbook: docs/alerts/HoldfastMemberDown.md
 
       - alert: HoldfastNoLeader
-        expr: etcd_server_has_leader == 0
+        expr: etcd_server_has_leader{job=~".*holdfast.*"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
-          runbook: docs/alerts.md#holdfastnoleader
+          runbook: docs/alerts/HoldfastNoLeader.md
 
       - alert: HoldfastLeaderChanges
-        expr: max by (job) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4
+        expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*holdfast.*"}[15m])) >= 4
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has changed its leader {{ $value | humanize }} times in 15 minutes"
-          runbook: docs/alerts.md#holdfastleaderchanges
+          runbook: docs/alerts/HoldfastLeaderChanges.md
 
       - alert: HoldfastCallsFail
         expr: >-
-          100 * sum by (job, instance, grpc_method) (rate(grpc_server_handled_total{grpc_type="unary",
+          100 * sum by (job, instance, grpc_method) (rate(grpc_server_handled_total{job=~".*holdfast.*", grpc_type="unary",
           grpc_code=~"Unknown|Internal|Unavailable|DataLoss|DeadlineExceeded"}[5m]))
-          / sum by (job, instance, grpc_method) (rate(grpc_server_handled_total{grpc_type="unary"}[5m])) > 5
+          / sum by (job, instance, grpc_method) (rate(grpc_server_handled_total{job=~".*holdfast.*", grpc_type="unary"}[5m])) > 5
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value | humanize }} % of the {{ $labels.grpc_method }} calls fail at {{ $labels.instance }}"
-          runbook: docs/alerts.md#holdfastcallsfail
+          runbook: docs/alerts/HoldfastCallsFail.md
 
       - alert: HoldfastCallsSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, grpc_method, le) (rate(grpc_server_handling_seconds_bucket{
-          grpc_type="unary", grpc_method!~"Authenticate|Defragment|Hash|HashKV|Compact"}[5m]))) > 0.15
+          job=~".*holdfast.*", grpc_type="unary",
+          grpc_method!~"Lock|Campaign|Authenticate|UserAdd|UserChangePassword|MoveLeader|Defragment|Hash|HashKV|Compact"}[5m]))) > 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "1 in 100 {{ $labels.grpc_method }} calls takes more than {{ $value | humanize }} s at {{ $labels.instance }}"
-          runbook: docs/alerts.md#holdfastcallsslow
+          summary: "1 in 100 {{ $labels.grpc_method }} calls takes more than {{ $value | humanizeDuration }} at {{ $labels.instance }}"
+          runbook: docs/alerts/HoldfastCallsSlow.md
 
       - alert: HoldfastNetworkSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, To, le)
-          (rate(etcd_network_peer_round_trip_time_seconds_bucket[5m]))) > 0.15
+          (rate(etcd_network_peer_round_trip_time_seconds_bucket{job=~".*holdfast.*"}[5m]))) > 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} waits {{ $value | humanize }} s for answers of member {{ $labels.To }}"
-          runbook: docs/alerts.md#holdfastnetworkslow
+          summary: "{{ $labels.instance }} waits {{ $value | humanizeDuration }} for answers of member {{ $labels.To }}"
+          runbook: docs/alerts/HoldfastNetworkSlow.md
 
       - alert: HoldfastProposalsFail
-        expr: rate(etcd_server_proposals_failed_total[15m]) > 5
+        expr: rate(etcd_server_proposals_failed_total{job=~".*holdfast.*"}[15m]) > 5
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanize }} writes a second fail at {{ $labels.instance }}"
-          runbook: docs/alerts.md#holdfastproposalsfail
+          runbook: docs/alerts/HoldfastProposalsFail.md
 
       - alert: HoldfastDiskSlow
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le)
-          (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
+          (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*holdfast.*"}[5m]))) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "the disk of {{ $labels.instance }} takes {{ $value | humanize }} s to make a write durable"
-          runbook: docs/alerts.md#holdfastdiskslow
+          summary: "the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable"
+          runbook: docs/alerts/HoldfastDiskSlow.md
 
       - alert: HoldfastQuotaUsed
         expr: >-
-          etcd_mvcc_db_total_size_in_use_in_bytes / (etcd_server_quota_backend_bytes > 0) > 0.95
+          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*holdfast.*"} / (etcd_server_quota_backend_bytes{job=~".*holdfast.*"} > 0) > 0.95
         for: 10m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its quota: soon nothing can be put"
-          runbook: docs/alerts.md#holdfastquotaused
+          runbook: docs/alerts/HoldfastQuotaUsed.md
 
       - alert: HoldfastGrowsFast
         expr: >-
-          predict_linear(etcd_mvcc_db_total_size_in_use_in_bytes[4h], 4 * 3600) > (etcd_server_quota_backend_bytes > 0)
+          predict_linear(etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*holdfast.*"}[4h], 4 * 3600) > (etcd_server_quota_backend_bytes{job=~".*holdfast.*"} > 0)
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reaches its quota within 4 hours if it goes on growing so"
-          runbook: docs/alerts.md#holdfastgrowsfast
+          runbook: docs/alerts/HoldfastGrowsFast.md
 
       - alert: HoldfastDiskFull
         expr: holdfast_disk_free_bytes < 4 * holdfast_disk_watermark_bytes
@@ -108,48 +112,54 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of disk left"
-          runbook: docs/alerts.md#holdfastdiskfull
+          runbook: docs/alerts/HoldfastDiskFull.md
 
       - alert: HoldfastAlarm
-        expr: etcd_debugging_server_alarms > 0
+        expr: etcd_debugging_server_alarms{job=~".*holdfast.*"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm_type }}: requests are refused"
-          runbook: docs/alerts.md#holdfastalarm
+          runbook: docs/alerts/HoldfastAlarm.md
 
       - alert: HoldfastDamage
-        expr: increase(holdfast_damage_found_total[1h]) > 0 or increase(holdfast_hash_mismatches_total[1h]) > 0
+        # A member ends on damage and loses its counters; the files that it sets aside stay.
+        expr: >-
+          holdfast_damaged_files > 0
+          or increase(holdfast_damage_found_total[1h]) > 0 or increase(holdfast_hash_mismatches_total[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has met data that is not what was written"
-          runbook: docs/alerts.md#holdfastdamage
+          runbook: docs/alerts/HoldfastDamage.md
 
       - alert: HoldfastCertificateExpires
         expr: holdfast_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.instance }} for {{ $labels.port }} expires in {{ $value | humanizeDuration }}"
-          runbook: docs/alerts.md#holdfastcertificateexpires
+          runbook: docs/alerts/HoldfastCertificateExpires.md
 
       - alert: HoldfastBackupOld
-        expr: time() - holdfast_backup_last_success_timestamp_seconds > 26 * 3600
+        # Before the first backup the time is 0: the age then counts from the member's earliest known start.
+        expr: >-
+          time() - (holdfast_backup_last_success_timestamp_seconds > 0
+          or min_over_time(process_start_time_seconds[2d]) and holdfast_backup_last_success_timestamp_seconds) > 26 * 3600
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "the last backup of {{ $labels.instance }} is older than a day"
-          runbook: docs/alerts.md#holdfastbackupold
+          runbook: docs/alerts/HoldfastBackupOld.md
 
       - alert: HoldfastConnectionsRefused
         expr: increase(holdfast_connections_refused_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} turns clients away: it may open too few files"
-          runbook: docs/alerts.md#holdfastconnectionsrefused
+          runbook: docs/alerts/HoldfastConnectionsRefused.md
 
       - alert: HoldfastAuditIncomplete
         expr: increase(holdfast_audit_lost_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} could not write {{ $value | humanize }} records of its audit"
-          runbook: docs/alerts.md#holdfastauditincomplete
+          runbook: docs/alerts/HoldfastAuditIncomplete.md

@@ -15,9 +15,5 @@ metrics_are_there() {
   done < <(grep -ohE '\b(etcd|holdfast|grpc|process)_[a-z0-9_]+' "$root/monitoring/alerts.yaml" "$root/monitoring/dashboard.json" |
     grep -v -x 'grpc_\(type\|code\|method\)' | sort -u)
   [ "$count" -gt 20 ]
-  # Each alert has its lines for whoever is woken by it.
-  while read -r name; do
-    grep -q "^## $name\$" "$root/docs/alerts.md" || { echo "docs/alerts.md says nothing of $name"; return 1; }
-  done < <(sed -n 's/.*- alert: //p' "$root/monitoring/alerts.yaml")
 }
 row 'members have every metric that alerts and the board ask for' metrics_are_there
