@@ -12,6 +12,7 @@ import io.holdfast.harness.Flavor;
 import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.Ports;
 import io.holdfast.harness.Programs;
+import io.holdfast.harness.fault.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,8 @@ class PointInTimeIT {
 
   @Test
   void aDeletionIsUndoneFromABucket() throws Exception {
-    assumeTrue(Programs.available("rclone") && Programs.available("etcdctl"));
+    assumeTrue(Programs.find("rclone").isPresent() || Needs.skipped("rclone is not on the PATH"));
+    assumeTrue(Programs.available("etcdctl"));
     Path stored = Files.createDirectories(directory.resolve("s3/bucket")).resolve("team/store");
     Path credentials = credentials("wrong-secret");
     List<String> archive =

@@ -14,7 +14,12 @@ import io.holdfast.server.service.RecordedAudit;
 import io.holdfast.server.service.audit.AuditRecord;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,15 +118,17 @@ class AuditTest {
 
   @Test
   void whoeverExceedsAQuotaIsNoted() throws Exception {
-    // "t/" and "t/k" in base64.
+    // "t/", "t/k" and "t/a" in base64.
     String tenant = "{\"tenant\":{\"name\":\"t\",\"prefix\":\"dC8=\",\"owner\":\"t\",";
     String put = "{\"key\":\"dC9r\",\"value\":\"dg==\"}";
     doors.ask("/v3/auth/role/add", "{\"name\":\"t\"}", root);
+    doors.ask("/v3/kv/put", "{\"key\":\"dC9h\"}", root);
     doors.ask("/v3/holdfast/tenant/set", tenant + "\"keys\":1}}", root);
     int before = AUDIT.records().size();
     int puts = 0;
     while (refusals(before).isEmpty() && puts < 1_000) {
       doors.byGrpc(KVGrpc.getPutMethod(), put, root);
+      doors.byGrpc(KVGrpc.getDeleteRangeMethod(), put, root);
       puts++;
     }
     AuditRecord noted = refusals(before).get(0);
@@ -132,9 +139,12 @@ class AuditTest {
     doors.ask("/v3/holdfast/tenant/set", tenant + "\"requests_per_second\":1}}", root);
     int hurried = AUDIT.records().size();
     long start = System.nanoTime();
-    for (int asked = 0; asked < 50; asked++) {
-      doors.byGrpc(KVGrpc.getPutMethod(), put, root);
+    ExecutorService clients = Executors.newCachedThreadPool();
+    Callable<String> asking = () -> doors.byGrpc(KVGrpc.getPutMethod(), put, root);
+    for (Future<String> answer : clients.invokeAll(Collections.nCopies(50, asking))) {
+      answer.get();
     }
+    clients.shutdown();
     long seconds = (System.nanoTime() - start) / 1_000_000_000;
     assertTrue(!refusals(hurried).isEmpty(), "nothing was noted");
     assertTrue(refusals(hurried).size() <= seconds + 2, refusals(hurried)::toString);
