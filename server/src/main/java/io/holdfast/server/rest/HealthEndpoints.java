@@ -96,7 +96,7 @@ final class HealthEndpoints {
         .route(path)
         .handler(
             context -> {
-              if (context.request().method() == HttpMethod.GET) {
+              if (HttpMethod.GET.equals(context.request().method())) {
                 handler.accept(context.request());
               } else {
                 PlainText.methodNotAllowed(context.request(), "GET");

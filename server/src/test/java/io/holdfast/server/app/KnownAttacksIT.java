@@ -12,6 +12,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -188,7 +189,7 @@ class KnownAttacksIT {
   }
 
   private static Socket connect(int port) throws IOException {
-    Socket socket = new Socket("127.0.0.1", port);
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
@@ -309,7 +310,7 @@ class KnownAttacksIT {
   }
 
   private static RawHttp2 http2(int port) throws IOException {
-    return new RawHttp2(new InetSocketAddress("127.0.0.1", port));
+    return new RawHttp2(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
   /** A connection that the member keeps answers a ping. */

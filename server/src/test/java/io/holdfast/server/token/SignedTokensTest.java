@@ -67,7 +67,7 @@ class SignedTokensTest {
 
   @Test
   void tokensAreFormedAsEtcdForms() {
-    String[] parts = tokens.sign("alice", 12, NOW).split("\\.");
+    String[] parts = tokens.sign("alice", 12, NOW).split("\\.", -1);
     assertEquals(Map.of("typ", "JWT", "alg", "RS256"), json(parts[0]));
     assertEquals(
         Map.of("username", "alice", "revision", 12L, "exp", 1_800_000_300L), json(parts[1]));
@@ -131,7 +131,7 @@ class SignedTokensTest {
   void tokensWithoutASignatureAreRefused(String algorithm) {
     String head = base64("{\"alg\":\"" + algorithm + "\",\"typ\":\"JWT\"}");
     String body = base64(CLAIMS);
-    String signature = signed(CLAIMS).split("\\.")[2];
+    String signature = signed(CLAIMS).split("\\.", -1)[2];
     assertEquals(Optional.empty(), tokens.verify(head + "." + body + ".", NOW));
     assertEquals(Optional.empty(), tokens.verify(head + "." + body, NOW));
     assertEquals(Optional.empty(), tokens.verify(head + "." + body + "." + signature, NOW));
@@ -178,7 +178,7 @@ class SignedTokensTest {
 
   @Test
   void changedTokensAreRefused() {
-    String[] parts = tokens.sign("alice", 12, NOW).split("\\.");
+    String[] parts = tokens.sign("alice", 12, NOW).split("\\.", -1);
     String root = base64(CLAIMS);
     assertEquals(Optional.empty(), tokens.verify(parts[0] + "." + root + "." + parts[2], NOW));
     assertEquals(Optional.empty(), tokens.verify(parts[0] + "." + parts[1] + ".", NOW));

@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.holdfast.server.grpc.LiveMember;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ class VanishedReaderTest {
               .toCompletableFuture()
               .get(60, TimeUnit.SECONDS)
               .actualPort();
-      try (Socket socket = new Socket("127.0.0.1", port)) {
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
         socket
             .getOutputStream()
             .write(
