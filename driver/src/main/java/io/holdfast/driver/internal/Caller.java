@@ -111,12 +111,17 @@ final class Caller {
     if (settings.user().isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
+    CompletableFuture<Void> unlocked = new CompletableFuture<>();
+    CompletableFuture<Optional<String>> present;
     synchronized (this) {
       if (token == null || token.isCompletedExceptionally()) {
-        token = authenticate();
+        token = unlocked.thenCompose(nothing -> authenticate());
       }
-      return token;
+      present = token;
     }
+    // Sending takes the transport's lock, under which the transport calls forgetToken.
+    unlocked.complete(null);
+    return present;
   }
 
   private CompletableFuture<Optional<String>> authenticate() {
@@ -188,7 +193,7 @@ final class Caller {
 
   /** Forgets a token that the server refused, or the lack of one, unless it was renewed already. */
   synchronized void forgetToken(Optional<String> refused) {
-    if (token != null && refused.equals(token.getNow(null))) {
+    if (token != null && !token.isCompletedExceptionally() && refused.equals(token.getNow(null))) {
       token = null;
     }
   }
