@@ -120,7 +120,7 @@ final class Ledger implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
-    writers.forEach(CompletableFuture::join);
+    writers.forEach(writer -> writer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join());
     watch.close();
   }
 }
