@@ -154,7 +154,7 @@ public final class Duties implements AutoCloseable {
       this.duty = duty;
       this.member = member;
       this.periodNanos = duty.period().toNanos();
-      this.nextNanos = member.nanoTime() + periodNanos;
+      this.nextNanos = member.nanoTime() + duty.firstDelay().toNanos();
     }
 
     void runIfDue(long nowNanos) {

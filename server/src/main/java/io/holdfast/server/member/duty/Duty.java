@@ -11,8 +11,13 @@ public interface Duty {
   /** What it does, as figures and logs tell it. */
   String name();
 
-  /** The time between two turns; the first one comes after it. Rounded up to {@link #TICK}. */
+  /** The time between two turns. Rounded up to {@link #TICK}. */
   Duration period();
+
+  /** The time from the member's start to the first turn. */
+  default Duration firstDelay() {
+    return period();
+  }
 
   /** Whether only the leader does it. */
   default boolean leaderOnly() {

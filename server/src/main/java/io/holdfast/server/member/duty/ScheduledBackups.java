@@ -21,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 public final class ScheduledBackups implements Duty {
   private static final System.Logger LOGGER = System.getLogger(ScheduledBackups.class.getName());
 
+  /** What a member has after its start to catch up before a backup that is overdue. */
+  private static final long CATCH_UP_MILLIS = 60_000;
+
   private final MemberContext member;
   private final BackupSchedule schedule;
   private final Backups backups;
@@ -52,6 +55,19 @@ public final class ScheduledBackups implements Duty {
   @Override
   public Duration period() {
     return Duration.ofMillis(schedule.intervalMillis());
+  }
+
+  @Override
+  public Duration firstDelay() {
+    return firstDelay(
+        period(),
+        Duration.ofMillis(member.environment().wallMillis() - counters.lastSuccessMillis()));
+  }
+
+  /** Counted from the last backup: else a member that restarts often would never make one. */
+  static Duration firstDelay(Duration interval, Duration ageOfLast) {
+    long dueMillis = Math.max(interval.minus(ageOfLast).toMillis(), CATCH_UP_MILLIS);
+    return Duration.ofMillis(Math.min(dueMillis, interval.toMillis()));
   }
 
   public BackupCounters counters() {
