@@ -48,22 +48,28 @@ program_of() {
   esac
 }
 
+# start_member STORE SIZE FIRST_PORT NUMBER
+start_member() {
+  local store=$1 size=$2 port=$3 number=$4 i peers=""
+  local client="http://127.0.0.1:$((port + number))" peer="http://127.0.0.1:$((port + 100 + number))"
+  local -a program
+  for ((i = 0; i < size; i++)); do peers+="${peers:+,}m$i=http://127.0.0.1:$((port + 100 + i))"; done
+  program_of "$store"
+  "${program[@]}" --name "m$number" --data-dir "$work/$store-$size-$number" \
+    --listen-client-urls "$client" --advertise-client-urls "$client" \
+    --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" \
+    --initial-cluster "$peers" --quota-backend-bytes "$quota_bytes" >"$work/$store-$size-$number.log" 2>&1 &
+  running+=($!)
+}
+
 # start_cluster STORE SIZE FIRST_PORT: sets endpoints_STORE and pids_STORE
 start_cluster() {
-  local store=$1 size=$2 port=$3 i peers="" endpoints="" pids=""
+  local store=$1 size=$2 port=$3 i endpoints="" pids=""
   for ((i = 0; i < size; i++)); do
-    peers+="${peers:+,}m$i=http://127.0.0.1:$((port + 100 + i))"
     endpoints+="${endpoints:+,}127.0.0.1:$((port + i))"
   done
   for ((i = 0; i < size; i++)); do
-    local client="http://127.0.0.1:$((port + i))" peer="http://127.0.0.1:$((port + 100 + i))"
-    local -a program
-    program_of "$store"
-    "${program[@]}" --name "m$i" --data-dir "$work/$store-$size-$i" \
-      --listen-client-urls "$client" --advertise-client-urls "$client" \
-      --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" \
-      --initial-cluster "$peers" --quota-backend-bytes "$quota_bytes" >"$work/$store-$size-$i.log" 2>&1 &
-    running+=($!)
+    start_member "$store" "$size" "$port" "$i"
     pids+="${pids:+,}$!"
   done
   for ((i = 0; i < size; i++)); do await_health "$((port + i))" "$work/$store-$size-$i.log"; done
@@ -212,6 +218,32 @@ idle_memory() {
   stop_all
 }
 
+# rolling_restart STORE FIRST_PORT: 45 s of puts, in which each member is stopped and started, the leader last
+rolling_restart() {
+  local title="put, 3 members in a rolling restart, 16 clients" store=$1 port=$2 addresses=endpoints_$1 load number
+  [[ $title =~ $only ]] || return 0
+  rm -rf "$work/$store"-3-*
+  start_cluster "$store" 3 "$port"
+  lead_by_first 3 "$port"
+  "$root/holdfast" bench put --name "$store" --endpoints "${!addresses}" --clients 16 --conns 9 \
+    --windows 1 --seconds 45 --warm-up "$warm_up" >"$work/rolling.txt" 2>"$work/rolling.log" &
+  load=$!
+  running+=("$load")
+  sleep "$warm_up"
+  for number in 2 1 0; do
+    sleep 5
+    kill "${running[number]}"
+    wait "${running[number]}" || true
+    start_member "$store" 3 "$port" "$number"
+    await_health "$((port + number))" "$work/$store-3-$number.log"
+  done
+  kill -0 "$load" || { echo "the restarts of $store outlasted the load" >&2; exit 1; }
+  wait "$load"
+  printf '\n%s:\n' "$title"
+  tail -n +2 "$work/rolling.txt"
+  stop_all
+}
+
 start_before() {
   [ -z "$before" ] || start_cluster before "$1" "$2"
 }
@@ -266,3 +298,5 @@ compare_cold "put, 3 members just started, 1 client" put --clients 1 --conns 3
 compare_cold "put, 3 members just started, 64 clients" put --clients 64 --conns 9
 compare_cold "get, 3 members just started, 64 clients" get --clients 64 --conns 9
 idle_memory
+rolling_restart holdfast 24500
+rolling_restart etcd 24700
