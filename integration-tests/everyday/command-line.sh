@@ -357,6 +357,10 @@ flags_of_etcdctl() {
   ends 1 ctl watch k/b --rev 1 -- "${program[@]}" theirs
   ends 1 timeout 60 "$root/holdfast" watch k/b --rev 1 -- "${program[@]}" ours
   diff theirs ours
+  ends 1 timeout 60 "$root/holdfast" watch k/b --rev 1 -- /bin/false
+  "$root/holdfast" watch k/b --rev 1 -- true >range 2>&1 &
+  echo $! >>"$work/pids"
+  await 60 grep -q '^k/c$' range
   "$root/holdfast" watch --progress-notify -w simple -- -quiet >progress 2>&1 &
   echo $! >>"$work/pids"
   await 60 grep -q '^progress notify: 6$' progress

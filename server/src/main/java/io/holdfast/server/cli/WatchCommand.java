@@ -12,6 +12,8 @@ import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +46,8 @@ import picocli.CommandLine.Spec;
       "  holdfast watch greeting -- ./reload.sh   run a program for each change",
       "",
       "The program gets ETCD_WATCH_REVISION and, in quotes, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY",
-      "and ETCD_WATCH_VALUE. If it fails, the watch ends.",
+      "and ETCD_WATCH_VALUE. If it fails, the watch ends. A program without arguments needs its",
+      "path: any other single word behind -- is the end of the range.",
       "",
       "When a member goes away the watch goes on at another one, without a gap."
     })
@@ -79,13 +82,23 @@ public final class WatchCommand implements Callable<Integer> {
         Stack<String> words, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
       // The first word is on top.
       int dashes = words.lastIndexOf("--");
-      if (dashes > 0 && hasKey(words.subList(dashes + 1, words.size()), command)) {
+      if (isProgram(words.subList(0, Math.max(0, dashes)))
+          && hasKey(words.subList(dashes + 1, words.size()), command)) {
         List<String> behind = new ArrayList<>(words.subList(0, dashes));
         Collections.reverse(behind);
         ((WatchCommand) command.userObject()).program = Optional.of(new EventProgram(behind));
         words.subList(0, dashes + 1).clear();
       }
       return false;
+    }
+
+    /** A single word may also be the end of the range. */
+    private static boolean isProgram(List<String> behind) {
+      if (behind.size() != 1) {
+        return !behind.isEmpty();
+      }
+      Path file = Path.of(behind.get(0));
+      return file.getParent() != null && Files.isRegularFile(file) && Files.isExecutable(file);
     }
 
     private static boolean hasKey(List<String> reversed, CommandSpec command) {
