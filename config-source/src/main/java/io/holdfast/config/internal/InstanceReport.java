@@ -8,7 +8,8 @@ import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
-import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -139,11 +140,19 @@ public final class InstanceReport implements AutoCloseable {
 
   private String json(Running now) {
     String instance =
-        names.instance().orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
+        names.instance().orElseGet(() -> ProcessHandle.current().pid() + "@" + hostName());
     String prefixes =
         layers.stream().map(prefix -> quoted(prefix.asUtf8())).collect(Collectors.joining(","));
     return "{\"format\":1,\"instance\":%s,\"revision\":%s,\"since\":\"%s\",\"prefixes\":[%s]}"
         .formatted(quoted(instance), now.revision(), now.since(), prefixes);
+  }
+
+  private static String hostName() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException unresolved) {
+      return System.getenv().getOrDefault("HOSTNAME", "localhost");
+    }
   }
 
   private static String quoted(String text) {
