@@ -50,7 +50,10 @@ final class PeerServer {
 
   private static final int RESETS_PER_WINDOW_MAX = 10_000;
   private static final int RESET_WINDOW_SECONDS = 10;
-  private static final int GREETING_SECONDS_MAX = 10;
+
+  /** Longer than TLS may take, so that a stalled handshake is refused with its reason. */
+  private static final long GREETING_MILLIS_MAX = TlsNegotiator.HANDSHAKE_MILLIS_MAX + 3_000;
+
   private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
   private final PeerTransportConfig config;
@@ -103,7 +106,7 @@ final class PeerServer {
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .maxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS)
-            .handshakeTimeout(GREETING_SECONDS_MAX, TimeUnit.SECONDS)
+            .handshakeTimeout(GREETING_MILLIS_MAX, TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(KEEPALIVE_SECONDS_MIN, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .addStreamTracerFactory(counting())
