@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.api.authpb.Permission;
+import io.holdfast.api.etcdserverpb.Compare;
 import io.holdfast.api.etcdserverpb.DeleteRangeRequest;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.PutRequest;
@@ -54,6 +55,8 @@ class SameRightsTest {
   private enum Action {
     READ,
     PUT,
+    /** A put behind a comparison, which reads the key. */
+    PUT_IF_NEW,
     DELETE,
     LIST,
     WATCH,
@@ -77,8 +80,16 @@ class SameRightsTest {
           Map.entry("DELETE /api/v1/keys/{key}", Action.DELETE),
           Map.entry("GET /api/v1/history/{key}", Action.READ),
           Map.entry("HEAD /api/v1/history/{key}", Action.READ),
+          Map.entry("GET /api/v1/changes", Action.READ),
+          Map.entry("HEAD /api/v1/changes", Action.READ),
+          Map.entry("GET /api/v1/export", Action.LIST),
+          Map.entry("HEAD /api/v1/export", Action.LIST),
+          Map.entry("POST /api/v1/batch", Action.PUT_IF_NEW),
           Map.entry("GET /api/v1/watch", Action.WATCH),
           Map.entry("PATCH /api/v1/tree/{prefix}", Action.MERGE));
+
+  private static final Set<String> PATHS_WITHOUT_KEYS =
+      Set.of("/api/v1/openapi.json", "/api/v1/parse", "/api/v1/rights", "/api/v1/members");
 
   /**
    * @param end empty when the right is for one key alone
@@ -94,7 +105,7 @@ class SameRightsTest {
               "one",
               "",
               "one",
-              List.of(Action.READ, Action.PUT, Action.DELETE, Action.WATCH)),
+              List.of(Action.READ, Action.PUT, Action.PUT_IF_NEW, Action.DELETE, Action.WATCH)),
           new Right(Permission.Type.READ, "two", "", "two", List.of(Action.READ, Action.WATCH)),
           new Right(
               Permission.Type.WRITE, "three", "", "three", List.of(Action.PUT, Action.DELETE)),
@@ -165,13 +176,14 @@ class SameRightsTest {
   void noAddressIsLeftOut() throws Exception {
     JsonObject paths =
         new JsonObject(get(rootToken, "/api/v1/openapi.json").body()).getJsonObject("paths");
+    PATHS_WITHOUT_KEYS.forEach(paths::remove);
     Set<String> described = new TreeSet<>();
     for (String path : paths.fieldNames()) {
       for (String method : paths.getJsonObject(path).fieldNames()) {
         described.add(method.toUpperCase(Locale.ROOT) + " " + path);
       }
     }
-    described.removeIf(call -> call.startsWith("PARAMETERS ") || call.endsWith("/openapi.json"));
+    described.removeIf(call -> call.startsWith("PARAMETERS "));
     assertEquals(new TreeSet<>(ADDRESSES.keySet()), described);
   }
 
@@ -229,6 +241,13 @@ class SameRightsTest {
       switch (action) {
         case READ -> keys.range(RangeRequest.newBuilder().setKey(name).build());
         case PUT -> keys.put(PutRequest.newBuilder().setKey(name).build());
+        case PUT_IF_NEW ->
+            keys.txn(
+                TxnRequest.newBuilder()
+                    .addCompare(Compare.newBuilder().setKey(name).setVersion(0))
+                    .addSuccess(
+                        RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(name)))
+                    .build());
         case DELETE -> keys.deleteRange(DeleteRangeRequest.newBuilder().setKey(name).build());
         case LIST -> keys.range(RangeRequest.newBuilder().setKey(name).setRangeEnd(end).build());
         case WATCH -> {
@@ -275,6 +294,13 @@ class SameRightsTest {
     return switch (action) {
       case READ -> call(token, "POST", "/v3/kv/range", "{\"key\":" + name + "}");
       case PUT -> call(token, "POST", "/v3/kv/put", "{\"key\":" + name + "}");
+      case PUT_IF_NEW ->
+          call(
+              token,
+              "POST",
+              "/v3/kv/txn",
+              "{\"compare\":[{\"key\":%s}],\"success\":[{\"request_put\":{\"key\":%s}}]}"
+                  .formatted(name, name));
       case DELETE -> call(token, "POST", "/v3/kv/deleterange", "{\"key\":" + name + "}");
       case LIST ->
           call(token, "POST", "/v3/kv/range", "{\"key\":" + name + ",\"range_end\":" + end + "}");
@@ -305,6 +331,11 @@ class SameRightsTest {
         assertEquals(allowed, call(token, method, path, "{}", "Content-Type", "application/json"));
         yield allowed;
       }
+      case "POST" -> {
+        call(rootToken, "DELETE", "/api/v1/keys/" + key, "");
+        yield call(
+            token, method, path, "[{\"key\":\"" + key + "\",\"modRevision\":0,\"value\":\"x\"}]");
+      }
       case "PATCH" -> {
         int slash = key.lastIndexOf('/');
         yield call(
@@ -320,9 +351,9 @@ class SameRightsTest {
               token,
               method,
               switch (path) {
-                case "/api/v1/keys", "/api/v1/folders" -> path + "?prefix=" + key;
+                case "/api/v1/keys", "/api/v1/folders", "/api/v1/export" -> path + "?prefix=" + key;
                 case "/api/v1/search" -> path + "?text=x&prefix=" + key;
-                case "/api/v1/watch" -> path + "?key=" + key;
+                case "/api/v1/watch", "/api/v1/changes" -> path + "?key=" + key;
                 default -> path;
               },
               "");
