@@ -101,6 +101,7 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
             : Optional.of(KeyRange.of(Bytes.of(request.getKey()), Bytes.of(request.getRangeEnd()))),
         request.getUser(),
         request.getSinceMillis(),
+        request.getUntilMillis() == 0 ? Long.MAX_VALUE : request.getUntilMillis(),
         request.getRefusedOnly(),
         request.getSkip(),
         limit <= 0 ? RECORDS_MAX : Math.min(limit, RECORDS_MAX));

@@ -89,7 +89,12 @@ class SameRightsTest {
           Map.entry("PATCH /api/v1/tree/{prefix}", Action.MERGE));
 
   private static final Set<String> PATHS_WITHOUT_KEYS =
-      Set.of("/api/v1/openapi.json", "/api/v1/parse", "/api/v1/rights", "/api/v1/members");
+      Set.of(
+          "/api/v1/openapi.json",
+          "/api/v1/audit",
+          "/api/v1/parse",
+          "/api/v1/rights",
+          "/api/v1/members");
 
   /**
    * @param end empty when the right is for one key alone

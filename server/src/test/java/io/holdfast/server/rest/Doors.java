@@ -15,6 +15,7 @@ import io.grpc.stub.MetadataUtils;
 import io.holdfast.server.grpc.LiveMember;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -116,12 +117,17 @@ final class Doors {
 
   /** By the API for people, which says it by the status of HTTP. */
   String byAddress(String method, String path, String body, String token) throws Exception {
-    int status = http.status(method, path, body, headers(token));
+    List<String> headers = new ArrayList<>(List.of(headers(token)));
+    if (method.equals("PATCH")) {
+      headers.addAll(List.of("Content-Type", "application/merge-patch+json"));
+    }
+    int status = http.status(method, path, body, headers.toArray(String[]::new));
     return switch (status) {
       case 401 -> SIGN_IN;
       case 403 -> NO;
       default -> {
-        if (status >= 400 && status != 404) {
+        // Whoever is told that there is no such key, or no audit, was let in.
+        if (status >= 400 && status != 404 && status != 409) {
           throw new AssertionError(method + " " + path + " is answered " + status);
         }
         yield YES;

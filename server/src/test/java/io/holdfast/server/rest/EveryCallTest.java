@@ -17,10 +17,12 @@ import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.api.v3lockpb.LockGrpc;
 import io.holdfast.server.grpc.LiveMember;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -100,6 +102,25 @@ class EveryCallTest {
     methods().forEach(method -> without.add(method.getFullMethodName()));
     GatewayRoutes.all().values().forEach(method -> without.remove(method.getFullMethodName()));
     assertEquals(Set.of("etcdserverpb.KV/RangeStream"), without, "etcd has no path for it either");
+  }
+
+  /** HEAD is answered as GET is, and the description to everybody. */
+  @Test
+  void noAddressIsForgotten() throws Exception {
+    JsonObject paths = doors.get("/api/v1/openapi.json", "").getJsonObject("paths");
+    Set<String> rows = requests.ofApiForPeople().keySet();
+    Set<String> without = new TreeSet<>();
+    for (String path : paths.fieldNames()) {
+      for (String method : paths.getJsonObject(path).fieldNames()) {
+        String call = method.toUpperCase(Locale.ROOT) + " " + path;
+        String row = "`" + call.replaceAll("\\{.*}", ".+") + "(\\?.*)?`";
+        if (!Set.of("head", "parameters").contains(method)
+            && rows.stream().noneMatch(known -> known.matches(row))) {
+          without.add(call);
+        }
+      }
+    }
+    assertEquals(Set.of("GET /api/v1/openapi.json"), without);
   }
 
   private static Stream<MethodDescriptor<?, ?>> methods() {

@@ -256,6 +256,7 @@ final class SampleRequests {
             "GET /api/v1/changes?prefix=own/",
             "GET /api/v1/export?prefix=own/",
             "POST /api/v1/parse",
+            "GET /api/v1/audit?prefix=own/",
             "GET /api/v1/rights",
             "GET /api/v1/members",
             "GET /api/v1/watch?key=own/key")) {
@@ -266,6 +267,9 @@ final class SampleRequests {
     String batch = "[{\"key\":\"own/absent\",\"modRevision\":0,\"deleted\":true}]";
     questions.put(
         "`POST /api/v1/batch`", token -> doors.byAddress("POST", "/api/v1/batch", batch, token));
+    questions.put(
+        "`PATCH /api/v1/tree/own`",
+        token -> doors.byAddress("PATCH", "/api/v1/tree/own", "{\"merged\":1}", token));
     return questions;
   }
 

@@ -72,6 +72,7 @@ final class AuditSearch {
 
   private boolean matches(AuditRecord record) {
     return record.origin().timeMillis() >= query.sinceMillis()
+        && record.origin().timeMillis() <= query.untilMillis()
         && (query.user().isEmpty() || query.user().equals(record.user()))
         && (!query.refusedOnly() || !record.refusal().isEmpty())
         && (query.keys().isEmpty() || touches(record, query.keys().get()));

@@ -3,7 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Tenant;
 import io.holdfast.driver.admin.TenantQuotas;
-import io.holdfast.server.cli.Quantity;
+import io.holdfast.server.input.Quantity;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

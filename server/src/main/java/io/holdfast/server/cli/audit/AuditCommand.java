@@ -11,17 +11,16 @@ import io.holdfast.api.holdfastpb.AuditReadRequest;
 import io.holdfast.api.holdfastpb.AuditReadResponse;
 import io.holdfast.api.holdfastpb.AuditRecord;
 import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.Quantity;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.Channels;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.Endpoint;
+import io.holdfast.server.input.Quantity;
 import io.holdfast.server.mvcc.KeyRange;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,7 +77,8 @@ public final class AuditCommand implements Callable<Integer> {
       names = "--since",
       paramLabel = "time",
       defaultValue = "24h",
-      description = "How far back: 30m, 1h, 7d (default: ${DEFAULT-VALUE}).")
+      description =
+          "How far back: 30m, 1h, 7d, or 2026-03-01T12:00:00Z (default: ${DEFAULT-VALUE}).")
   private String since;
 
   @Option(names = "--refused", description = "Only what was refused.")
@@ -126,7 +126,7 @@ public final class AuditCommand implements Callable<Integer> {
   private AuditReadRequest request() {
     AuditReadRequest.Builder request =
         AuditReadRequest.newBuilder()
-            .setSinceMillis(Instant.now().minus(span(since)).toEpochMilli())
+            .setSinceMillis(beginning().toEpochMilli())
             .setRefusedOnly(refused)
             .setLimit(PAGE);
     if (by != null) {
@@ -144,9 +144,9 @@ public final class AuditCommand implements Callable<Integer> {
     return request.build();
   }
 
-  private Duration span(String text) {
+  private Instant beginning() {
     try {
-      return Quantity.time(text);
+      return Quantity.moment(since, Instant.now());
     } catch (IllegalArgumentException none) {
       throw new ParameterException(spec.commandLine(), "--since: " + none.getMessage());
     }

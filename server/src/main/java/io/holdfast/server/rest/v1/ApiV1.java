@@ -132,6 +132,8 @@ public final class ApiV1 {
           serve(exchange, ExportResource.ALLOW, () -> new ExportResource(exchange).handle());
       case "/parse" ->
           serve(exchange, ParseResource.ALLOW, () -> new ParseResource(exchange).handle());
+      case "/audit" ->
+          serve(exchange, AuditResource.ALLOW, () -> new AuditResource(exchange).handle());
       case "/rights" ->
           serve(
               exchange,

@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param keys only what touched one of these
  * @param user only what this user did; empty for everybody
  * @param sinceMillis from this wall-clock time on
+ * @param untilMillis up to and with this one
  * @param refusedOnly leave out what was done
  * @param skip how many of those to leave out at the beginning
  * @param limit how many there may be
@@ -17,6 +18,7 @@ public record AuditQuery(
     Optional<KeyRange> keys,
     String user,
     long sinceMillis,
+    long untilMillis,
     boolean refusedOnly,
     long skip,
     int limit) {}

@@ -107,11 +107,14 @@ class AuditLogTest {
       assertEquals(11, count(log, Optional.empty(), "", BEGIN_MILLIS + 41));
       assertEquals(0, count(log, Optional.of(key("other")), "", 0));
 
-      AuditPage first = log.read(new AuditQuery(Optional.empty(), "", 0, false, 0, 30));
-      AuditPage second = log.read(new AuditQuery(Optional.empty(), "", 0, false, 30, 30));
+      AuditPage first =
+          log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, 0, 30));
+      AuditPage second =
+          log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, 30, 30));
       assertTrue(first.more() && !second.more());
       assertEquals(31, second.records().get(0).index());
-      AuditPage refused = log.read(new AuditQuery(Optional.empty(), "", 0, true, 0, 30));
+      AuditPage refused =
+          log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, true, 0, 30));
       assertEquals(List.of("ben"), refused.records().stream().map(AuditRecord::user).toList());
     }
   }
@@ -133,7 +136,9 @@ class AuditLogTest {
   }
 
   private static int count(AuditLog log, Optional<KeyRange> keys, String user, long sinceMillis) {
-    return log.read(new AuditQuery(keys, user, sinceMillis, false, 0, 1_000)).records().size();
+    return log.read(new AuditQuery(keys, user, sinceMillis, Long.MAX_VALUE, false, 0, 1_000))
+        .records()
+        .size();
   }
 
   private static AuditRecord refusal(String user, KeyRange asked) {

@@ -29,7 +29,7 @@ class OpenApiTest {
       JsonObject description = http.json("/api/v1/openapi.json");
       assertEquals("3.1.0", description.getString("openapi"));
       JsonObject paths = description.getJsonObject("paths");
-      assertEquals(14, paths.size());
+      assertEquals(15, paths.size());
       for (String path : paths.fieldNames()) {
         String address = path.replaceAll("\\{.*}", "some/key");
         Set<String> described = new TreeSet<>();

@@ -1,7 +1,9 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.input;
 
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,6 +11,7 @@ import java.util.regex.Pattern;
 /** Times and sizes as people write them. */
 public final class Quantity {
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})([kmgt]?)(i?b)?");
+  private static final Pattern DATE = Pattern.compile("[0-9]{4}-");
   private static final String UNITS = "kmgt";
 
   private Quantity() {}
@@ -29,6 +32,29 @@ public final class Quantity {
       // Told below, as for a time before now.
     }
     throw new IllegalArgumentException(text + " is no time; write 30m, 1h or 7d");
+  }
+
+  /**
+   * Reads a moment: a {@link #time} before now, or a date and time with its offset, such as {@code
+   * 2026-03-01T12:00:00Z}. What lies before 1970 counts as its beginning.
+   *
+   * @throws IllegalArgumentException for anything else, with what to write
+   */
+  public static Instant moment(String text, Instant now) {
+    try {
+      Instant moment =
+          DATE.matcher(text).lookingAt()
+              ? OffsetDateTime.parse(text).toInstant()
+              : before(now, time(text));
+      return moment.isBefore(Instant.EPOCH) ? Instant.EPOCH : moment;
+    } catch (DateTimeException | IllegalArgumentException none) {
+      throw new IllegalArgumentException(
+          text + " is no time; write 30m, 1h, 7d or 2026-03-01T12:00:00Z", none);
+    }
+  }
+
+  private static Instant before(Instant now, Duration span) {
+    return span.getSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(span);
   }
 
   /**

@@ -1,9 +1,10 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.input;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,5 +44,23 @@ class QuantityTest {
   @ValueSource(strings = {"", "d", "yesterday", "-1h", "10"})
   void refusesWhatIsNoTime(String text) {
     assertThrows(IllegalArgumentException.class, () -> Quantity.time(text));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1h, 2026-03-01T11:00:00Z",
+    "2026-02-01T12:00:00+01:00, 2026-02-01T11:00:00Z",
+    "2026-02-01t12:00z, 2026-02-01T12:00:00Z",
+    "99999999999999d, 1970-01-01T00:00:00Z",
+    "0001-01-01T00:00:00Z, 1970-01-01T00:00:00Z"
+  })
+  void readsMoments(String text, Instant moment) {
+    assertEquals(moment, Quantity.moment(text, Instant.parse("2026-03-01T12:00:00Z")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "yesterday", "2026-02-30T00:00:00Z", "2026-02-01T12:00:00"})
+  void refusesWhatIsNoMoment(String text) {
+    assertThrows(IllegalArgumentException.class, () -> Quantity.moment(text, Instant.EPOCH));
   }
 }
