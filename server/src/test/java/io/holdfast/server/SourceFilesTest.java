@@ -3,14 +3,27 @@ package io.holdfast.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.LineMap;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreePathScanner;
+import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,39 +35,95 @@ import org.junit.jupiter.api.Test;
 class SourceFilesTest {
   private static final int LINES_MAX = 700;
   private static final int FILES_MAX = 40;
+  private static final Pattern THREADS = Pattern.compile("(?i)thread|loop|timer");
+  private static final int METHOD_LINES_MAX = 70;
+  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+  private static final Path SERVER = ROOT.resolve("server");
+  private static final List<Path> SOURCES =
+      Stream.of(
+              "server",
+              "driver",
+              "driver-cdi",
+              "jdbc",
+              "config-source",
+              "testing",
+              "quarkus/deployment")
+          .flatMap(module -> sourcesBelow(ROOT.resolve(module).resolve("src/main/java")))
+          .toList();
 
   @Test
-  void noSourceFileIsTooLongToRead() throws IOException {
-    Path root = Path.of("").toAbsolutePath().getParent();
-    List<String> tooLong;
-    try (Stream<Path> files =
-        Stream.of("server", "driver", "config-source")
-            .map(module -> root.resolve(module).resolve("src/main/java"))
-            .flatMap(SourceFilesTest::sourcesBelow)) {
-      List<Path> sources = files.toList();
-      assertTrue(sources.size() > 100, "found only " + sources.size() + " below " + root);
-      tooLong =
-          sources.stream()
-              .filter(file -> lines(file) > LINES_MAX)
-              .map(file -> root.relativize(file) + " has " + lines(file) + " lines")
-              .toList();
-    }
+  void noSourceFileIsTooLongToRead() {
+    assertTrue(SOURCES.size() > 100, "found only " + SOURCES.size() + " below " + ROOT);
+    List<String> tooLong =
+        SOURCES.stream()
+            .filter(file -> lines(file) > LINES_MAX)
+            .map(file -> ROOT.relativize(file) + " has " + lines(file) + " lines")
+            .toList();
     assertEquals(List.of(), tooLong, "split by responsibility");
   }
 
   @Test
   void noPackageIsCrowded() {
-    Path root = Path.of("").toAbsolutePath().getParent();
-    Map<Path, Long> packages;
-    try (Stream<Path> files =
-        Stream.of("server", "driver", "driver-cdi", "jdbc", "config-source", "testing")
-            .map(module -> root.resolve(module).resolve("src/main/java"))
-            .flatMap(SourceFilesTest::sourcesBelow)) {
-      packages = files.collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-    }
-    assertTrue(packages.size() > 50, "found only " + packages.size() + " below " + root);
+    Map<Path, Long> packages =
+        SOURCES.stream().collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+    assertTrue(packages.size() > 50, "found only " + packages.size() + " below " + ROOT);
     packages.values().removeIf(count -> count <= FILES_MAX);
     assertEquals(Map.of(), packages, "split by what a reader looks for");
+  }
+
+  @Test
+  void everyPackageHasAnOverviewAndThoseOfTheServerNameTheirThreads() throws IOException {
+    List<Path> lacking = new ArrayList<>();
+    for (Path folder : SOURCES.stream().map(Path::getParent).distinct().toList()) {
+      Path overview = folder.resolve("package-info.java");
+      if (!Files.exists(overview)
+          || (folder.startsWith(SERVER) && !THREADS.matcher(Files.readString(overview)).find())) {
+        lacking.add(ROOT.relativize(overview));
+      }
+    }
+    assertEquals(List.of(), lacking, "say what is inside, and which threads come there");
+  }
+
+  @Test
+  void aLongMethodSaysWhy() throws IOException {
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    List<String> tooLong = new ArrayList<>();
+    try (StandardJavaFileManager files =
+        compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
+      JavacTask task =
+          (JavacTask)
+              compiler.getTask(
+                  null, files, null, null, null, files.getJavaFileObjectsFromPaths(SOURCES));
+      for (CompilationUnitTree unit : task.parse()) {
+        new LongMethods(Trees.instance(task)).scan(unit, tooLong);
+      }
+    }
+    assertEquals(List.of(), tooLong, "split it, or say \"Long because\" in its Javadoc");
+  }
+
+  private static final class LongMethods extends TreePathScanner<Void, List<String>> {
+    private final Trees trees;
+
+    LongMethods(Trees trees) {
+      this.trees = trees;
+    }
+
+    @Override
+    public Void visitMethod(MethodTree method, List<String> found) {
+      CompilationUnitTree unit = getCurrentPath().getCompilationUnit();
+      SourcePositions positions = trees.getSourcePositions();
+      LineMap lines = unit.getLineMap();
+      if (method.getBody() != null) {
+        long first = lines.getLineNumber(positions.getStartPosition(unit, method.getBody()));
+        long last = lines.getLineNumber(positions.getEndPosition(unit, method.getBody()));
+        String comment = trees.getDocComment(getCurrentPath());
+        if (last - first >= METHOD_LINES_MAX
+            && (comment == null || !comment.contains("Long because"))) {
+          found.add(unit.getSourceFile().getName() + ":" + first);
+        }
+      }
+      return super.visitMethod(method, found);
+    }
   }
 
   private static Stream<Path> sourcesBelow(Path directory) {

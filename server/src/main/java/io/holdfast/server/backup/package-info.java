@@ -6,5 +6,8 @@
  * The form of the end is what {@code etcdctl snapshot save} insists on. Whatever byte of it
  * changes, reading it ends with an error that names the part: header, a record by its number,
  * footer, padding or SHA-256.
+ *
+ * <p>Each reader and writer belongs to one thread, and blocks on the disk: never use one on the
+ * loop or an event loop.
  */
 package io.holdfast.server.backup;

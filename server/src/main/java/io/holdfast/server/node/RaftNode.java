@@ -95,9 +95,15 @@ public final class RaftNode implements TransportListener {
    *     the loop thread, or at once where {@link #readsLocally} holds
    */
   public CompletionStage<Long> readIndex() {
-    if (driver.readsLocally()) {
-      return CompletableFuture.completedStage(driver.status().appliedIndex());
-    }
+    return driver.readsLocally()
+        ? CompletableFuture.completedStage(driver.status().appliedIndex())
+        : confirmedIndex();
+  }
+
+  /**
+   * As {@link #readIndex}, for callers that have found that {@link #readsLocally} does not hold.
+   */
+  public CompletionStage<Long> confirmedIndex() {
     ReadQueue.PendingRead read =
         new ReadQueue.PendingRead(ports.clock().nanoTime() + options.readTimeoutNanos());
     if (backlog.reads.put(read)) {

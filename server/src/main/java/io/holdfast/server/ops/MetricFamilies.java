@@ -186,8 +186,6 @@ final class MetricFamilies {
     List<Sample> sent = new ArrayList<>();
     List<Sample> received = new ArrayList<>();
     List<Sample> failures = new ArrayList<>();
-    List<Sample> trips = new ArrayList<>();
-    String tripName = "etcd_network_peer_round_trip_time_seconds";
     for (PeerCounters peer : peers) {
       List<String> id = List.of(Long.toHexString(peer.memberId()));
       List<String> both = List.of(Long.toHexString(memberId), id.get(0));
@@ -206,15 +204,6 @@ final class MetricFamilies {
           new Sample("etcd_network_peer_received_bytes_total", FROM, id, peer.receivedBytes()));
       failures.add(
           new Sample("etcd_network_peer_sent_failures_total", TO, id, peer.sendFailures()));
-      long[] counts = peer.roundTripCounts();
-      for (int i = 0; i < counts.length; i++) {
-        String le = le(peer.roundTripBoundsSeconds()[i]);
-        trips.add(
-            new Sample(
-                tripName + "_bucket", List.of("To", "le"), List.of(id.get(0), le), counts[i]));
-      }
-      trips.add(new Sample(tripName + "_count", TO, id, counts[counts.length - 1]));
-      trips.add(new Sample(tripName + "_sum", TO, id, peer.roundTripSumSeconds()));
     }
     families.add(
         new MetricFamilySamples(
@@ -252,6 +241,24 @@ final class MetricFamilies {
             Collector.Type.COUNTER,
             "Messages to peers that could not be sent.",
             failures));
+    roundTrips(peers);
+  }
+
+  private void roundTrips(List<PeerCounters> peers) {
+    List<Sample> trips = new ArrayList<>();
+    String tripName = "etcd_network_peer_round_trip_time_seconds";
+    for (PeerCounters peer : peers) {
+      List<String> id = List.of(Long.toHexString(peer.memberId()));
+      long[] counts = peer.roundTripCounts();
+      for (int i = 0; i < counts.length; i++) {
+        String le = le(peer.roundTripBoundsSeconds()[i]);
+        trips.add(
+            new Sample(
+                tripName + "_bucket", List.of("To", "le"), List.of(id.get(0), le), counts[i]));
+      }
+      trips.add(new Sample(tripName + "_count", TO, id, counts[counts.length - 1]));
+      trips.add(new Sample(tripName + "_sum", TO, id, peer.roundTripSumSeconds()));
+    }
     families.add(
         new MetricFamilySamples(
             tripName, Collector.Type.HISTOGRAM, "From a question to a peer to its answer.", trips));

@@ -16,5 +16,7 @@
  * <p>What differs from one moment and member to the next stands at the end, and the history, which
  * only ever grows, stands first. So the streams of two moments, even of two members, begin with the
  * same bytes: an interrupted transfer goes on where it stopped, whoever sends the rest.
+ *
+ * <p>Each reader and writer belongs to one thread, and blocks on the disk.
  */
 package io.holdfast.server.snapshot;

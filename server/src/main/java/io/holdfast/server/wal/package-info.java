@@ -32,5 +32,10 @@
  *   <li>anything else that does not check out is damage to something that may have been
  *       acknowledged: the log is refused, unchanged, naming the file and the position.
  * </ul>
+ *
+ * <h2>Threads</h2>
+ *
+ * One thread at a time writes and syncs, and must not be interrupted. A thread of its own fills the
+ * next segment.
  */
 package io.holdfast.server.wal;

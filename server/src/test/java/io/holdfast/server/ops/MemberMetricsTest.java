@@ -37,6 +37,7 @@ class MemberMetricsTest {
   private final ObservedMember member = new ObservedMember();
   private final MemberMetrics metrics = new MemberMetrics(member);
 
+  /** Long because it is a table: every figure of a member, and the line that it becomes. */
   @Test
   void namesAndValuesAreThoseThatDashboardsRead() throws IOException {
     member.observe(

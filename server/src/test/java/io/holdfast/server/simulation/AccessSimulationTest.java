@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * AccessSimulationTest}.
  */
 @Tag("simulation")
+@Tag("once")
 class AccessSimulationTest {
   private static final int SEEDS = 1_000;
   private static final int SEEDS_OF_A_BUILD = 8;

@@ -1,6 +1,9 @@
 /**
  * The rehearsal: a small cluster under all sorts of load, for half a minute, in which the JVM that
- * records learns what a member does. What it learnt (classes, profiles of the hot methods) lets
- * later members start faster and reach their full speed sooner.
+ * records learns what a member does. The classes that it has loaded and linked let later members
+ * start faster.
+ *
+ * <p>The main thread starts the members as processes and runs the loads; a shutdown hook ends the
+ * members.
  */
 package io.holdfast.server.cli.rehearsal;

@@ -54,7 +54,7 @@ public final class ReadPath {
     } else {
       member
           .node()
-          .readIndex()
+          .confirmedIndex()
           .whenComplete(
               (index, failure) -> {
                 if (failure == null) {
