@@ -1,5 +1,8 @@
 package io.holdfast.config;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -11,22 +14,48 @@ import java.util.function.Consumer;
 final class ChangeTeller {
   private static final System.Logger LOG = System.getLogger(ChangeTeller.class.getName());
 
-  private Optional<Consumer<ConfigChanged>> application = Optional.empty();
+  /**
+   * A change on its way.
+   *
+   * @param snapshots what it has led to, in each store that took part
+   * @param changesNames whether a property has come or gone, and not only values changed
+   * @param arrivedNanos when its first part came
+   */
+  record Change(
+      ConfigChanged event,
+      Map<LiveStore, ConfigSnapshot> snapshots,
+      boolean changesNames,
+      long arrivedNanos) {
+    Change and(Change later) {
+      Map<LiveStore, ConfigSnapshot> all = new HashMap<>(snapshots);
+      all.putAll(later.snapshots);
+      return new Change(
+          event.and(later.event), all, changesNames || later.changesNames, arrivedNanos);
+    }
+  }
+
+  private final String threadName;
+  private Optional<Consumer<Change>> application = Optional.empty();
 
   /** Runtimes find an application's Config by it. */
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-  private Optional<ConfigChanged> untold = Optional.empty();
+  private Optional<Change> untold = Optional.empty();
+  private Optional<Change> beingTold = Optional.empty();
   private boolean telling;
 
+  ChangeTeller(String threadName) {
+    this.threadName = threadName;
+  }
+
   /** Has the application told, also of what has come so far. */
-  synchronized void begin(Consumer<ConfigChanged> observer) {
+  synchronized void begin(Consumer<Change> observer) {
     application = Optional.of(observer);
     tellIfThereIsSomething();
   }
 
   /** Has a change told as soon as the one before has been. */
-  synchronized void accept(ConfigChanged changed) {
+  synchronized void accept(Change changed) {
     untold = Optional.of(untold.map(earlier -> earlier.and(changed)).orElse(changed));
     tellIfThereIsSomething();
   }
@@ -36,19 +65,27 @@ final class ChangeTeller {
     return !telling;
   }
 
+  /** For how long the oldest change has waited that is not told to its end. */
+  synchronized Duration lag() {
+    return beingTold
+        .or(() -> untold)
+        .map(oldest -> Duration.ofNanos(System.nanoTime() - oldest.arrivedNanos()))
+        .orElse(Duration.ZERO);
+  }
+
   private void tellIfThereIsSomething() {
     if (!telling && application.isPresent() && untold.isPresent()) {
       telling = true;
-      Consumer<ConfigChanged> observer = application.get();
-      Thread thread = new Thread(() -> tell(observer), "holdfast-config-changed");
+      Consumer<Change> observer = application.get();
+      Thread thread = new Thread(() -> tell(observer), threadName);
       thread.setDaemon(true);
       thread.setContextClassLoader(loader);
       thread.start();
     }
   }
 
-  private void tell(Consumer<ConfigChanged> observer) {
-    for (Optional<ConfigChanged> next = next(); next.isPresent(); next = next()) {
+  private void tell(Consumer<Change> observer) {
+    for (Optional<Change> next = next(); next.isPresent(); next = next()) {
       try {
         observer.accept(next.get());
       } catch (RuntimeException | Error ofAnObserver) {
@@ -60,10 +97,10 @@ final class ChangeTeller {
     }
   }
 
-  private synchronized Optional<ConfigChanged> next() {
-    Optional<ConfigChanged> next = untold;
+  private synchronized Optional<Change> next() {
+    beingTold = untold;
     untold = Optional.empty();
-    telling = next.isPresent();
-    return next;
+    telling = beingTold.isPresent();
+    return beingTold;
   }
 }

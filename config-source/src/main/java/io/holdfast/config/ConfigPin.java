@@ -41,6 +41,13 @@ public final class ConfigPin implements AutoCloseable {
     return pin;
   }
 
+  /** Holds a thread that has no pin yet at these snapshots. */
+  static ConfigPin at(Map<LiveStore, ConfigSnapshot> snapshots) {
+    ConfigPin pin = take();
+    pin.snapshots.putAll(snapshots);
+    return pin;
+  }
+
   @Override
   public void close() {
     if (CURRENT.get() == this) {

@@ -35,6 +35,11 @@ enum ConfigSetting {
       "config/",
       "What every key begins with; a `/` is added at its end if it has none. Empty: keys begin with"
           + " the application's name, `shop/greeting`."),
+  /** Whether documents are taken apart. */
+  DOCUMENTS(
+      "holdfast.config.documents",
+      "true",
+      "`false` leaves [a document](#documents) one property: its entries become none."),
   /** What to do without a store. */
   ON_ABSENT(
       "holdfast.config.on-absent",

@@ -1,7 +1,12 @@
 package io.holdfast.config;
 
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -20,15 +25,26 @@ public final class ConfigWatch implements AutoCloseable {
 
   private final List<HoldfastConfigSource> sources;
   private final Runnable renewNames;
-  private final ChangeTeller teller = new ChangeTeller();
+  private final ChangeTeller teller = new ChangeTeller("holdfast-config-changed");
+
+  /** What comes after {@link #teller} for a follower. */
+  private final ChangeTeller observers = new ChangeTeller("holdfast-config-observers");
+
+  /** What is saved as soon as a follower has nothing against it. */
+  private final Map<LiveStore, ConfigSnapshot> unsaved = new ConcurrentHashMap<>();
 
   private ConfigWatch(Config config) {
     sources = HoldfastConfigSource.among(config);
     renewNames =
         HoldfastConfigSourceProvider.hasSmallRye() ? () -> RememberedNames.renew(config) : () -> {};
-    sources.forEach(source -> source.addListener(teller));
+    for (HoldfastConfigSource source : sources) {
+      source.store().given().ifPresent(snapshot -> unsaved.put(source.store(), snapshot));
+      source.addListener(this);
+    }
     // What has changed before somebody listened.
-    renewNames.run();
+    if (sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {
+      renewNames.run();
+    }
   }
 
   /** Tells of what stores change in this Config, from now until the watch is closed. */
@@ -45,14 +61,76 @@ public final class ConfigWatch implements AutoCloseable {
 
   /** Tells the observer of everything that has been noted, and of what comes. */
   public void tell(Consumer<ConfigChanged> observer) {
+    unsaved.clear();
     teller.begin(
-        changed -> {
-          // Renewing them takes as long as there are names, in all sources.
-          if (changed.changes().values().stream().anyMatch(PropertyChange::changesNames)) {
-            renewNames.run();
-          }
-          observer.accept(changed);
+        change -> {
+          renewNamesFor(change);
+          observer.accept(change.event());
         });
+  }
+
+  /**
+   * In place of {@link #tell}, for an application that has started and keeps objects which are made
+   * of its configuration: each change is first taken over, and then told.
+   *
+   * @param takeOver sees the revision of the change and no other, and answers whether all values
+   *     can be used: from now on only such are kept in the file of saved values
+   * @param observer runs on another thread, and holds up nothing that is to be taken over
+   */
+  public void follow(Predicate<ConfigChanged> takeOver, Consumer<ConfigChanged> observer) {
+    sources.forEach(source -> source.store().saver().ifPresent(ValueSaver::leaveToFollower));
+    save();
+    observers.begin(change -> observer.accept(change.event()));
+    teller.begin(
+        change -> {
+          unsaved.putAll(change.snapshots());
+          try (ConfigPin pin = ConfigPin.at(change.snapshots())) {
+            renewNamesFor(change);
+            if (takeOver.test(change.event())) {
+              save();
+            }
+          } finally {
+            observers.accept(change);
+          }
+        });
+  }
+
+  private void save() {
+    unsaved.forEach((store, snapshot) -> store.saver().ifPresent(file -> file.save(snapshot)));
+    unsaved.clear();
+  }
+
+  /** Renewing them takes as long as there are names, in all sources. */
+  private void renewNamesFor(ChangeTeller.Change change) {
+    if (change.changesNames()) {
+      renewNames.run();
+    }
+  }
+
+  /**
+   * How long ago the values in force were last known to be those of their store; zero while every
+   * change arrives. Saved values are as old as their file. Of several stores, the oldest.
+   */
+  public Duration age() {
+    return sources.stream()
+        .map(source -> source.store().age())
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** For how long a change that has arrived has been waiting to be taken over; zero if none is. */
+  public Duration lag() {
+    return teller.lag();
+  }
+
+  /** Called on the thread of a store's watch. */
+  void changed(ChangeTeller.Change change) {
+    teller.accept(change);
+  }
+
+  /** In this order: the first hands on to the second before it is quiet. */
+  boolean hasTold() {
+    return teller.isQuiet() && observers.isQuiet();
   }
 
   /** Whether this Config has a store, which can change anything at all. */
@@ -79,6 +157,6 @@ public final class ConfigWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    sources.forEach(source -> source.removeListener(teller));
+    sources.forEach(source -> source.removeListener(this));
   }
 }

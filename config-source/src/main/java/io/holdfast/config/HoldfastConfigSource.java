@@ -27,7 +27,8 @@ class HoldfastConfigSource implements ConfigSource, AutoCloseable {
   private final String name;
   private final int ordinal;
   private final Cleaner.Cleanable release;
-  private final List<ChangeTeller> listeners = new CopyOnWriteArrayList<>();
+  private final List<ConfigWatch> listeners = new CopyOnWriteArrayList<>();
+  private volatile boolean changedNames;
 
   HoldfastConfigSource(LiveStore store, int ordinal) {
     this.store = store;
@@ -42,26 +43,38 @@ class HoldfastConfigSource implements ConfigSource, AutoCloseable {
     return ConfigPin.snapshotOf(store);
   }
 
+  LiveStore store() {
+    return store;
+  }
+
   ConfigStatus status() {
     return store.status();
   }
 
   /** Has somebody told of changes from now on, on the watch's thread. */
-  void addListener(ChangeTeller listener) {
+  void addListener(ConfigWatch listener) {
     listeners.add(listener);
   }
 
-  void removeListener(ChangeTeller listener) {
+  void removeListener(ConfigWatch listener) {
     listeners.remove(listener);
   }
 
   /** Called on the watch's thread. */
-  void changed(ConfigChanged changed) {
-    listeners.forEach(listener -> listener.accept(changed));
+  void changed(ChangeTeller.Change change) {
+    if (change.changesNames()) {
+      changedNames = true;
+    }
+    listeners.forEach(listener -> listener.changed(change));
+  }
+
+  /** Whether a property has come or gone since this source was made. */
+  boolean hasChangedNames() {
+    return changedNames;
   }
 
   boolean isQuiet() {
-    return store.hasTold() && listeners.stream().allMatch(ChangeTeller::isQuiet);
+    return store.hasTold() && listeners.stream().allMatch(ConfigWatch::hasTold);
   }
 
   /** The sources of this kind that a Config has. */

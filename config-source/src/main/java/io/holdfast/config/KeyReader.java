@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads what keys say of properties: each of its value, and a document of its entries too. What is
@@ -20,6 +21,7 @@ final class KeyReader {
   private static final Bytes TYPE_OF = Bytes.utf8("\0content-type");
 
   private final Layers layers;
+  private final boolean documents;
 
   /** The content types among the keys that are read together. */
   private final Map<Bytes, KeyValue> types = new HashMap<>();
@@ -28,7 +30,8 @@ final class KeyReader {
    * @param together keys that are listed, or were changed, at once: a content type is written with
    *     the key that it is of
    */
-  KeyReader(Layers layers, List<KeyValue> together) {
+  KeyReader(Layers layers, boolean documents, List<KeyValue> together) {
+    this.documents = documents;
     this.layers = layers;
     for (KeyValue keyValue : together) {
       if (isType(keyValue.key())) {
@@ -45,9 +48,9 @@ final class KeyReader {
   /**
    * What a key gives the application.
    *
-   * @param former what it gave before: a document that cannot be read keeps its entries
+   * @param former what it gave before, by name: a document that cannot be read keeps its entries
    */
-  List<StoredClaim> read(KeyValue keyValue, List<StoredClaim> former) {
+  List<StoredClaim> read(KeyValue keyValue, Supplier<Map<String, ConfigSnapshot.Property>> former) {
     Optional<Layers.Place> place = layers.place(keyValue.key());
     if (place.isEmpty() || isType(keyValue.key())) {
       return List.of();
@@ -74,6 +77,7 @@ final class KeyReader {
             new ConfigSnapshot.Property(
                 value.get(), keyValue.key().asUtf8(), keyValue.modRevision()));
     return StoredDocument.of(path.get(), name.get(), contentType(keyValue))
+        .filter(document -> documents)
         .map(document -> withEntries(own, document, former))
         .orElse(List.of(own));
   }
@@ -86,7 +90,9 @@ final class KeyReader {
   }
 
   private static List<StoredClaim> withEntries(
-      StoredClaim own, StoredDocument document, List<StoredClaim> former) {
+      StoredClaim own,
+      StoredDocument document,
+      Supplier<Map<String, ConfigSnapshot.Property>> former) {
     List<StoredClaim> all = new ArrayList<>();
     all.add(own);
     String key = own.property().key();
@@ -111,7 +117,14 @@ final class KeyReader {
           Long.toString(revision),
           document.format(),
           unreadable.getMessage());
-      former.stream().filter(StoredClaim::inDocument).forEach(all::add);
+      former
+          .get()
+          .forEach(
+              (name, entry) -> {
+                if (!name.equals(own.name())) {
+                  all.add(new StoredClaim(own.layer(), true, name, entry));
+                }
+              });
     }
     return all;
   }

@@ -26,7 +26,7 @@ public interface Live<T> extends Supplier<T> {
 
   /**
    * Has somebody told of each new value, in order, on a thread that may be kept busy; for as long
-   * as this holder is in use.
+   * as this holder is in use. Of values that come while it is busy, the last one is told.
    */
   void onChange(Consumer<T> observer);
 }

@@ -10,6 +10,8 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +56,7 @@ final class LiveStore implements AutoCloseable {
 
   private LiveStore(SourceSettings settings) {
     this.settings = settings;
-    this.keys = new StoredKeys(settings.layers());
+    this.keys = new StoredKeys(settings.layers(), settings.documents());
     Properties properties = new Properties();
     // Short, so that a start without a store can soon say why there is none; the URL may differ.
     properties.setProperty("requestTimeout", "2s");
@@ -106,6 +108,9 @@ final class LiveStore implements AutoCloseable {
   static LiveStore open(SourceSettings settings) {
     LiveStore store = new LiveStore(settings);
     store.saved = store.saver.flatMap(ValueSaver::read);
+    if (store.saved.isPresent() && RuntimeKind.hasCdi()) {
+      store.saver.ifPresent(ValueSaver::awaitFollower);
+    }
     store.watch();
     try {
       boolean answered =
@@ -130,6 +135,7 @@ final class LiveStore implements AutoCloseable {
     }
     snapshot = saved.get().snapshot();
     toldRevision = snapshot.revision();
+    contact.savedAt(saved.get().at());
     contact.missingAtStart();
     LOG.log(
         System.Logger.Level.WARNING,
@@ -178,16 +184,26 @@ final class LiveStore implements AutoCloseable {
     readers.add(new WeakReference<>(source));
   }
 
-  private void tellReaders(Map<String, PropertyChange> changes) {
-    if (!changes.isEmpty()) {
-      ConfigChanged changed = new ConfigChanged(snapshot.revision(), changes);
-      for (WeakReference<HoldfastConfigSource> reader : readers) {
-        HoldfastConfigSource source = reader.get();
-        if (source != null) {
-          source.changed(changed);
-        }
+  private void tellReaders(ChangeTeller.Change change) {
+    for (WeakReference<HoldfastConfigSource> reader : readers) {
+      HoldfastConfigSource source = reader.get();
+      if (source != null) {
+        source.changed(change);
       }
     }
+  }
+
+  /** The values in force, unless they are saved ones, or there are none yet. */
+  synchronized Optional<ConfigSnapshot> given() {
+    return loaded.getCount() == 0 ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  Optional<ValueSaver> saver() {
+    return saver;
+  }
+
+  Duration age() {
+    return contact.age();
   }
 
   ConfigSnapshot snapshot() {
@@ -212,20 +228,29 @@ final class LiveStore implements AutoCloseable {
 
   /** Makes what the keys say now the values in force. */
   private void takeOver(long revision) {
-    Map<String, PropertyChange> changes;
+    long arrivedNanos = System.nanoTime();
+    Map<String, Optional<ConfigSnapshot.Property>> updates = keys.takeUpdates();
+    ConfigSnapshot former;
+    ConfigSnapshot next;
     boolean first;
     synchronized (this) {
-      ConfigSnapshot former = snapshot;
-      Map<String, Optional<ConfigSnapshot.Property>> updates = keys.takeUpdates();
-      snapshot = former.with(revision, updates);
-      changes = changes(former, updates);
+      former = snapshot;
+      next = former.with(revision, updates);
+      snapshot = next;
       first = loaded.getCount() > 0;
       loaded.countDown();
     }
-    if (first || !changes.isEmpty()) {
-      saver.ifPresent(file -> file.save(snapshot));
+    List<String> changed = changedNames(former, updates);
+    if (first && former.revision() > 0 && changed.isEmpty()) {
+      // The saved values are still those of the store, and no longer old.
+      saver.ifPresent(file -> file.save(next));
+    } else if (first || !changed.isEmpty()) {
+      saver.ifPresent(file -> file.offer(next));
     }
-    tellReaders(changes);
+    // At the start there is nobody to tell, and every property is new.
+    if (!changed.isEmpty() && !readers.isEmpty()) {
+      tellReaders(change(changed, former, next, arrivedNanos));
+    }
     toldRevision = revision;
   }
 
@@ -235,25 +260,48 @@ final class LiveStore implements AutoCloseable {
   }
 
   /** Those of the updates that give a property another value. */
-  private static Map<String, PropertyChange> changes(
+  private static List<String> changedNames(
       ConfigSnapshot former, Map<String, Optional<ConfigSnapshot.Property>> updates) {
-    Map<String, PropertyChange> changes = new HashMap<>();
+    List<String> changed = new ArrayList<>();
     updates.forEach(
         (name, after) -> {
-          Optional<ConfigSnapshot.Property> before = former.property(name);
-          if (!before
+          if (!former
+              .property(name)
               .map(ConfigSnapshot.Property::value)
               .equals(after.map(ConfigSnapshot.Property::value))) {
-            changes.put(name, PropertyChange.of(name, before, after));
+            changed.add(name);
           }
         });
-    return changes;
+    return changed;
+  }
+
+  private ChangeTeller.Change change(
+      List<String> changed, ConfigSnapshot former, ConfigSnapshot next, long arrivedNanos) {
+    Map<String, PropertyChange> changes = new HashMap<>();
+    boolean changesNames = false;
+    for (String name : changed) {
+      Optional<ConfigSnapshot.Property> before = former.property(name);
+      Optional<ConfigSnapshot.Property> after = next.property(name);
+      changes.put(name, PropertyChange.of(name, before, after));
+      changesNames |= before.isEmpty() || after.isEmpty();
+    }
+    return new ChangeTeller.Change(
+        new ConfigChanged(next.revision(), changes),
+        Map.of(this, next),
+        changesNames,
+        arrivedNanos);
   }
 
   private final class SnapshotKeeper implements WatchListener {
     @Override
     public void onResync(WatchResync resync) {
-      keys.replaceAll(resync.keyValues(), snapshot.properties().keySet());
+      ConfigSnapshot lastGood = ConfigSnapshot.EMPTY;
+      if (resync.storeReplaced()) {
+        keys.forget();
+      } else if (loaded.getCount() > 0) {
+        lastGood = saved.map(SavedValues.Saved::snapshot).orElse(lastGood);
+      }
+      keys.replaceAll(resync.keyValues(), snapshot.properties().keySet(), lastGood);
       if (resync.storeReplaced()) {
         LOG.log(
             System.Logger.Level.WARNING,
@@ -278,7 +326,9 @@ final class LiveStore implements AutoCloseable {
     }
 
     private void swap(long revision) {
-      if (keys.size() <= settings.keysMax()) {
+      boolean fits = keys.size() <= settings.keysMax();
+      contact.takesOver(fits);
+      if (fits) {
         takeOver(revision);
         return;
       }
@@ -319,6 +369,7 @@ final class LiveStore implements AutoCloseable {
         return;
       }
       lastFailure = cause;
+      contact.refused();
       LOG.log(
           System.Logger.Level.ERROR,
           "the configuration store refuses to be watched; trying again every "

@@ -30,6 +30,17 @@ final class RuntimeKind {
     return false;
   }
 
+  /** Whether there may be a container, whose beans then follow the configuration. */
+  static boolean hasCdi() {
+    try {
+      Class.forName(
+          "jakarta.enterprise.inject.spi.BeanContainer", false, RuntimeKind.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException plainJava) {
+      return false;
+    }
+  }
+
   /** The profile of the mode that Quarkus runs in; empty on other runtimes. */
   static Optional<String> profile(ClassLoader loader) {
     for (ClassLoader one = loader; one != null; one = one.getParent()) {

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param url the store's URL
  * @param driverProperties further properties of the connection, by name; may hold a password
  * @param layers the keys that concern this application
+ * @param documents whether the entries of documents become properties
  * @param startEmpty whether to start without a store that does not answer
  * @param startupTimeout how long to wait for it
  * @param savedValues where the last good values are kept, if they are
@@ -27,6 +28,7 @@ record SourceSettings(
     String url,
     Map<String, String> driverProperties,
     Layers layers,
+    boolean documents,
     boolean startEmpty,
     Duration startupTimeout,
     Optional<Path> savedValues,
@@ -71,6 +73,7 @@ record SourceSettings(
             url.get(),
             driverProperties(settings),
             layers,
+            settings.flag(ConfigSetting.DOCUMENTS),
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
             settings.given(ConfigSetting.SAVED_VALUES.key()).map(Path::of),

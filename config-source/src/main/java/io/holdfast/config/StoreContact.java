@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.driver.HoldfastException;
+import java.time.Duration;
 import java.time.Instant;
 
 /** How an application stands to its store: each turn is logged once, and can be asked for. */
@@ -15,6 +16,40 @@ final class StoreContact {
   private boolean away;
 
   private boolean missingAtStart;
+
+  /** False while the store has more keys than may be held. */
+  private boolean takingOver = true;
+
+  /** When the values in force were last known to be the store's, while they are not. */
+  private Instant currentUntil = Instant.now();
+
+  /** The application starts with values that were saved then. */
+  synchronized void savedAt(Instant saved) {
+    currentUntil = saved;
+  }
+
+  /** Whether what the store has sent last has come into force. */
+  synchronized void takesOver(boolean taken) {
+    noteIfCurrent();
+    takingOver = taken;
+  }
+
+  /** The store answers, but does not let itself be watched. */
+  synchronized void refused() {
+    turn(false);
+  }
+
+  synchronized Duration age() {
+    Duration age = Duration.between(currentUntil, Instant.now());
+    // A file may come from a machine whose clock is ahead.
+    return (there && takingOver) || age.isNegative() ? Duration.ZERO : age;
+  }
+
+  private void noteIfCurrent() {
+    if (there && takingOver) {
+      currentUntil = Instant.now();
+    }
+  }
 
   /** The application starts without the store. */
   synchronized void missingAtStart() {
@@ -64,6 +99,7 @@ final class StoreContact {
   }
 
   private void turn(boolean nowThere) {
+    noteIfCurrent();
     if (there != nowThere) {
       there = nowThere;
       since = Instant.now();

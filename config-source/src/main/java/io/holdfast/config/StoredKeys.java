@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The application's keys as the watch tells them, and which of them wins where several want to give
@@ -19,13 +20,15 @@ import java.util.Set;
  */
 final class StoredKeys {
   private final Layers layers;
+  private final boolean documents;
   private final Map<Bytes, List<StoredClaim>> claims = new HashMap<>();
   private final Map<String, List<StoredClaim>> claimsByName = new HashMap<>();
 
   /** Properties whose value may be another than when {@link #takeUpdates} was called last. */
   private final Set<String> touched = new HashSet<>();
 
-  StoredKeys(Layers layers) {
+  StoredKeys(Layers layers, boolean documents) {
+    this.documents = documents;
     this.layers = layers;
   }
 
@@ -33,22 +36,50 @@ final class StoredKeys {
    * Takes what the store has in place of everything before.
    *
    * @param formerNames the properties there were, which may not have come from here
+   * @param lastGood where a broken document that was not read here finds its former entries
    */
-  void replaceAll(List<KeyValue> listing, Collection<String> formerNames) {
+  void replaceAll(List<KeyValue> listing, Collection<String> formerNames, ConfigSnapshot lastGood) {
+    Map<Bytes, List<StoredClaim>> former = new HashMap<>(claims);
+    forget();
+    touched.addAll(formerNames);
+    KeyReader reader = new KeyReader(layers, documents, listing);
+    for (KeyValue keyValue : listing) {
+      Bytes key = keyValue.key();
+      put(
+          key,
+          reader.read(
+              keyValue,
+              () -> former.containsKey(key) ? byName(former.get(key)) : givenBy(key, lastGood)));
+    }
+  }
+
+  /** Before the keys of another store are listed. */
+  void forget() {
     claims.clear();
     claimsByName.clear();
-    touched.addAll(formerNames);
-    KeyReader reader = new KeyReader(layers, listing);
-    listing.forEach(keyValue -> put(keyValue.key(), reader.read(keyValue, List.of())));
+  }
+
+  private static Map<String, ConfigSnapshot.Property> byName(List<StoredClaim> ofKey) {
+    Map<String, ConfigSnapshot.Property> properties = new HashMap<>();
+    ofKey.forEach(claim -> properties.put(claim.name(), claim.property()));
+    return properties;
+  }
+
+  private static Map<String, ConfigSnapshot.Property> givenBy(Bytes key, ConfigSnapshot snapshot) {
+    String text = key.asUtf8();
+    return snapshot.properties().entrySet().stream()
+        .filter(entry -> entry.getValue().key().equals(text))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   void apply(List<WatchEvent> events) {
-    KeyReader reader = new KeyReader(layers, events.stream().map(WatchEvent::keyValue).toList());
+    KeyReader reader =
+        new KeyReader(layers, documents, events.stream().map(WatchEvent::keyValue).toList());
     for (WatchEvent event : events) {
       Bytes key = event.keyValue().key();
       List<StoredClaim> former = remove(key);
       if (event.type() == WatchEvent.Type.PUT) {
-        put(key, reader.read(event.keyValue(), former));
+        put(key, reader.read(event.keyValue(), () -> byName(former)));
       }
     }
   }

@@ -6,21 +6,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Saves the last good values when they have changed, but not more often than twice a second.
- * Thread-safe.
+ * Saves the last good values when they have changed, but not more often than twice a second. Where
+ * beans follow the configuration, values are good once these have taken them over; elsewhere all
+ * are. Thread-safe, and whoever has something saved never waits for the disk.
  */
 final class ValueSaver implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ValueSaver.class.getName());
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** An application that has not started by then is taken to have no container. */
+  private static final long START_MINUTES = 5;
+
+  /** Who says which values are good. */
+  private enum Judge {
+    NOBODY,
+    FOLLOWER_TO_COME,
+    FOLLOWER
+  }
+
   private final SavedValues file;
+
+  /** Held while the file is written, and taken before this object's own lock. */
+  private final Object writing = new Object();
+
+  private final CompletableFuture<Boolean> patience = new CompletableFuture<>();
+  private Judge judge = Judge.NOBODY;
+
+  /** What was offered while a follower was waited for. */
+  private Optional<ConfigSnapshot> heldBack = Optional.empty();
 
   /** The values that are not saved yet. */
   private Optional<ConfigSnapshot> unsaved = Optional.empty();
 
   private long savedAtNanos = System.nanoTime() - PAUSE_NANOS;
 
-  /** So that a full disk is told of once. */
+  /** So that a full disk is told of once. Guarded by {@link #writing}. */
   private boolean failing;
 
   ValueSaver(SavedValues file) {
@@ -41,23 +61,69 @@ final class ValueSaver implements AutoCloseable {
     }
   }
 
+  /** Keeps the file as it is while the application starts: it may fail on the store's values. */
+  synchronized void awaitFollower() {
+    judge = Judge.FOLLOWER_TO_COME;
+    // Completed when the wait ends, or the timer would keep an application alive that is gone.
+    patience
+        .completeOnTimeout(true, START_MINUTES, TimeUnit.MINUTES)
+        .thenRun(this::doWithoutFollower);
+  }
+
+  private synchronized void doWithoutFollower() {
+    if (judge == Judge.FOLLOWER_TO_COME) {
+      judge = Judge.NOBODY;
+      heldBack.ifPresent(this::save);
+      heldBack = Optional.empty();
+    }
+  }
+
+  /** From now on nothing is saved for being offered. */
+  synchronized void leaveToFollower() {
+    judge = Judge.FOLLOWER;
+    patience.complete(false);
+    heldBack = Optional.empty();
+  }
+
+  /** The store has these values, of which nobody knows yet whether they can be used. */
+  synchronized void offer(ConfigSnapshot snapshot) {
+    if (judge == Judge.NOBODY) {
+      save(snapshot);
+    } else if (judge == Judge.FOLLOWER_TO_COME) {
+      heldBack = Optional.of(snapshot);
+    }
+  }
+
+  /** These values are good. */
   synchronized void save(ConfigSnapshot snapshot) {
     if (unsaved.isEmpty()) {
       long pause = Math.max(0, savedAtNanos + PAUSE_NANOS - System.nanoTime());
-      CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS).execute(this::close);
+      CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS).execute(this::write);
     }
     unsaved = Optional.of(snapshot);
   }
 
-  /** Saves what is left to save. */
+  /** Saves what is left to save of good values. */
   @Override
-  public synchronized void close() {
-    if (unsaved.isEmpty()) {
-      return;
+  public void close() {
+    leaveToFollower();
+    write();
+  }
+
+  private void write() {
+    synchronized (writing) {
+      takeUnsaved().ifPresent(this::writeFile);
     }
-    savedAtNanos = System.nanoTime();
-    ConfigSnapshot snapshot = unsaved.get();
+  }
+
+  private synchronized Optional<ConfigSnapshot> takeUnsaved() {
+    Optional<ConfigSnapshot> taken = unsaved;
     unsaved = Optional.empty();
+    savedAtNanos = System.nanoTime();
+    return taken;
+  }
+
+  private void writeFile(ConfigSnapshot snapshot) {
     try {
       file.write(snapshot);
       failing = false;

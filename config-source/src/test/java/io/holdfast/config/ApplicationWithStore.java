@@ -58,7 +58,7 @@ abstract class ApplicationWithStore {
 
   @BeforeEach
   void start() {
-    store = StoreProcess.start();
+    store = takeStore();
     connection = Drivers.connect(store.url());
     set("holdfast.config.url", store.url());
     set("holdfast.config.application", "demo");
@@ -78,8 +78,16 @@ abstract class ApplicationWithStore {
     settings.keySet().forEach(System::clearProperty);
     if (store != null) {
       connection.close();
-      store.close();
+      giveBack(store);
     }
+  }
+
+  StoreProcess takeStore() {
+    return StoreProcess.start();
+  }
+
+  void giveBack(StoreProcess used) {
+    used.close();
   }
 
   void set(String key, String value) {

@@ -1,9 +1,14 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.testing.StoreProcess;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +96,50 @@ class ConfigChangedTest extends ApplicationWithStore {
     assertEquals(Set.of("a"), next().names());
     assertEquals(Set.of("a", "b", "c"), next().names());
     await(() -> logged(Level.WARNING).size() == 2);
+  }
+
+  @Test
+  void twoStoresAreFollowedSideBySide() throws Exception {
+    try (StoreProcess other = StoreProcess.start();
+        Connection toOther = Drivers.connect(other.url())) {
+      set("holdfast.config.more", "team");
+      set("holdfast.config.more.team.url", other.url());
+      connection.put("config/demo/greeting", "first");
+      toOther.put("config/demo/greeting", "team");
+      SmallRyeConfig config = config();
+      ConfigWatch watch = ConfigWatch.open(config, told::add);
+      assertEquals("first", config.getValue("greeting", String.class));
+      toOther.put("config/demo/limit", "3");
+      assertEquals(Set.of("limit"), next().names());
+      connection.delete("config/demo/greeting");
+      assertEquals(Set.of("greeting"), next().names());
+      other.kill();
+      await(() -> !ConfigStatus.of(config).get(1).current());
+      assertTrue(ConfigStatus.of(config).get(0).current());
+      assertEquals("team", config.getValue("greeting", String.class));
+      watch.closeWithStores();
+    }
+  }
+
+  /** To list them takes as long as there are names. */
+  @Test
+  void namesAreListedOnlyWhenOneComesOrGoes() throws Exception {
+    connection.put("config/demo/db/password", "one");
+    SmallRyeConfig config = config();
+    config.getLatestPropertyNames();
+    ConfigWatch.open(config, told::add);
+    set("unlisted", "until names are listed again");
+    connection.put("config/demo/db/password", "two");
+    next();
+    assertFalse(isListed(config, "unlisted"));
+    connection.delete("config/demo/db/password");
+    next();
+    assertTrue(isListed(config, "unlisted"));
+  }
+
+  private static boolean isListed(SmallRyeConfig config, String name) {
+    return StreamSupport.stream(config.getPropertyNames().spliterator(), false)
+        .anyMatch(name::equals);
   }
 
   private ConfigChanged next() throws InterruptedException {

@@ -1,7 +1,6 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.PutRequest;
@@ -13,17 +12,10 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.inject.se.SeContainer;
-import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.enterprise.inject.spi.CDI;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.validation.constraints.Max;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,15 +26,13 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperties;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the beans of a CDI container are injected with, while a real store changes. */
 @Tag("process")
-class InjectedConfigTest extends ApplicationWithStore {
+class InjectedConfigTest extends ContainerWithStore {
   /** Inherited members follow too. */
   static class Named {
     @Inject
@@ -262,38 +252,24 @@ class InjectedConfigTest extends ApplicationWithStore {
     }
   }
 
-  private SeContainer container;
-
   private void startApplication() {
-    container =
-        SeContainerInitializer.newInstance()
-            .addBeanClasses(
-                Greeter.class,
-                ServerSettings.class,
-                VaultSettings.class,
-                MailSettings.class,
-                Holder.class,
-                Pool.class,
-                Late.class,
-                Patient.class,
-                Early.class,
-                Observer.class)
-            .initialize();
+    startContainer(
+        Greeter.class,
+        ServerSettings.class,
+        VaultSettings.class,
+        MailSettings.class,
+        Holder.class,
+        Pool.class,
+        Late.class,
+        Patient.class,
+        Early.class,
+        Observer.class);
   }
 
   @AfterEach
-  void endApplication() {
-    if (container != null) {
-      container.close();
-    }
-    // The next application is another one.
-    ConfigProviderResolver.instance().releaseConfig(ConfigProvider.getConfig());
+  void forgetApplication() {
     Pool.EVENTS.clear();
     Early.meanwhile = () -> {};
-  }
-
-  private <T> T bean(Class<T> type) {
-    return container.select(type).get();
   }
 
   @Test
@@ -340,28 +316,6 @@ class InjectedConfigTest extends ApplicationWithStore {
     startApplication();
     await(() -> !bean(Observer.class).changes().isEmpty());
     assertEquals("welcome", bean(Greeter.class).greeting());
-  }
-
-  @Test
-  void startsWithTheLastValuesWhileTheStoreIsAway(@TempDir Path directory) throws Exception {
-    Path saved = directory.resolve("saved");
-    set("holdfast.config.saved-values", saved.toString());
-    startApplication();
-    connection.put("config/demo/greeting", "welcome");
-    await(() -> bean(Greeter.class).greeting().equals("welcome") && contains(saved, "welcome"));
-    endApplication();
-    store.kill();
-    startApplication();
-    assertEquals("welcome", bean(Greeter.class).greeting());
-  }
-
-  private static boolean contains(Path file, String text) {
-    try {
-      return Files.exists(file)
-          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
-    } catch (IOException beingReplaced) {
-      return false;
-    }
   }
 
   /** Also not when another property of the same mapping is what changes. */
@@ -461,7 +415,7 @@ class InjectedConfigTest extends ApplicationWithStore {
     assertEquals(10, greeter.limit());
     connection.put("config/demo/limit", "many");
     connection.put("config/demo/greeting", "hi");
-    await(() -> greeter.greeting().equals("hi"));
+    await(() -> greeter.greeting().equals("hi") && ConfigWatch.isQuiet(ConfigProvider.getConfig()));
     assertEquals(10, greeter.limit());
     List<ConfigRejected> rejected = bean(Observer.class).rejected();
     assertEquals(1, rejected.size(), rejected::toString);
@@ -508,9 +462,8 @@ class InjectedConfigTest extends ApplicationWithStore {
     assertEquals("Pool", bean(Observer.class).rejected().get(0).target());
     assertEquals("second", pool.url());
     assertEquals(List.of("open first", "open second"), Pool.EVENTS);
-    container.close();
-    container = null;
-    assertTrue(Pool.EVENTS.contains("close second"), Pool.EVENTS::toString);
+    endContainer();
+    assertEquals(List.of("open first", "open second", "close first", "close second"), Pool.EVENTS);
   }
 
   @Test
@@ -536,18 +489,5 @@ class InjectedConfigTest extends ApplicationWithStore {
     assertEquals(Optional.empty(), changed.changes().get("db.password").after());
     assertTrue(!changed.toString().contains("canary"), changed::toString);
     assertEquals(List.of("new"), observer.seenByObserver());
-  }
-
-  @Test
-  void beansThatAreMadeLaterHaveThePresentValues() throws Exception {
-    startApplication();
-    Greeter greeter = bean(Greeter.class);
-    assertEquals("hello", greeter.greeting());
-    connection.put("config/demo/greeting", "later");
-    await(() -> greeter.greeting().equals("later"));
-    List<Greeter> others = new ArrayList<>();
-    others.add(container.getBeanManager().createInstance().select(Greeter.class).get());
-    assertNotSame(null, others.get(0));
-    assertEquals("later", others.get(0).greeting());
   }
 }

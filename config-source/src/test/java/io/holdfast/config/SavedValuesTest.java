@@ -3,6 +3,7 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.smallrye.config.SmallRyeConfig;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -123,5 +125,26 @@ class SavedValuesTest extends ApplicationWithStore {
     await(() -> ConfigStatus.of(second).get(0).current());
     connection.put("config/demo/greeting", "live");
     awaitValue(second, "greeting", "live");
+  }
+
+  /** The file is kept waiting by its seal, whose key is derived under a lock. */
+  @Test
+  void whoeverHasValuesSavedDoesNotWaitForTheFile() throws Exception {
+    Seal seal = new Seal(Optional.of("a passphrase"));
+    SavedValues file = new SavedValues(directory.resolve("config.saved"), "demo", seal);
+    try (ValueSaver saver = new ValueSaver(file)) {
+      synchronized (seal) {
+        saver.save(ConfigSnapshot.EMPTY);
+        await(SavedValuesTest::isWaitingForSeal);
+        assertTimeoutPreemptively(Duration.ofSeconds(5), () -> saver.save(SNAPSHOT));
+      }
+    }
+    assertEquals(SNAPSHOT, file.read().orElseThrow().snapshot());
+  }
+
+  private static boolean isWaitingForSeal() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getClassName().equals(Seal.class.getName()));
   }
 }

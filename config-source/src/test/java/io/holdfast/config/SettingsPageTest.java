@@ -47,12 +47,4 @@ class SettingsPageTest {
                             setting.description()))
             .collect(Collectors.joining());
   }
-
-  /** What {@link InjectedConfigTest} sees is what the row for Java SE stands on. */
-  @Test
-  void javaFollowsInEveryWay() throws IOException {
-    assertTrue(
-        Files.readAllLines(PAGE).stream()
-            .anyMatch(line -> line.matches("\\| Java SE with Weld[^|]*\\|( ✓ \\|){9}")));
-  }
 }

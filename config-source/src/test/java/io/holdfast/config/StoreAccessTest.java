@@ -76,7 +76,8 @@ class StoreAccessTest extends ApplicationWithStore {
     switchUsersOn();
     set("holdfast.config.driver.user", "root");
     set("holdfast.config.driver.password", PASSWORD + "!");
-    set("holdfast.config.startup-timeout", "60s");
+    // The driver goes on trying, so all of this time is spent.
+    set("holdfast.config.startup-timeout", "5s");
     IllegalStateException failed = assertThrows(IllegalStateException.class, this::config);
     assertTrue(failed.getMessage().contains("password"), failed.getMessage());
     assertSecretIsKept(trace(failed));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.smallrye.config.SmallRyeConfig;
@@ -14,6 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,5 +123,57 @@ class StoredDocumentTest extends ApplicationWithStore {
     connection.put("config/demo/application.yaml", "a: 3\n");
     awaitValue(config, "a", "3");
     assertEquals(Optional.empty(), config.getOptionalValue("b", String.class));
+  }
+
+  @Test
+  void noEventShowsASecretThatStandsInADocument() throws Exception {
+    SmallRyeConfig config = config();
+    BlockingQueue<ConfigChanged> told = new LinkedBlockingQueue<>();
+    ConfigWatch.open(config, told::add);
+    connection.txn(
+        TxnRequest.of(
+            PutRequest.of("config/demo/application.yaml", "db: {password: canary}"),
+            PutRequest.of("config/demo/broken.json", "{\"token\": \"canary\""),
+            PutRequest.of("config/demo/mail.properties", "mail.password canary"),
+            PutRequest.of("config/demo/db/url", "jdbc:h2:mem:shop;PASSWORD=canary"),
+            PutRequest.of("config/demo/login", "https://login.example/token")));
+    Map<String, String> shown = new HashMap<>();
+    told.poll(30, TimeUnit.SECONDS)
+        .changes()
+        .forEach((name, change) -> change.after().ifPresent(value -> shown.put(name, value)));
+    assertEquals(Map.of("login", "https://login.example/token"), shown);
+  }
+
+  @Test
+  void documentsCanBeLeftWhole() {
+    set("holdfast.config.documents", "false");
+    connection.put("config/demo/template.json", "{\"from\": {\"file\": \"x\"}}");
+    SmallRyeConfig config = config();
+    assertEquals("file", config.getValue("from.file", String.class));
+    assertEquals(Set.of("template.json"), source(config).orElseThrow().getPropertyNames());
+  }
+
+  /** As after a compaction, and at a start with saved values. */
+  @Test
+  void aBrokenDocumentKeepsItsEntriesWhenAllKeysAreListedAgain() {
+    Layers layers = Layers.of("config/", Optional.of("demo"), List.of());
+    StoredKeys keys = new StoredKeys(layers, true);
+    ConfigSnapshot good = listed(keys, "greeting: hello", ConfigSnapshot.EMPTY);
+    for (ConfigSnapshot after :
+        List.of(
+            listed(keys, "greeting: [", ConfigSnapshot.EMPTY),
+            listed(new StoredKeys(layers, true), "greeting: [", good))) {
+      assertEquals("hello", after.property("greeting").orElseThrow().value());
+    }
+    keys.forget();
+    assertEquals(
+        Optional.empty(), listed(keys, "greeting: [", ConfigSnapshot.EMPTY).property("greeting"));
+  }
+
+  private ConfigSnapshot listed(StoredKeys keys, String document, ConfigSnapshot saved) {
+    connection.put("config/demo/application.yaml", document);
+    KeyValue stored = connection.get("config/demo/application.yaml").orElseThrow();
+    keys.replaceAll(List.of(stored), Set.of("greeting"), saved);
+    return ConfigSnapshot.EMPTY.with(stored.modRevision(), keys.takeUpdates());
   }
 }

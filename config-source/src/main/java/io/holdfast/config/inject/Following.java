@@ -4,10 +4,12 @@ import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
 import io.holdfast.config.ConfigWatch;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -21,7 +23,11 @@ import org.eclipse.microprofile.config.ConfigProvider;
 public class Following {
   private static final System.Logger LOG = System.getLogger(Following.class.getName());
 
-  private final RefreshedBeans refreshed = new RefreshedBeans();
+  /** For the sake of threads that use a replaced instance outside of a request. */
+  private static final Duration DESTROYED_AFTER = Duration.ofSeconds(30);
+
+  private final RefreshedBeans refreshed = new RefreshedBeans(this::followGroups, DESTROYED_AFTER);
+  private final Notices notices = new Notices();
 
   /**
    * What follows a store.
@@ -59,6 +65,10 @@ public class Following {
     return followed().map(Followed::beans);
   }
 
+  private Set<ValuePoint> followGroups(Class<?> beanClass) {
+    return beans().map(live -> live.followGroups(beanClass)).orElse(Set.of());
+  }
+
   RefreshedBeans refreshed() {
     return refreshed;
   }
@@ -93,20 +103,31 @@ public class Following {
     }
     Rejections told =
         new Rejections(
-            rejected -> container.getEvent().select(ConfigRejected.class).fire(rejected));
+            rejected ->
+                notices.add(
+                    rejected.target(),
+                    () -> container.getEvent().select(ConfigRejected.class).fire(rejected)));
     rejections = Optional.of(told);
     if (OptionalParts.hasMicrometer()) {
       removeMetrics = StoreMetrics.add(ConfigProvider.getConfig(), this);
     }
-    present.watch().tell(changed -> handOn(changed, present.beans(), container, told));
+    present
+        .watch()
+        .follow(
+            changed -> takeOver(changed, present.beans(), container, told),
+            changed -> {
+              notices.tellAll();
+              container.getEvent().select(ConfigChanged.class).fire(changed);
+            });
   }
 
-  private void handOn(
+  /** Answers whether everything is up to date. */
+  private boolean takeOver(
       ConfigChanged changed, LiveBeans live, BeanContainer container, Rejections told) {
     told.during(changed);
-    live.refresh(changed, told);
-    refreshed.refresh(changed, container::createCreationalContext, told);
-    container.getEvent().select(ConfigChanged.class).fire(changed);
+    Set<ValuePoint> renewed = live.refresh(changed, told, notices);
+    refreshed.refresh(changed, renewed, container::createCreationalContext, told);
+    return told.standing().isEmpty();
   }
 
   private static void warnOfFixed(List<Class<?>> injected) {
@@ -132,6 +153,16 @@ public class Following {
   /** What keeps a former value at present, each with the reason. */
   public Map<String, String> rejections() {
     return rejections.map(Rejections::standing).orElse(Map.of());
+  }
+
+  /** How long ago the values in force were last known to be the store's. */
+  Duration age() {
+    return followed().map(present -> present.watch().age()).orElse(Duration.ZERO);
+  }
+
+  /** For how long a change has been on its way from the lookups into the beans. */
+  Duration lag() {
+    return followed().map(present -> present.watch().lag()).orElse(Duration.ZERO);
   }
 
   /** The application ends. */

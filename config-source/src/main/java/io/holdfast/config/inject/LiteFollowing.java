@@ -1,6 +1,7 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.RefreshScoped;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.build.compatible.spi.BuildCompatibleExtension;
 import jakarta.enterprise.inject.build.compatible.spi.ClassConfig;
@@ -14,6 +15,7 @@ import jakarta.enterprise.inject.build.compatible.spi.Synthesis;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
 import jakarta.enterprise.lang.model.declarations.FieldInfo;
+import jakarta.enterprise.lang.model.types.Type;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Collection;
@@ -59,6 +61,17 @@ public class LiteFollowing implements BuildCompatibleExtension {
     }
   }
 
+  /** A bean of a request may take its mapping by the constructor. */
+  @Enhancement(types = Object.class, withSubtypes = true, withAnnotations = RequestScoped.class)
+  public void followMappingsOfRequests(ClassConfig type) {
+    if (type.info().hasAnnotation(RequestScoped.class)
+        && type.info().constructors().stream()
+            .flatMap(constructor -> constructor.parameters().stream())
+            .anyMatch(parameter -> isMapping(parameter.type()))) {
+      follow(type);
+    }
+  }
+
   private void follow(ClassConfig type) {
     if (!type.info().isInterface() && injected.add(type.info().name())) {
       type.addAnnotation(FollowsConfig.class);
@@ -76,11 +89,12 @@ public class LiteFollowing implements BuildCompatibleExtension {
   }
 
   private static boolean takesMapping(FieldInfo field) {
-    return field.hasAnnotation(Inject.class)
-        && field.type().isClass()
-        && field
-            .type()
-            .asClass()
+    return field.hasAnnotation(Inject.class) && isMapping(field.type());
+  }
+
+  private static boolean isMapping(Type type) {
+    return type.isClass()
+        && type.asClass()
             .declaration()
             .hasAnnotation(one -> one.name().equals(Mappings.ANNOTATION));
   }

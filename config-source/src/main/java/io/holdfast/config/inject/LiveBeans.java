@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /**
  * The beans and holders of an application that were injected with configuration, and how they get
@@ -56,8 +57,18 @@ final class LiveBeans {
   /** From now on the beans of these classes follow. */
   void follow(List<Class<?>> beanClasses) {
     for (Class<?> beanClass : beanClasses) {
-      known(beanClass).type().members().forEach(member -> member.points().forEach(values::add));
+      known(beanClass).type().points().forEach(values::add);
     }
+  }
+
+  /** From now on the runtime hands out current objects for the mappings that this class takes. */
+  Set<ValuePoint> followGroups(Class<?> beanClass) {
+    Set<ValuePoint> groups =
+        known(beanClass).type().points().stream()
+            .filter(ValuePoint.Group.class::isInstance)
+            .collect(Collectors.toSet());
+    groups.forEach(values::add);
+    return groups;
   }
 
   /** The container has made and injected a bean. */
@@ -102,8 +113,9 @@ final class LiveBeans {
     }
   }
 
-  /** Puts what has changed into every bean that has it, and tells the holders' observers. */
-  synchronized void refresh(ConfigChanged changed, Rejections rejections) {
+  /** Puts what has changed into every bean that has it, and says what that was. */
+  synchronized Set<ValuePoint> refresh(
+      ConfigChanged changed, Rejections rejections, Notices notices) {
     Set<ValuePoint> renewed = values.refresh(changed.names(), rejections);
     changes.incrementAndGet();
     for (Known known : classes.values()) {
@@ -115,9 +127,10 @@ final class LiveBeans {
     }
     for (ValuePoint point : renewed) {
       for (Object holder : present(holders.getOrDefault(point, Set.of()))) {
-        ((LiveValue) holder).renew(values.present(point), changed.revision());
+        ((LiveValue) holder).renew(values.present(point), changed.revision(), notices);
       }
     }
+    return renewed;
   }
 
   private static List<?> present(Set<Reference<?>> references) {

@@ -7,6 +7,7 @@ import jakarta.enterprise.context.SessionScoped;
 import jakarta.inject.Inject;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,9 +26,11 @@ import java.util.stream.Stream;
  * @param members where a new value can be put in place of the former one
  * @param fixed what stays as it was when the bean was made, for people: final fields, and
  *     parameters of constructors and of methods that also take other things
+ * @param points all that it is injected with, also where nothing is put in again: a mapping has to
+ *     be kept current for the beans to come, and a value that they cannot use is no good one
  */
-record LiveClass(List<LiveMember> members, List<String> fixed) {
-  private static final LiveClass NONE = new LiveClass(List.of(), List.of());
+record LiveClass(List<LiveMember> members, List<String> fixed, Set<ValuePoint> points) {
+  private static final LiveClass NONE = new LiveClass(List.of(), List.of(), Set.of());
 
   /** Their beans do not live long, or are made anew. */
   private static final List<Class<? extends Annotation>> MADE_ANEW =
@@ -35,8 +39,12 @@ record LiveClass(List<LiveMember> members, List<String> fixed) {
 
   /** What there is in a class and those above it. */
   static LiveClass of(Class<?> beanClass) {
-    if (MADE_ANEW.stream().anyMatch(beanClass::isAnnotationPresent)) {
+    Set<ValuePoint> points = pointsOf(beanClass);
+    if (points.isEmpty()) {
       return NONE;
+    }
+    if (MADE_ANEW.stream().anyMatch(beanClass::isAnnotationPresent)) {
+      return new LiveClass(List.of(), List.of(), points);
     }
     List<LiveMember> members = new ArrayList<>();
     List<String> fixed = new ArrayList<>();
@@ -56,7 +64,32 @@ record LiveClass(List<LiveMember> members, List<String> fixed) {
         }
       }
     }
-    return members.isEmpty() && fixed.isEmpty() ? NONE : new LiveClass(members, fixed);
+    return new LiveClass(members, fixed, points);
+  }
+
+  private static Set<ValuePoint> pointsOf(Class<?> beanClass) {
+    Set<ValuePoint> points = new HashSet<>();
+    Constructor<?>[] constructors = beanClass.getDeclaredConstructors();
+    // Quarkus injects the only constructor without being asked to.
+    List<Executable> injected =
+        Stream.of(constructors)
+            .filter(one -> constructors.length == 1 || one.isAnnotationPresent(Inject.class))
+            .collect(Collectors.toCollection(ArrayList::new));
+    for (Class<?> one = beanClass; one != null && one != Object.class; one = one.getSuperclass()) {
+      Stream.of(one.getDeclaredFields())
+          .filter(field -> !Modifier.isStatic(field.getModifiers()))
+          .forEach(field -> ValuePoint.of(field).ifPresent(points::add));
+      Stream.of(one.getDeclaredMethods())
+          .filter(
+              method ->
+                  method.isAnnotationPresent(Inject.class)
+                      || method.isAnnotationPresent(RefreshScoped.class))
+          .forEach(injected::add);
+    }
+    injected.stream()
+        .flatMap(executable -> Stream.of(executable.getParameters()))
+        .forEach(parameter -> point(parameter).ifPresent(points::add));
+    return points;
   }
 
   private static void addField(Field field, List<LiveMember> members, List<String> fixed) {

@@ -39,9 +39,13 @@ final class LiveValue implements Live<Object> {
     present = new Present(value, present.revision());
   }
 
-  /** Takes another value, and tells the observers of it. */
-  void renew(Object value, long revision) {
+  /** Takes another value, and has the observers told of it. */
+  void renew(Object value, long revision, Notices notices) {
     present = new Present(value, revision);
+    notices.add(this, () -> tell(value));
+  }
+
+  private void tell(Object value) {
     for (Consumer<Object> observer : observers) {
       try {
         observer.accept(value);

@@ -25,10 +25,10 @@ final class LiveValues {
   private final Map<ValuePoint, Optional<Object>> renewed = new ConcurrentHashMap<>();
 
   /**
-   * Objects as they were at the start. A runtime may hand out one that was refused since, because
-   * it breaks a rule; beans that are made later get this one instead.
+   * Values as they were at the start. In place of one that was refused since, a runtime may inject
+   * a zero or an object that breaks a rule; beans that are made later get this one instead.
    */
-  private final Map<ValuePoint, Object> firstGroups = new ConcurrentHashMap<>();
+  private final Map<ValuePoint, Optional<Object>> firstValues = new ConcurrentHashMap<>();
 
   LiveValues(ValueReader reader) {
     this.reader = reader;
@@ -38,8 +38,8 @@ final class LiveValues {
   void add(ValuePoint point) {
     if (points.add(point)) {
       Attempt first = read(point);
-      if (point instanceof ValuePoint.Group && first.failure().isEmpty()) {
-        firstGroups.put(point, first.value());
+      if (first.failure().isEmpty()) {
+        firstValues.put(point, Optional.ofNullable(first.value()));
       }
     }
   }
@@ -61,7 +61,10 @@ final class LiveValues {
    */
   Object present(ValuePoint point) {
     Optional<Object> ofChange = renewed.get(point);
-    return ofChange == null ? reader.read(point) : ofChange.orElse(null);
+    if (ofChange != null) {
+      return ofChange.orElse(null);
+    }
+    return reader.read(point instanceof ValuePoint.Property property ? property.orZero() : point);
   }
 
   /** Reads anew what was made from these properties, and says what that was. */
@@ -76,8 +79,8 @@ final class LiveValues {
       if (attempt.failure().isEmpty()) {
         renewed.put(point, Optional.ofNullable(attempt.value()));
         successful.add(point);
-      } else if (firstGroups.containsKey(point)) {
-        renewed.putIfAbsent(point, Optional.of(firstGroups.get(point)));
+      } else if (firstValues.containsKey(point)) {
+        renewed.putIfAbsent(point, firstValues.get(point));
       }
       rejections.report(point.title(), madeFrom(point), attempt.failure());
     }

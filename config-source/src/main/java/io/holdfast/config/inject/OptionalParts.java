@@ -20,7 +20,12 @@ final class OptionalParts {
   /** Whether mappings can be checked by rules, so that {@link MappingRules} can be used. */
   static boolean hasMappingRules() {
     return isPresent("io.smallrye.config.validator.BeanValidationConfigValidator")
-        && isPresent("jakarta.validation.Validation");
+        && hasValidation();
+  }
+
+  /** Whether there is Bean Validation, so that {@link ClassRules} can be used. */
+  static boolean hasValidation() {
+    return isPresent("jakarta.validation.Validation");
   }
 
   private static boolean isPresent(String className) {

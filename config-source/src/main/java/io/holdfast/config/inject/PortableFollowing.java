@@ -39,7 +39,7 @@ public class PortableFollowing implements Extension {
       process.setInjectionTarget(
           new FollowedTarget<>(process.getInjectionTarget(), following, beanClass));
     }
-    if (!type.members().isEmpty() || !type.fixed().isEmpty()) {
+    if (!type.points().isEmpty()) {
       injected.add(beanClass.getName());
     }
   }

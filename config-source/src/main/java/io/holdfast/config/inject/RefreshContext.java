@@ -39,9 +39,10 @@ public class RefreshContext implements AlterableContext {
     return beans().instance(bean, context);
   }
 
+  /** Containers ask this first, at each call of a bean. */
   @Override
   public <T> T get(Contextual<T> bean) {
-    RefreshedBeans.Held<T> existing = beans().existing(bean);
+    RefreshedBeans.Held<T> existing = beans().existingForThread(bean);
     return existing == null ? null : existing.instance();
   }
 

@@ -6,6 +6,9 @@ import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.context.spi.Contextual;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Bean;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +22,6 @@ import java.util.function.Function;
  */
 final class RefreshedBeans {
   private static final System.Logger LOG = System.getLogger(RefreshedBeans.class.getName());
-  private static final long DESTROYED_AFTER_SECONDS = 30;
 
   /** One instance, which goes when it has been replaced and its last user is done. */
   static final class Held<T> {
@@ -76,6 +78,24 @@ final class RefreshedBeans {
   /** Guarded by itself. */
   private final Dependents<Contextual<?>> dependents = new Dependents<>();
 
+  /** The mappings that each takes: a runtime hands them out without looking anything up. */
+  private final Map<Contextual<?>, Set<ValuePoint>> groups = new ConcurrentHashMap<>();
+
+  /** Those that were replaced, and still have their own place. */
+  private final Set<Held<?>> replaced = ConcurrentHashMap.newKeySet();
+
+  private final Function<Class<?>, Set<ValuePoint>> followGroups;
+  private final Duration destroyedAfter;
+
+  /**
+   * @param followGroups has the mappings that a class takes kept current, and names them
+   * @param destroyedAfter how long a replaced instance stays at least
+   */
+  RefreshedBeans(Function<Class<?>, Set<ValuePoint>> followGroups, Duration destroyedAfter) {
+    this.followGroups = followGroups;
+    this.destroyedAfter = destroyedAfter;
+  }
+
   /** From now on a request keeps the instances that it began with. */
   void keepFor(RequestInstances ofEachRequest) {
     requests = Optional.of(ofEachRequest);
@@ -85,12 +105,24 @@ final class RefreshedBeans {
   <T> T instance(Contextual<T> bean, CreationalContext<T> context) {
     if (requests.isPresent()) {
       try {
-        return requests.get().get(this, bean, context);
+        return requests.get().keep(bean, () -> get(bean, context)).instance();
       } catch (ContextNotActiveException outsideOfRequests) {
         return get(bean, context).instance();
       }
     }
     return get(bean, context).instance();
+  }
+
+  /** The same without making one: null if there is none yet. */
+  <T> Held<T> existingForThread(Contextual<T> bean) {
+    if (requests.isPresent()) {
+      try {
+        return requests.get().keep(bean, () -> existing(bean));
+      } catch (ContextNotActiveException outsideOfRequests) {
+        return existing(bean);
+      }
+    }
+    return existing(bean);
   }
 
   /** The instance there is, or a first one. */
@@ -120,22 +152,48 @@ final class RefreshedBeans {
   }
 
   private <T> Held<T> make(Contextual<T> bean, CreationalContext<T> context) {
-    PropertyLookups<Held<T>> made = PropertyLookups.during(() -> new Held<>(bean, context));
-    synchronized (dependents) {
-      dependents.put(bean, made.names());
+    if (bean instanceof Bean<?> ofClass) {
+      groups.put(bean, followGroups.apply(ofClass.getBeanClass()));
     }
-    return made.result();
+    PropertyLookups<Attempt<T>> made = PropertyLookups.during(() -> attempt(bean, context));
+    Optional<RuntimeException> failure = made.result().failure();
+    Set<String> madeFrom = new HashSet<>(made.names());
+    synchronized (dependents) {
+      if (failure.isPresent()) {
+        // The cure may lie in what it has asked for now, or in what it did not get to.
+        madeFrom.addAll(dependents.madeFrom(bean));
+      }
+      dependents.put(bean, madeFrom);
+    }
+    return made.result().held().orElseThrow(failure::orElseThrow);
   }
 
-  /** Replaces what was made from these properties, one after the other. */
+  private record Attempt<T>(Optional<Held<T>> held, Optional<RuntimeException> failure) {}
+
+  private static <T> Attempt<T> attempt(Contextual<T> bean, CreationalContext<T> context) {
+    try {
+      return new Attempt<>(Optional.of(new Held<>(bean, context)), Optional.empty());
+    } catch (RuntimeException ofBean) {
+      return new Attempt<>(Optional.empty(), Optional.of(ofBean));
+    }
+  }
+
+  /** Replaces what was made from these properties or mappings, one after the other. */
   void refresh(
       ConfigChanged changed,
+      Set<ValuePoint> renewed,
       Function<Contextual<?>, CreationalContext<?>> contexts,
       Rejections rejections) {
     Set<Contextual<?>> concerned;
     synchronized (dependents) {
       concerned = dependents.concernedBy(changed.names());
     }
+    groups.forEach(
+        (bean, taken) -> {
+          if (!Collections.disjoint(taken, renewed)) {
+            concerned.add(bean);
+          }
+        });
     concerned.forEach(bean -> replace(bean, contexts, rejections));
   }
 
@@ -150,7 +208,8 @@ final class RefreshedBeans {
     synchronized (lockOf(bean)) {
       former = existing(bean);
       if (former == null) {
-        // Destroyed by the application: it is made when it is wanted again.
+        // Destroyed by the application, or never made: it is made when it is wanted again.
+        rejections.report(title(bean), Set.of(), Optional.empty());
         return;
       }
       try {
@@ -166,8 +225,15 @@ final class RefreshedBeans {
     }
     rejections.report(title(bean), madeFrom, failure);
     if (failure.isEmpty()) {
-      CompletableFuture.delayedExecutor(DESTROYED_AFTER_SECONDS, TimeUnit.SECONDS)
-          .execute(former::release);
+      replaced.add(former);
+      CompletableFuture.delayedExecutor(destroyedAfter.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> letGo(former));
+    }
+  }
+
+  private void letGo(Held<?> former) {
+    if (replaced.remove(former)) {
+      former.release();
     }
   }
 
@@ -186,6 +252,7 @@ final class RefreshedBeans {
   }
 
   void destroyAll() {
+    replaced.forEach(this::letGo);
     present.keySet().forEach(this::destroy);
   }
 }

@@ -7,6 +7,7 @@ import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.inject.ConfigProducerUtil;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;
+import java.util.Optional;
 import java.util.Set;
 import org.eclipse.microprofile.config.Config;
 
@@ -16,11 +17,13 @@ import org.eclipse.microprofile.config.Config;
  */
 final class SmallRyeValues implements ValueReader {
   private final SmallRyeConfig config;
-  private final ConfigValidator rules;
+  private final Optional<ConfigValidator> rules;
+  private final Optional<SmallRyeMappings> mappings;
 
   SmallRyeValues(Config config) {
     this.config = config.unwrap(SmallRyeConfig.class);
-    rules = OptionalParts.hasMappingRules() ? new MappingRules() : ConfigValidator.EMPTY;
+    rules = OptionalParts.hasMappingRules() ? Optional.of(new MappingRules()) : Optional.empty();
+    mappings = SmallRyeMappings.of(this.config);
   }
 
   /** Whether this Config is SmallRye's, and of a release that has what is needed here. */
@@ -45,6 +48,27 @@ final class SmallRyeValues implements ValueReader {
 
   /** From then on the Config itself has the new object too, for whoever asks it. */
   private Object readAnew(ValuePoint.Group group) {
+    if (mappings.isEmpty()) {
+      register(group);
+    } else if (mappings.get().has(group)) {
+      return mappings.get().renew(group, made -> check(group, made));
+    } else {
+      mappings.get().keepingOthers(() -> register(group));
+    }
+    Object made = config.getConfigMapping(group.type(), group.prefix());
+    check(group, made);
+    return made;
+  }
+
+  private void check(ValuePoint.Group group, Object made) {
+    if (rules.isPresent()) {
+      rules.get().validateMapping(group.type(), group.prefix(), made);
+    } else if (!group.type().isInterface() && OptionalParts.hasValidation()) {
+      ClassRules.check(made);
+    }
+  }
+
+  private void register(ValuePoint.Group group) {
     boolean mapping = group.type().isInterface();
     ConfigClass configClass = ConfigClass.configClass(group.type(), group.prefix());
     try {
@@ -56,9 +80,6 @@ final class SmallRyeValues implements ValueReader {
     } catch (NoSuchMethodError laterRelease) {
       registerByItsLaterName(configClass, mapping);
     }
-    Object made = config.getConfigMapping(group.type(), group.prefix());
-    rules.validateMapping(group.type(), group.prefix(), made);
-    return made;
   }
 
   /** SmallRye Config 3.16 has one method in place of two. */

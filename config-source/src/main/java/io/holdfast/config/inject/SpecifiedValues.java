@@ -96,6 +96,9 @@ final class SpecifiedValues implements ValueReader {
           fill(filled, field, prefix);
         }
       }
+      if (OptionalParts.hasValidation()) {
+        ClassRules.check(filled);
+      }
       return filled;
     } catch (ReflectiveOperationException unusable) {
       throw new IllegalStateException(group.type().getName() + " cannot be filled", unusable);

@@ -38,6 +38,8 @@ public class StoreHealth implements HealthCheck {
                   + " s, values of revision "
                   + status.revision());
     }
+    response.withData("age-seconds", following.age().toSeconds());
+    response.withData("lag-seconds", following.lag().toSeconds());
     following.rejections().forEach((target, reason) -> response.withData(target, reason));
     return response.build();
   }

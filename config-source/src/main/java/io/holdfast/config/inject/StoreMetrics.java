@@ -24,6 +24,18 @@ final class StoreMetrics {
                 config,
                 StoreMetrics::secondsAway),
             gauge(
+                "holdfast.config.age",
+                "How long ago the values in force were last known to be the store's",
+                "seconds",
+                following,
+                from -> from.age().toMillis() / 1000.0),
+            gauge(
+                "holdfast.config.lag",
+                "For how long a change that has arrived has been on its way into the beans",
+                "seconds",
+                following,
+                from -> from.lag().toMillis() / 1000.0),
+            gauge(
                 "holdfast.config.revision",
                 "The store's revision that the configuration in force is of",
                 "",

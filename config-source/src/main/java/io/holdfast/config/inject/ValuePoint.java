@@ -29,6 +29,17 @@ sealed interface ValuePoint {
     public String title() {
       return name + " as " + type.getTypeName().replaceAll("[a-z]+\\.", "");
     }
+
+    /** As SmallRye injects it, which has a zero for a primitive that was never given. */
+    Property orZero() {
+      if (defaultValue.isEmpty()
+          && type instanceof Class<?> single
+          && single.isPrimitive()
+          && single != char.class) {
+        return new Property(name, type, Optional.of(single == boolean.class ? "false" : "0"));
+      }
+      return this;
+    }
   }
 
   /**
@@ -70,7 +81,7 @@ sealed interface ValuePoint {
     ConfigProperty property = element.getAnnotation(ConfigProperty.class);
     if (property != null) {
       String name = property.name().isBlank() ? unnamed : property.name();
-      return Optional.of(new Property(name, type, defaultOf(property, type)));
+      return Optional.of(new Property(name, type, defaultOf(property)));
     }
     Class<?> group = rawType(type);
     if (element.isAnnotationPresent(ConfigProperties.class)) {
@@ -97,15 +108,9 @@ sealed interface ValuePoint {
         .filter(prefix -> !prefix.equals(ConfigProperties.UNCONFIGURED_PREFIX));
   }
 
-  private static Optional<String> defaultOf(ConfigProperty property, Type type) {
-    if (!property.defaultValue().equals(ConfigProperty.UNCONFIGURED_VALUE)) {
-      return Optional.of(property.defaultValue());
-    }
-    if (type instanceof Class<?> single && single.isPrimitive() && single != char.class) {
-      // As MicroProfile Config injects them where there is no value.
-      return Optional.of(single == boolean.class ? "false" : "0");
-    }
-    return Optional.empty();
+  private static Optional<String> defaultOf(ConfigProperty property) {
+    return Optional.of(property.defaultValue())
+        .filter(text -> !text.equals(ConfigProperty.UNCONFIGURED_VALUE));
   }
 
   static Class<?> rawType(Type type) {

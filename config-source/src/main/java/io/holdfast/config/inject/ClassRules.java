@@ -1,0 +1,54 @@
+package io.holdfast.config.inject;
+
+import jakarta.validation.Constraint;
+import jakarta.validation.NoProviderFoundException;
+import jakarta.validation.Validation;
+import jakarta.validation.ValidatorFactory;
+import java.lang.reflect.AnnotatedElement;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks an object of a {@code @ConfigProperties} class by the rules of Bean Validation, where
+ * SmallRye's validator does not. Loaded only where Bean Validation is present.
+ */
+final class ClassRules {
+  private static final System.Logger LOG = System.getLogger(ClassRules.class.getName());
+
+  private ClassRules() {}
+
+  /**
+   * Returns if all rules are kept.
+   *
+   * @throws IllegalArgumentException naming those that are not
+   */
+  static void check(Object filled) {
+    // A validator takes long to start, and most classes need none.
+    if (!hasRules(filled.getClass())) {
+      return;
+    }
+    try (ValidatorFactory factory = Validation.buildDefaultValidatorFactory()) {
+      List<String> broken =
+          factory.getValidator().validate(filled).stream()
+              .map(violation -> violation.getPropertyPath() + " " + violation.getMessage())
+              .sorted()
+              .toList();
+      if (!broken.isEmpty()) {
+        throw new IllegalArgumentException(String.join(", ", broken));
+      }
+    } catch (NoProviderFoundException onlyItsInterfaces) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the rules of {0} are not checked: there is no implementation of Bean Validation",
+          filled.getClass().getSimpleName());
+    }
+  }
+
+  private static boolean hasRules(Class<?> type) {
+    return Stream.<AnnotatedElement[]>of(
+            new AnnotatedElement[] {type}, type.getDeclaredFields(), type.getDeclaredMethods())
+        .flatMap(Stream::of)
+        .flatMap(element -> Stream.of(element.getAnnotations()))
+        .anyMatch(annotation -> annotation.annotationType().isAnnotationPresent(Constraint.class));
+  }
+}
