@@ -57,8 +57,15 @@ class DemoCommandIT {
   void itsFirstCommandChangesTheGreetingAndCtrlCEndsAll() throws Exception {
     GreetingPage greeting = new GreetingPage(httpPort, this::output);
     assertEquals("Nobody has greeted yet.\n", greeting.get("text/plain"));
-    run(List.of("sh", "-c", printed("./holdfast put").replace("./holdfast", LAUNCHER)));
+    String before = greeting.get("/ways", "application/json");
+    assertTrue(before.contains("\"mapping\":\" 4\""), before);
+    String put = printed("./holdfast put").replace("./holdfast", LAUNCHER);
+    run(List.of("sh", "-c", put));
     greeting.await("Hello, harbour");
+    greeting.await("/ways", "application/json", "\"field\":\"Hello, harbour\"");
+    greeting.await("/changes", "text/plain", "greeting ");
+    run(List.of("sh", "-c", put.replace("config/demo/greeting", "config/demo/harbour/name")));
+    greeting.await("/ways", "application/json", "\"mapping\":\"Hello, harbour 4\"");
     List<ProcessHandle> children = demo.children().toList();
     assertEquals(2, children.size(), "a store and an application");
     end(-demo.pid());

@@ -39,6 +39,17 @@ final class GreetingPage {
     return answer.body();
   }
 
+  /** Waits until another page holds this text. */
+  void await(String path, String mediaType, String part) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
+    for (String seen = get(path, mediaType); !seen.contains(part); seen = get(path, mediaType)) {
+      if (System.nanoTime() > deadline) {
+        throw new AssertionError(path + " has " + seen + ", not " + part + "\n" + log.get());
+      }
+      TimeUnit.MILLISECONDS.sleep(10);
+    }
+  }
+
   void await(String expected) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
     String seen = get("text/plain");

@@ -113,6 +113,9 @@ class LiveChangeIT {
     try (DemoProcess demo = launch("-Dholdfast.config.saved-values=" + saved)) {
       demo.awaitReady();
       assertEquals(ways("Ahoy", "Bremen", "9", "dove", "red"), demo.ways());
+      String health = demo.health().replaceAll("\\s", "");
+      assertTrue(health.matches(".*\"age-seconds\":\\d+.*"), health);
+      assertTrue(health.contains("\"lag-seconds\":0"), health);
       store.restart();
       connection.delete("config/demo/greeting");
       awaitWays(demo, ways("Nobody has greeted yet.", "Bremen", "9", "dove", "red"));
@@ -186,8 +189,10 @@ class LiveChangeIT {
       demo.awaitReady();
       assertEquals("Nobody has greeted yet.\n", demo.get("text/plain"));
       assertEquals("{\"name\":\"\",\"instance\":\"\",\"berths\":[],\"lights\":{}}", demo.harbour());
+      assertEquals(ways("Nobody has greeted yet.", "", "4", "localhost", "green"), demo.ways());
       store.restart();
       demo.awaitGreeting("Better late");
+      awaitWays(demo, ways("Better late", "Bremen", "4", "localhost", "green"));
       awaitChanges(
           demo,
           Set.of("greeting", "harbour.name", "harbour.berths[0]", "harbour.lights.\"/mole/1\""));

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ class DevModeTest {
       new QuarkusDevModeTest()
           .withApplicationRoot(
               jar ->
-                  jar.addClasses(Greeter.class, GreetingResource.class)
+                  jar.addClasses(Greeter.class, GreetingResource.class, WaysResource.class)
                       .addAsResource(
                           new StringAsset("quarkus.http.port=" + PORT + "\n"),
                           "application.properties"));
@@ -40,18 +41,28 @@ class DevModeTest {
     assertEquals("It says: nobody has greeted yet", get("/greeting"));
     TestStore store = TestStore.running().orElseThrow();
     store.put("config/application/greeting", "ahoy");
-    await("It says: ahoy");
+    await("/greeting", "It says: ahoy");
+    assertEquals("none none none none", get("/ways"));
+    everyWayFollows(store, "north");
     assertEquals("1", get("/greeting/threads"));
     APPLICATION.modifySourceFile(GreetingResource.class, text -> text.replace("It says", "Now"));
-    await("Now: ahoy");
+    await("/greeting", "Now: ahoy");
     assertEquals("1", get("/greeting/threads"));
     store.put("config/application/greeting", "welcome");
-    await("Now: welcome");
+    await("/greeting", "Now: welcome");
+    everyWayFollows(store, "south");
   }
 
-  private void await(String expected) throws Exception {
+  private void everyWayFollows(TestStore store, String value) throws Exception {
+    for (String key : List.of("harbour/name", "light/colour", "berth/place")) {
+      store.put("config/application/" + key, value);
+    }
+    await("/ways", String.join(" ", value, value, value, value));
+  }
+
+  private void await(String path, String expected) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    for (String seen = get("/greeting"); !seen.equals(expected); seen = get("/greeting")) {
+    for (String seen = get(path); !seen.equals(expected); seen = get(path)) {
       assertTrue(System.nanoTime() < deadline, seen);
       TimeUnit.MILLISECONDS.sleep(20);
     }
