@@ -6,7 +6,8 @@
 #
 #   next   the one whose turn it is at this commit
 #
-# Without a name all of them, some hundred megabytes each. Helidon needs a Java 21 beside the one in use.
+# Without a name all of them, some hundred megabytes each. Helidon needs a Java 21 beside the one in use:
+# without it Helidon is skipped, and the last line says so.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -29,6 +30,8 @@ echo "runtimes: ${names[*]}"
 cd "$root"
 # What an earlier call unpacked would be tried too.
 for name in "${all[@]}"; do rm -rf "integration-tests/runtimes/target/$name"; done
-rm -rf integration-tests/runtimes/target/dependency-maven-plugin-markers
-exec ./mvnw -B -ntp verify -P"runtimes,$(IFS=,; echo "${names[*]}")" -pl "$modules" -am \
+rm -rf integration-tests/runtimes/target/{dependency-maven-plugin-markers,failsafe-reports}
+./mvnw -B -ntp verify -P"runtimes,$(IFS=,; echo "${names[*]}")" -pl "$modules" -am \
   -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=RuntimesIT -Dfailsafe.failIfNoSpecifiedTests=false
+# Once more at the end, where it is seen.
+grep -ho 'SKIPPED: .*' integration-tests/runtimes/target/failsafe-reports/*.xml | sort -u >&2 || true

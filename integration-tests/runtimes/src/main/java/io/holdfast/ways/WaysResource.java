@@ -70,14 +70,16 @@ public class WaysResource {
         "event " + event);
   }
 
-  /** The threads that each connection to the store has, also those of former deployments. */
+  /** The threads of the library and of what it brings, also of former deployments, by their ids. */
   @GET
   @Path("/threads")
   @Produces(MediaType.TEXT_PLAIN)
   public String threads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .map(Thread::getName)
-        .filter(name -> name.matches("holdfast.*timer.*|OkHttp.*"))
+        .filter(
+            thread ->
+                thread.getName().matches("holdfast.*|OkHttpClientTransport|Okio Watchdog|grpc-.*"))
+        .map(thread -> thread.getId() + " " + thread.getName())
         .sorted()
         .collect(Collectors.joining("\n"));
   }

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** A server with the application in it, in a process of its own. */
 final class RunningApplication implements AutoCloseable {
+  private static final String THREADS = "/ways/threads";
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
   private final HttpClient client =
@@ -53,9 +55,33 @@ final class RunningApplication implements AutoCloseable {
     return ways;
   }
 
-  /** Waits until this is what the path answers. */
-  void await(String path, String expected) throws InterruptedException {
-    await(path, expected::equals, expected);
+  /** The library's threads, each with its id. */
+  Set<String> threads() throws InterruptedException {
+    return Set.copyOf(
+        await(THREADS, RunningApplication::isConnected, "connected").lines().toList());
+  }
+
+  /** Waits until a new connection is there, and none of these threads. */
+  void awaitEndOf(Set<String> threads) throws InterruptedException {
+    await(
+        THREADS,
+        answer ->
+            isConnected(answer)
+                && answer
+                    .lines()
+                    .map(RunningApplication::id)
+                    .noneMatch(
+                        id -> threads.stream().map(RunningApplication::id).anyMatch(id::equals)),
+        "rid of " + threads);
+  }
+
+  private static boolean isConnected(String threads) {
+    return threads.contains("-timer-");
+  }
+
+  /** The name of a thread changes with its work. */
+  private static String id(String thread) {
+    return thread.replaceFirst(" .*", "");
   }
 
   private String await(String path, Predicate<String> condition, String expected)

@@ -34,7 +34,8 @@ class RuntimesIT {
   @ParameterizedTest
   @EnumSource
   void everyWayFollows(ServerRuntime runtime) throws Exception {
-    assumeTrue(runtime.isUsable(), () -> runtime.title() + " is not unpacked");
+    assumeTrue(runtime.isUnpacked(), () -> runtime.title() + " is not unpacked");
+    runtime.requireJava();
     assertTrue(followsInThePage(runtime.title()), "the page says otherwise");
     int port = StoreProcess.freePort();
     try (StoreProcess store = StoreProcess.start();
@@ -64,12 +65,12 @@ class RuntimesIT {
         store.restart();
         connection.put("config/ways/greeting", "again");
         assertEquals("again", application.awaitWays("event again").get("field"));
-        String threads = application.get("/ways/threads");
+        Set<String> threads = application.threads();
         if (runtime.redeploy(own)) {
           application.awaitWays("event start");
           connection.put("config/ways/greeting", "anew");
           assertEquals("anew", application.awaitWays("event anew").get("field"));
-          application.await("/ways/threads", threads);
+          application.awaitEndOf(threads);
         }
       }
     }

@@ -103,8 +103,8 @@ enum ServerRuntime {
     }
 
     @Override
-    boolean isUsable() {
-      return super.isUsable() && JavaHome.ofAtLeast(21).isPresent();
+    void requireJava() {
+      JavaHome.require(21, title());
     }
   },
   PAYARA("Payara Micro") {
@@ -146,8 +146,10 @@ enum ServerRuntime {
     return TARGET.resolve(name().toLowerCase(Locale.ROOT));
   }
 
-  /** Whether it was unpacked, and there is a Java for it. */
-  boolean isUsable() {
+  /** Skips the test if it needs a Java that is not there. */
+  void requireJava() {}
+
+  boolean isUnpacked() {
     return Files.isDirectory(home());
   }
 
