@@ -13,11 +13,31 @@ cd "$root"
 path="integration-tests/benchmarks/target/classes:integration-tests/benchmarks/target/lib/*"
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
+free_port() {
+  python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
+}
+
+# Waits for a text in the log of a process; shows the log if the process ends first, or after three minutes.
+await_log() { # await_log PID LOG TEXT
+  local end=$((SECONDS + 180))
+  until grep -qs "$3" "$2"; do
+    if ! kill -0 "$1" 2>/dev/null || [ "$SECONDS" -ge "$end" ]; then
+      kill "$1" 2>/dev/null || true
+      cat "$2" >&2
+      echo "measure-config: never \"$3\"" >&2
+      exit 1
+    fi
+    sleep 0.05
+  done
+}
+
 # The seconds that the demo application says it took to start.
 start_of_demo() {
-  "$java" -Dquarkus.http.port=0 "$@" -jar integration-tests/demo/target/quarkus-app/quarkus-run.jar >"$work/start" 2>&1 &
+  rm -f "$work/start"
+  "$java" -Dquarkus.http.host=127.0.0.1 -Dquarkus.http.port=0 "$@" \
+    -jar integration-tests/demo/target/quarkus-app/quarkus-run.jar >"$work/start" 2>&1 &
   local application=$!
-  until grep -q 'started in' "$work/start"; do sleep 0.05; done
+  await_log "$application" "$work/start" 'started in'
   kill "$application"
   wait "$application" || true
   sed -n 's/.*started in \([0-9.]*\)s.*/\1/p' "$work/start"
@@ -30,13 +50,15 @@ for part in "${parts[@]}"; do
       "$java" -XX:+UseParallelGC -cp "$path" io.holdfast.benchmarks.ChangeMeasurement "$part" 2>/dev/null
       ;;
     start)
-      port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+      port=$(free_port)
+      peer=http://127.0.0.1:$(free_port)
       work=$(mktemp -d)
       ./holdfast server --data-dir "$work/store" --listen-client-urls "http://127.0.0.1:$port" \
-        --advertise-client-urls "http://127.0.0.1:$port" >"$work/log" 2>&1 &
+        --advertise-client-urls "http://127.0.0.1:$port" --listen-peer-urls "$peer" \
+        --initial-advertise-peer-urls "$peer" --name one --initial-cluster "one=$peer" >"$work/log" 2>&1 &
       store=$!
-      trap 'kill "$store"; wait; rm -rf "$work"' EXIT
-      until grep -q 'ready to serve' "$work/log"; do sleep 0.1; done
+      trap 'kill "$store" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+      await_log "$store" "$work/log" 'ready to serve'
       # By turns, on a store that has served a while, as those of applications have.
       for round in 0 0 0 1 2 3 4 5 6 7 8; do
         [ "$round" = 1 ] && rm "$work/without" "$work/with"
