@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Lessor {
   private static final int CHECKPOINTS_PER_COMMAND_MAX = 1000;
+  private static final int ENDED_TIMERS_TOLERATED = 1000;
 
   private record Timer(long atNanos, Lease lease) {}
 
@@ -134,6 +135,20 @@ public final class Lessor {
       totals.countExpired();
     }
     lease.answerWaiting(new KeepAlive.Unknown());
+    dropEnded(expiries);
+    dropEnded(checkpointTimers);
+  }
+
+  /** The timer of a lease that was revoked early would stay for all its time, perhaps for days. */
+  private void dropEnded(PriorityQueue<Timer> timers) {
+    if (timers.size() > 2L * leases.size() + ENDED_TIMERS_TOLERATED) {
+      timers.removeIf(timer -> leases.get(timer.lease().id()) != timer.lease());
+    }
+  }
+
+  /** How many timers there are, those of leases that have ended included. */
+  int timers() {
+    return expiries.size() + checkpointTimers.size();
   }
 
   /** Records a remaining time; that of an unknown lease has no effect. */

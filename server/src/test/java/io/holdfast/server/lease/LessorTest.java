@@ -57,6 +57,19 @@ class LessorTest {
   }
 
   @Test
+  void leasesThatAreRevokedEarlyLeaveNoTimers() {
+    lead();
+    lessor.grant(1, 600, now);
+    for (long leaseId = 2; leaseId < 10_000; leaseId++) {
+      lessor.grant(leaseId, 600, now);
+      lessor.remove(leaseId);
+    }
+    assertTrue(lessor.timers() < 2_500, lessor.timers() + " timers");
+    now += TimeUnit.SECONDS.toNanos(700);
+    assertEquals(List.of(1L), lessor.due(now).expired());
+  }
+
+  @Test
   void countsTimesToLiveAndWhatExpired() {
     lead();
     for (long ttlSeconds : new long[] {2, 3, 4, 5, 9_000_000_000L}) {

@@ -1,101 +1,218 @@
 package io.holdfast.server.member.usecase;
 
+import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.Tenants;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.mvcc.CommittedRevision;
+import io.holdfast.server.mvcc.CompanionKey;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import java.util.HashMap;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.service.Response;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * Gives keys a lease that are put without one, where their tenant says how long such keys live. One
- * lease for each command and tenant; when the command fails, it ends by itself.
+ * Gives keys a lease that are put without one, where their tenant says how long such keys live.
+ *
+ * <p>Each write of a key grants a lease for that key and its companion alone. The member that was
+ * asked revokes those that the command has not used, the leader those whose key was written again
+ * or deleted; so there are as many as there are keys. One that is missed, as when the leader
+ * changes, ends by itself.
+ *
+ * <p>Any thread asks; what has changed is told on the loop thread.
  */
-final class DefaultTtl {
+final class DefaultTtl implements AppliedListener {
+  /**
+   * The ids from here on tell these leases from those of clients, who may keep one without keys.
+   */
+  static final long FIRST_LEASE_ID = 0x7FFF_FFFE_0000_0000L;
+
+  private static final long LEASE_IDS = 1L << 32;
+
   private final MemberContext member;
   private final CommandPath commands;
+  private final Lessor lessor;
 
-  DefaultTtl(MemberContext member, CommandPath commands) {
+  DefaultTtl(MemberContext member, CommandPath commands, Lessor lessor) {
     this.member = member;
     this.commands = commands;
+    this.lessor = lessor;
   }
 
-  /** The command as it is to be proposed: the same one where nothing is missing. */
-  CompletionStage<Command> applied(Caller caller, Command command) {
+  /** Whether a lease with this id is one of these. */
+  static boolean isReserved(long leaseId, Tenants tenants) {
+    return tenants.hasDefaultTtl()
+        && leaseId >= FIRST_LEASE_ID
+        && leaseId - FIRST_LEASE_ID < LEASE_IDS;
+  }
+
+  /** As {@link CommandPath#execute}, with the leases that are missing. */
+  <T> CompletionStage<Response<T>> execute(
+      Caller caller, Command command, Function<CommandResult, T> body) {
     Tenants tenants = member.applier().auth().tenants();
-    Map<String, Tenant> mortal = new TreeMap<>();
-    if (!tenants.isEmpty() && command instanceof Operation operation) {
-      collect(operation, tenants, mortal);
+    if (!tenants.hasDefaultTtl() || !(command instanceof Operation operation)) {
+      return commands.execute(caller, command, body);
     }
-    CompletionStage<Map<String, Long>> leases = CompletableFuture.completedStage(new HashMap<>());
-    for (Tenant tenant : mortal.values()) {
-      long id = member.environment().random().nextLong(1, Long.MAX_VALUE);
-      leases =
-          leases.thenCombine(
-              commands.execute(
-                  caller, new Command.LeaseGrant(id, tenant.defaultTtlSeconds()), done -> null),
-              (granted, response) -> {
-                granted.put(tenant.name(), id);
-                return granted;
-              });
-    }
-    return mortal.isEmpty()
-        ? CompletableFuture.completedStage(command)
-        : leases.thenApply(granted -> (Command) withLeases((Operation) command, tenants, granted));
+    Grants grants = new Grants(caller, tenants);
+    grants.askFor(operation);
+    return grants
+        .all()
+        .thenCompose(
+            granted ->
+                commands.execute(
+                    caller,
+                    (Command) grants.givenTo(operation),
+                    result -> {
+                      grants.revokeUnused(operation, result);
+                      return body.apply(result);
+                    }))
+        .whenComplete(
+            (response, failure) -> {
+              // A command whose outcome is unknown may still need them.
+              if (CommandPath.unwrap(failure) instanceof StoreException) {
+                grants.revokeAllBut(Set.of());
+              }
+            });
   }
 
-  private static Optional<Tenant> mortalOwner(Command.Put put, Tenants tenants) {
-    return put.leaseId() != 0 || put.ignoreLease()
-        ? Optional.empty()
-        : tenants
-            .ownerOf(KeyRange.single(put.key()))
-            .filter(tenant -> tenant.defaultTtlSeconds() > 0);
+  @Override
+  public void batchApplied(List<CommittedRevision> committed) {
+    Tenants tenants = member.applier().auth().tenants();
+    if (!tenants.hasDefaultTtl() || !lessor.isPrimary()) {
+      return;
+    }
+    committed.stream()
+        .flatMap(revision -> revision.events().stream())
+        .flatMap(event -> event.previous().stream())
+        .map(KeyValue::leaseId)
+        .filter(leaseId -> isReserved(leaseId, tenants))
+        .distinct()
+        .filter(leaseId -> lessor.exists(leaseId) && lessor.keys(leaseId).isEmpty())
+        .forEach(this::revoke);
   }
 
-  private static void collect(Operation operation, Tenants tenants, Map<String, Tenant> mortal) {
-    if (operation instanceof Command.Put put) {
-      mortalOwner(put, tenants).ifPresent(tenant -> mortal.put(tenant.name(), tenant));
-    } else if (operation instanceof Command.Txn txn) {
-      txn.success().forEach(inner -> collect(inner, tenants, mortal));
-      txn.failure().forEach(inner -> collect(inner, tenants, mortal));
+  /** Nobody waits for it: a lease that it misses ends by itself. */
+  private void revoke(long leaseId) {
+    commands.propose(new Command.LeaseRevoke(leaseId));
+  }
+
+  private CompletionStage<Long> grant(Caller caller, long ttlSeconds) {
+    long leaseId = FIRST_LEASE_ID + member.environment().random().nextLong(LEASE_IDS);
+    return commands
+        .execute(caller, new Command.LeaseGrant(leaseId, ttlSeconds), done -> leaseId)
+        .thenApply(Response::body)
+        .exceptionallyCompose(
+            failure ->
+                CommandPath.unwrap(failure) instanceof StoreException refusal
+                        && refusal.error() == EtcdError.LEASE_ALREADY_EXISTS
+                    ? grant(caller, ttlSeconds)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** The leases of one command, by the key that each is for. */
+  private final class Grants {
+    private final Caller caller;
+    private final Tenants tenants;
+    private final SortedMap<Key, CompletableFuture<Long>> leases = new TreeMap<>();
+
+    Grants(Caller caller, Tenants tenants) {
+      this.caller = caller;
+      this.tenants = tenants;
+    }
+
+    /**
+     * A put that names one of these leases gets a new one too: the one that it names may be on its
+     * way to being revoked, and would take the key along.
+     */
+    private Optional<Tenant> mortalOwner(Command.Put put) {
+      return put.ignoreLease() || (put.leaseId() != 0 && !isReserved(put.leaseId(), tenants))
+          ? Optional.empty()
+          : tenants
+              .ownerOf(KeyRange.single(put.key()))
+              .filter(tenant -> tenant.defaultTtlSeconds() > 0);
+    }
+
+    void askFor(Operation operation) {
+      if (operation instanceof Command.Put put) {
+        Optional<Tenant> owner = mortalOwner(put);
+        if (owner.isPresent() && !leases.containsKey(holder(put))) {
+          leases.put(
+              holder(put), grant(caller, owner.get().defaultTtlSeconds()).toCompletableFuture());
+        }
+      } else if (operation instanceof Command.Txn txn) {
+        txn.success().forEach(this::askFor);
+        txn.failure().forEach(this::askFor);
+      }
+    }
+
+    /** Completes when each is granted or has failed. */
+    CompletionStage<Void> all() {
+      return CompletableFuture.allOf(leases.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    Operation givenTo(Operation operation) {
+      if (operation instanceof Command.Put put && mortalOwner(put).isPresent()) {
+        long leaseId = leases.get(holder(put)).join();
+        return new Command.Put(
+            put.key(), put.value(), leaseId, put.previousWanted(), put.ignoreValue(), false);
+      }
+      if (operation instanceof Command.Txn txn) {
+        return new Command.Txn(
+            txn.compares(),
+            txn.success().stream().map(this::givenTo).toList(),
+            txn.failure().stream().map(this::givenTo).toList());
+      }
+      return operation;
+    }
+
+    void revokeUnused(Operation operation, CommandResult result) {
+      Set<Key> written = new TreeSet<>();
+      collectWritten(operation, result, written);
+      revokeAllBut(written);
+    }
+
+    private void collectWritten(Operation operation, CommandResult result, Set<Key> written) {
+      if (operation instanceof Command.Put put && mortalOwner(put).isPresent()) {
+        written.add(holder(put));
+      } else if (operation instanceof Command.Txn txn && result instanceof CommandResult.Txn done) {
+        List<Operation> branch = txn.branch(done.succeeded());
+        for (int i = 0; i < branch.size(); i++) {
+          if (done.results().get(i) instanceof CommandResult inner) {
+            collectWritten(branch.get(i), inner, written);
+          }
+        }
+      }
+    }
+
+    void revokeAllBut(Set<Key> written) {
+      leases.forEach(
+          (key, lease) -> {
+            if (!written.contains(key) && !lease.isCompletedExceptionally()) {
+              revoke(lease.join());
+            }
+          });
     }
   }
 
-  private static Operation withLeases(
-      Operation operation, Tenants tenants, Map<String, Long> leases) {
-    if (operation instanceof Command.Put put) {
-      return mortalOwner(put, tenants)
-          .map(
-              tenant ->
-                  new Command.Put(
-                      put.key(),
-                      put.value(),
-                      leases.get(tenant.name()),
-                      put.previousWanted(),
-                      put.ignoreValue(),
-                      false))
-          .orElse(put);
-    }
-    if (operation instanceof Command.Txn txn) {
-      return new Command.Txn(
-          txn.compares(),
-          withLeases(txn.success(), tenants, leases),
-          withLeases(txn.failure(), tenants, leases));
-    }
-    return operation;
-  }
-
-  private static List<Operation> withLeases(
-      List<Operation> operations, Tenants tenants, Map<String, Long> leases) {
-    return operations.stream().map(inner -> withLeases(inner, tenants, leases)).toList();
+  /** A companion ends with its key. */
+  private static Key holder(Command.Put put) {
+    return CompanionKey.owner(put.key().bytes()).map(Key::of).orElse(put.key());
   }
 }

@@ -10,7 +10,6 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.FoundDamage;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
@@ -28,7 +27,7 @@ public final class KeyValueUseCases implements KeyValueService {
   private static final long SMALL_RANGE_KEYS = 100;
 
   private final MemberContext member;
-  private final CommandPath commands;
+  private final DefaultTtl writes;
   private final ReadPath reads;
   private final FoundDamage damage;
   private final TenantGate tenants;
@@ -36,16 +35,16 @@ public final class KeyValueUseCases implements KeyValueService {
 
   KeyValueUseCases(
       MemberContext member,
-      CommandPath commands,
+      DefaultTtl writes,
       ReadPath reads,
       FoundDamage damage,
       TenantGate tenants) {
-    this(member, commands, reads, damage, tenants, Caller.ANONYMOUS);
+    this(member, writes, reads, damage, tenants, Caller.ANONYMOUS);
   }
 
   private KeyValueUseCases(
       MemberContext member,
-      CommandPath commands,
+      DefaultTtl writes,
       ReadPath reads,
       FoundDamage damage,
       TenantGate tenants,
@@ -54,7 +53,7 @@ public final class KeyValueUseCases implements KeyValueService {
     this.caller = caller;
     this.damage = damage;
     this.member = member;
-    this.commands = commands;
+    this.writes = writes;
     this.reads = reads;
   }
 
@@ -62,7 +61,7 @@ public final class KeyValueUseCases implements KeyValueService {
   public KeyValueService as(Caller other) {
     return other.equals(caller)
         ? this
-        : new KeyValueUseCases(member, commands, reads, damage, tenants, other);
+        : new KeyValueUseCases(member, writes, reads, damage, tenants, other);
   }
 
   @Override
@@ -161,11 +160,7 @@ public final class KeyValueUseCases implements KeyValueService {
     checkPermitted(command);
     checkIntact();
     tenants.admit(caller, command);
-    return tenants.hasDefaultTtl(command)
-        ? new DefaultTtl(member, commands)
-            .applied(caller, command)
-            .thenCompose(mortal -> commands.execute(caller, mortal, result))
-        : commands.execute(caller, command, result);
+    return writes.execute(caller, command, result);
   }
 
   /** For a write, the answer that counts is given when it is applied. */

@@ -6,6 +6,7 @@ import io.holdfast.server.apply.RequestRules;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.member.replica.CommandPath;
@@ -76,7 +77,10 @@ public final class LeaseUseCases implements LeaseService {
       tenants.admitLease(caller);
       granted = RequestRules.grantedTtlSeconds(ttlSeconds, lessor.options().minimumTtlSeconds());
     } catch (StoreException e) {
-      return CompletableFuture.failedStage(e);
+      return tenants.refuse(e);
+    }
+    if (DefaultTtl.isReserved(leaseId, auth().tenants())) {
+      return CompletableFuture.failedStage(EtcdError.LEASE_ALREADY_EXISTS.asException());
     }
     long id = leaseId == 0 ? chosenId() : leaseId;
     return commands.execute(
@@ -176,6 +180,6 @@ public final class LeaseUseCases implements LeaseService {
 
   /** Random, so that the log carries it and no member has to agree on a counter. */
   private long chosenId() {
-    return member.environment().random().nextLong(1, Long.MAX_VALUE);
+    return member.environment().random().nextLong(1, DefaultTtl.FIRST_LEASE_ID);
   }
 }

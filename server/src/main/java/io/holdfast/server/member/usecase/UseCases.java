@@ -81,7 +81,8 @@ public final class UseCases {
     localLeases = new LocalLeases(member, replica.lessor());
     memberships = new MembershipChanges(member, replica.pending(), peers, timer);
     backups = new Backups(member);
-    keyValues = new KeyValueUseCases(member, commands, reads, replica.damage(), tenantGate);
+    keyValues =
+        new KeyValueUseCases(member, defaultTtl(replica), reads, replica.damage(), tenantGate);
     leases =
         new LeaseUseCases(
             member,
@@ -138,6 +139,12 @@ public final class UseCases {
     replica.watches().observe(gate);
     gate.start();
     return gate;
+  }
+
+  private static DefaultTtl defaultTtl(Replica replica) {
+    DefaultTtl leases = new DefaultTtl(replica.context(), replica.commands(), replica.lessor());
+    replica.context().applier().addListener(leases);
+    return leases;
   }
 
   private static PasswordHasher passwords(MemberContext member, Resources resources) {
