@@ -26,7 +26,7 @@ public record Tenant(
   }
 
   /** Whether all keys of a range are this tenant's. */
-  boolean owns(KeyRange range) {
+  public boolean owns(KeyRange range) {
     byte[] start = range.start();
     byte[] begin = prefix.bytes();
     if (start.length < begin.length

@@ -22,16 +22,20 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.service.KeyValueService;
+import io.holdfast.server.service.LeaseService;
 import io.holdfast.server.service.TenantFigures;
 import io.holdfast.server.watch.WatchMessage;
 import io.holdfast.server.watch.WatchRequest;
 import io.holdfast.server.watch.WatchSink;
 import io.holdfast.server.watch.WatchStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -98,7 +102,8 @@ class TenantsTest {
 
   @Test
   void noMoreBytesThanAllowed() throws Exception {
-    set(new TenantQuotas(0, 10, 0, 0, 0), 0);
+    set(new TenantQuotas(0, "shop/long/name".length() + 1, 0, 0, 0), 0);
+    refused(EtcdError.QUOTA_OF_BYTES, () -> put("shop/longer/name"));
     put("shop/long/name");
     expect(figures -> figures.bytes() == "shop/long/name".length() + 1);
     refused(EtcdError.QUOTA_OF_BYTES, () -> put("shop/a"));
@@ -107,6 +112,95 @@ class TenantsTest {
         EtcdError.QUOTA_OF_BYTES,
         () -> await(member.keyValues().put(Command.Put.of(Key.of("shop/long/name"), bytes("12")))));
     put("other/long/name");
+  }
+
+  @Test
+  void aTransactionIsJudgedByTheBranchThatAddsMost() throws Exception {
+    set(new TenantQuotas(3, 0, 0, 0, 0), 0);
+    put("shop/a");
+    expect(figures -> figures.keys() == 1);
+    Command.Txn three = txn(puts("shop/b", "shop/c"), puts("shop/d"));
+    refused(
+        EtcdError.QUOTA_OF_KEYS, () -> ask(txn(List.of(), List.of(three, puts("shop/e").get(0)))));
+    ask(txn(puts("shop/a", "shop/b", "shop/c", "other/a"), puts("shop/d", "shop/e")));
+    expect(figures -> figures.keys() == 3);
+  }
+
+  @Test
+  void whoIsAboveALoweredQuotaCanStillChangeValues() throws Exception {
+    ask(txn(puts("shop/a", "shop/b"), List.of()));
+    set(new TenantQuotas(1, 1, 0, 0, 0), 0);
+    expect(figures -> figures.keys() == 2);
+    ask(txn(puts("shop/a", "shop/b"), List.of()));
+  }
+
+  private static List<Operation> puts(String... keys) {
+    return Stream.of(keys).<Operation>map(key -> Command.Put.of(Key.of(key), bytes("1"))).toList();
+  }
+
+  private static Command.Txn txn(List<Operation> success, List<Operation> failure) {
+    return new Command.Txn(List.of(), success, failure);
+  }
+
+  private void ask(Command.Txn txn) throws Exception {
+    await(member.keyValues().txn(txn));
+  }
+
+  @Test
+  void leasesAreCountedWhileTheyLastWithoutAQuotaToo() throws Exception {
+    set(TenantQuotas.NONE, 0);
+    LeaseService leases = member.leases().as(owner());
+    await(leases.grant(7, 600));
+    await(leases.grant(8, 600));
+    assertEquals(2, figuresForRoot().leases());
+    await(leases.revoke(7));
+    assertEquals(1, figuresForRoot().leases());
+  }
+
+  @Test
+  void grantsAndNewWatchesAreRequests() throws Exception {
+    set(new TenantQuotas(0, 0, 0, 0, 1), 0);
+    Caller ann = owner();
+    List<WatchMessage> told = new CopyOnWriteArrayList<>();
+    List<CompletionStage<?>> grants = new ArrayList<>();
+    try (WatchStream stream = member.watches().open(() -> ann, new Recording(told))) {
+      for (int number = 0; number < 20; number++) {
+        grants.add(member.leases().as(ann).grant(0, 600));
+        stream.create(WatchRequest.of(KeyRange.prefix("shop/"), 0));
+      }
+    }
+    TenantFigures figures = figuresForRoot();
+    assertEquals(40, figures.requestsTotal() + figures.refusalsTotal());
+    assertTrue(
+        told.stream()
+            .anyMatch(
+                message ->
+                    message instanceof WatchMessage.Forbidden forbidden
+                        && forbidden.reason() == EtcdError.QUOTA_OF_REQUESTS));
+    refused(
+        EtcdError.QUOTA_OF_REQUESTS,
+        () -> {
+          for (CompletionStage<?> grant : grants) {
+            await(grant);
+          }
+        });
+  }
+
+  /** Turns users on, with one who has the tenant's role. */
+  private Caller owner() throws Exception {
+    await(
+        member
+            .auth()
+            .roleGrantPermission(
+                nobody, "shop", new Permission(KeyRange.prefix("shop/"), AccessKind.READ_WRITE)));
+    addUser("ann", "shop");
+    addUser("root", "root");
+    await(member.auth().enable(nobody));
+    return member.auth().certified("ann");
+  }
+
+  private TenantFigures figuresForRoot() throws Exception {
+    return await(member.tenants().list(member.auth().certified("root"))).body().get(0);
   }
 
   @Test
@@ -129,15 +223,7 @@ class TenantsTest {
   @Test
   void noMoreLeasesThanAllowed() throws Exception {
     set(new TenantQuotas(0, 0, 0, 1, 0), 0);
-    await(
-        member
-            .auth()
-            .roleGrantPermission(
-                nobody, "shop", new Permission(KeyRange.prefix("shop/"), AccessKind.READ_WRITE)));
-    addUser("ann", "shop");
-    addUser("root", "root");
-    await(member.auth().enable(nobody));
-    Caller ann = member.auth().certified("ann");
+    Caller ann = owner();
     Caller root = member.auth().certified("root");
     await(member.leases().as(ann).grant(7, 600));
     refused(EtcdError.QUOTA_OF_LEASES, () -> await(member.leases().as(ann).grant(8, 600)));

@@ -151,6 +151,39 @@ class AuditTest {
     doors.ask("/v3/holdfast/tenant/delete", "{\"name\":\"t\"}", root);
   }
 
+  @Test
+  void whoeverWatchesTooOftenIsNotedOnceASecond() throws Exception {
+    // "w/" in base64.
+    doors.ask("/v3/auth/role/add", "{\"name\":\"w\"}", root);
+    doors.ask(
+        "/v3/holdfast/tenant/set",
+        "{\"tenant\":{\"name\":\"w\",\"prefix\":\"dy8=\",\"owner\":\"w\",\"requests_per_second\":1}}",
+        root);
+    int before = AUDIT.records().size();
+    long start = System.nanoTime();
+    for (int number = 0; number < 30; number++) {
+      doors.byGrpc(WatchGrpc.getWatchMethod(), "{\"create_request\":{\"key\":\"dy8=\"}}", root);
+    }
+    long seconds = (System.nanoTime() - start) / 1_000_000_000;
+    assertFalse(refusals(before).isEmpty(), "nothing was noted");
+    assertTrue(refusals(before).size() <= seconds + 2, refusals(before)::toString);
+    doors.ask("/v3/holdfast/tenant/delete", "{\"name\":\"w\"}", root);
+  }
+
+  @Test
+  void aWriteWithoutRoomIsNoted() throws Exception {
+    String alarm = "{\"alarm\":\"NOSPACE\",\"memberID\":1,\"action\":";
+    doors.ask("/v3/maintenance/alarm", alarm + "\"ACTIVATE\"}", root);
+    int before = AUDIT.records().size();
+    doors.byGrpc(KVGrpc.getPutMethod(), "{\"key\":\"aw==\"}", root);
+    doors.ask("/v3/maintenance/alarm", alarm + "\"DEACTIVATE\"}", root);
+    List<AuditRecord> noted = refusals(before);
+    assertEquals(
+        List.of(EtcdError.NO_SPACE.text()), noted.stream().map(AuditRecord::refusal).toList());
+    assertEquals("root", noted.get(0).user());
+    assertEquals("k", Key.of(noted.get(0).keys().get(0).range().start()).toString());
+  }
+
   private static List<AuditRecord> refusals(int before) {
     return since(before).stream().filter(record -> !record.refusal().isEmpty()).toList();
   }

@@ -11,9 +11,8 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.service.audit.AuditRecord;
 import io.holdfast.server.service.audit.AuditTrail;
-import java.util.Map;
+import io.holdfast.server.service.audit.HurriedUsers;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -28,6 +27,7 @@ public final class AuditGate implements ServerInterceptor {
           EtcdError.PERMISSION_DENIED.text(),
           EtcdError.INVALID_AUTH_TOKEN.text(),
           EtcdError.AUTHENTICATION_FAILED.text(),
+          EtcdError.NO_SPACE.text(),
           EtcdError.QUOTA_OF_KEYS.text(),
           EtcdError.QUOTA_OF_BYTES.text(),
           EtcdError.QUOTA_OF_LEASES.text(),
@@ -36,9 +36,7 @@ public final class AuditGate implements ServerInterceptor {
   private final AuditTrail trail;
   private final Callers callers;
   private final Predicate<String> onlySeenHere;
-
-  /** In which second who was last noted for having asked too often. */
-  private final Map<String, Long> hurried = new ConcurrentHashMap<>();
+  private final HurriedUsers hurried = new HurriedUsers();
 
   /** Knows whose a call is. */
   public interface Callers {
@@ -68,12 +66,6 @@ public final class AuditGate implements ServerInterceptor {
     };
   }
 
-  /** Whoever asks too often does so thousands of times, which would push out all else. */
-  private boolean isFirstOfSecond(String user, long timeMillis) {
-    Long second = timeMillis / 1_000;
-    return !second.equals(hurried.put(user, second));
-  }
-
   private final class NotedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final Supplier<Caller> caller;
     private volatile Object request;
@@ -97,14 +89,13 @@ public final class AuditGate implements ServerInterceptor {
     private void note(String refusal) {
       Caller known = caller.get();
       String user = known instanceof Caller.SignedIn signedIn ? signedIn.user() : "";
-      if (refusal.equals(EtcdError.QUOTA_OF_REQUESTS.text())
-          && !isFirstOfSecond(user, known.origin().timeMillis())) {
-        return;
-      }
       RequestSubject subject = RequestSubject.of(request);
-      trail.note(
+      AuditRecord record =
           new AuditRecord(
-              known.origin(), user, false, subject.keys(), subject.names(), 0, 0, refusal));
+              known.origin(), user, false, subject.keys(), subject.names(), 0, 0, refusal);
+      if (!hurried.isRepeated(record)) {
+        trail.note(record);
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import io.holdfast.server.service.audit.AuditRecord;
 import io.holdfast.server.service.audit.AuditRecord.Deed;
 import io.holdfast.server.service.audit.AuditRecord.Touched;
 import io.holdfast.server.service.audit.AuditTrail;
+import io.holdfast.server.service.audit.HurriedUsers;
 import io.holdfast.server.watch.RevocableStream;
 import io.holdfast.server.watch.WatchRequest;
 import io.holdfast.server.watch.WatchStream;
@@ -27,6 +28,7 @@ final class GuardedWatchStream implements WatchStream {
   private final Supplier<Caller> caller;
   private final Supplier<AuthState> auth;
   private final AuditTrail audit;
+  private final HurriedUsers hurried;
   private final TenantGate tenants;
   private final Consumer<GuardedWatchStream> closed;
 
@@ -36,6 +38,7 @@ final class GuardedWatchStream implements WatchStream {
   /**
    * @param caller asked at each creation; may throw INVALID_AUTH_TOKEN and AUTH_REVISION_OLD
    * @param audit told who may not watch what
+   * @param hurried of all streams
    * @param tenants may have enough watches already
    * @param closed told of the end
    */
@@ -44,9 +47,11 @@ final class GuardedWatchStream implements WatchStream {
       Supplier<Caller> caller,
       Supplier<AuthState> auth,
       AuditTrail audit,
+      HurriedUsers hurried,
       TenantGate tenants,
       Consumer<GuardedWatchStream> closed) {
     this.audit = audit;
+    this.hurried = hurried;
     this.tenants = tenants;
     this.stream = stream;
     this.caller = caller;
@@ -59,7 +64,9 @@ final class GuardedWatchStream implements WatchStream {
   public synchronized void create(WatchRequest request) {
     try {
       admit(auth.get(), request);
-      tenants.admitWatch(request.range());
+      if (request.startRevision() >= 0) {
+        tenants.admitWatch(request.range());
+      }
     } catch (StoreException refusal) {
       note(request, refusal);
       stream.forbid(refusal.error());
@@ -71,7 +78,7 @@ final class GuardedWatchStream implements WatchStream {
   private void note(WatchRequest request, StoreException refusal) {
     if (audit.isOn()) {
       Caller known = callerOrNobody();
-      audit.note(
+      AuditRecord record =
           new AuditRecord(
               known.origin(),
               known instanceof Caller.SignedIn user ? user.user() : "",
@@ -80,7 +87,10 @@ final class GuardedWatchStream implements WatchStream {
               List.of(),
               0,
               0,
-              refusal.error().text()));
+              refusal.error().text());
+      if (!hurried.isRepeated(record)) {
+        audit.note(record);
+      }
     }
   }
 

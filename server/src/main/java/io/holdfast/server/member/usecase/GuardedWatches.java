@@ -8,6 +8,7 @@ import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.service.ResponseHeader;
 import io.holdfast.server.service.WatchService;
 import io.holdfast.server.service.audit.AuditTrail;
+import io.holdfast.server.service.audit.HurriedUsers;
 import io.holdfast.server.watch.WatchHub;
 import io.holdfast.server.watch.WatchSink;
 import io.holdfast.server.watch.WatchStream;
@@ -27,6 +28,7 @@ public final class GuardedWatches implements WatchService, AppliedListener {
   private final Supplier<AuthState> auth;
   private final LongFunction<ResponseHeader> headers;
   private final AuditTrail audit;
+  private final HurriedUsers hurried = new HurriedUsers();
   private final TenantGate tenants;
   private final Set<GuardedWatchStream> streams = ConcurrentHashMap.newKeySet();
 
@@ -60,7 +62,8 @@ public final class GuardedWatches implements WatchService, AppliedListener {
   @Override
   public WatchStream open(Supplier<Caller> caller, WatchSink sink) {
     GuardedWatchStream stream =
-        new GuardedWatchStream(hub.open(sink), caller, auth, audit, tenants, streams::remove);
+        new GuardedWatchStream(
+            hub.open(sink), caller, auth, audit, hurried, tenants, streams::remove);
     streams.add(stream);
     return stream;
   }

@@ -21,7 +21,6 @@ import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.service.TenantFigures;
 import io.holdfast.server.watch.WatcherObserver;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -115,65 +114,66 @@ final class TenantGate implements AppliedListener, WatcherObserver {
       return;
     }
     Set<Tenant> asked = new LinkedHashSet<>();
-    List<Command.Put> puts = new ArrayList<>();
-    collect(caller, operation, asked, puts);
+    collect(caller, operation, asked);
     asked.forEach(this::admitRequest);
-    puts.forEach(put -> ownerOf(put).ifPresent(tenant -> checkRoom(tenant, put)));
+    asked.forEach(tenant -> checkRoom(tenant, operation));
   }
 
-  /** Whether a command may put keys of tenants who let keys live for a time only. */
-  boolean hasDefaultTtl(Command command) {
-    return command instanceof Operation && tenants().hasDefaultTtl();
-  }
-
-  private Optional<Tenant> ownerOf(Command.Put put) {
-    return tenants().ownerOf(KeyRange.single(put.key()));
-  }
-
-  private void collect(
-      Caller caller, Operation operation, Set<Tenant> asked, List<Command.Put> puts) {
+  private void collect(Caller caller, Operation operation, Set<Tenant> asked) {
     if (operation instanceof Command.Put put) {
-      ownerOf(put).ifPresent(asked::add);
-      puts.add(put);
+      tenants().ownerOf(KeyRange.single(put.key())).ifPresent(asked::add);
     } else if (operation instanceof Command.DeleteRange delete) {
       tenants().ownerOf(delete.range()).ifPresent(asked::add);
     } else if (operation instanceof Operation.Range range) {
       readableOwner(caller, range.query().range()).ifPresent(asked::add);
     } else if (operation instanceof Command.Txn txn) {
-      txn.success().forEach(inner -> collect(caller, inner, asked, puts));
-      txn.failure().forEach(inner -> collect(caller, inner, asked, puts));
+      txn.success().forEach(inner -> collect(caller, inner, asked));
+      txn.failure().forEach(inner -> collect(caller, inner, asked));
     }
+  }
+
+  /** The store is read only where there would be no room if all keys were new. */
+  private void checkRoom(Tenant tenant, Operation operation) {
+    if (exceeded(tenant, TenantGrowth.of(operation, tenant, key -> Optional.empty())).isEmpty()) {
+      return;
+    }
+    Optional<EtcdError> quota = exceeded(tenant, TenantGrowth.of(operation, tenant, this::present));
+    if (quota.isPresent()) {
+      throw refusal(usage(tenant), quota.get());
+    }
+  }
+
+  private Optional<KeyValue> present(KeyRange key) {
+    return member.store().range(RangeQuery.of(key)).keyValues().stream().findFirst();
+  }
+
+  private Optional<EtcdError> exceeded(Tenant tenant, TenantGrowth growth) {
+    TenantUsage usage = usage(tenant);
+    if (exceeds(tenant.quotas().keys(), usage.keys(), growth.keys())) {
+      return Optional.of(EtcdError.QUOTA_OF_KEYS);
+    }
+    return exceeds(tenant.quotas().bytes(), usage.bytes(), growth.bytes())
+        ? Optional.of(EtcdError.QUOTA_OF_BYTES)
+        : Optional.empty();
   }
 
   /** A tenant that is full can still change its values, as long as it does not grow by that. */
-  private void checkRoom(Tenant tenant, Command.Put put) {
-    TenantUsage usage = usage(tenant);
-    boolean keysUsedUp = tenant.quotas().keys() > 0 && usage.keys() >= tenant.quotas().keys();
-    boolean bytesUsedUp = tenant.quotas().bytes() > 0 && usage.bytes() >= tenant.quotas().bytes();
-    if (!keysUsedUp && !bytesUsedUp) {
-      return;
-    }
-    List<KeyValue> present =
-        member.store().range(RangeQuery.of(KeyRange.single(put.key()))).keyValues();
-    if (keysUsedUp && present.isEmpty()) {
-      throw refusal(usage, EtcdError.QUOTA_OF_KEYS);
-    }
-    if (bytesUsedUp && (present.isEmpty() || put.value().length > present.get(0).value().length)) {
-      throw refusal(usage, EtcdError.QUOTA_OF_BYTES);
-    }
+  private static boolean exceeds(long quota, long used, long more) {
+    return quota > 0 && more > 0 && used + more > quota;
   }
 
   /**
-   * Checks that somebody may have one more lease.
+   * Counts a grant, and checks that somebody may have one more lease.
    *
-   * @throws StoreException QUOTA_OF_LEASES
+   * @throws StoreException QUOTA_OF_REQUESTS, QUOTA_OF_LEASES
    */
   void admitLease(Caller caller) {
     Optional<Tenant> tenant = member.applier().auth().tenantOf(caller);
-    if (tenant.isPresent() && tenant.get().quotas().leases() > 0) {
+    if (tenant.isPresent()) {
+      admitRequest(tenant.get());
       TenantUsage usage = usage(tenant.get());
-      usage.leases().removeIf(leaseId -> !lessor.exists(leaseId));
-      if (usage.leases().size() >= tenant.get().quotas().leases()) {
+      long quota = tenant.get().quotas().leases();
+      if (quota > 0 && usage.leases(lessor::exists) >= quota) {
         throw refusal(usage, EtcdError.QUOTA_OF_LEASES);
       }
     }
@@ -185,20 +185,21 @@ final class TenantGate implements AppliedListener, WatcherObserver {
         .applier()
         .auth()
         .tenantOf(caller)
-        .filter(tenant -> tenant.quotas().leases() > 0)
-        .ifPresent(tenant -> usage(tenant).leases().add(leaseId));
+        .ifPresent(tenant -> usage(tenant).leaseGranted(leaseId, lessor::exists));
   }
 
   /**
-   * Checks that there may be one more watch.
+   * Counts the request for a watch that is permitted, and checks that there may be one more.
    *
-   * @throws StoreException QUOTA_OF_WATCHES
+   * @throws StoreException QUOTA_OF_REQUESTS, QUOTA_OF_WATCHES
    */
   void admitWatch(KeyRange keys) {
     Optional<Tenant> tenant = tenants().ownerOf(keys);
-    if (tenant.isPresent() && tenant.get().quotas().watches() > 0) {
+    if (tenant.isPresent()) {
+      admitRequest(tenant.get());
       TenantUsage usage = usage(tenant.get());
-      if (usage.watches().get() >= tenant.get().quotas().watches()) {
+      long quota = tenant.get().quotas().watches();
+      if (quota > 0 && usage.watches().get() >= quota) {
         throw refusal(usage, EtcdError.QUOTA_OF_WATCHES);
       }
     }
@@ -228,7 +229,7 @@ final class TenantGate implements AppliedListener, WatcherObserver {
                   usage.keys(),
                   usage.bytes(),
                   usage.watches().get(),
-                  usage.leases().size(),
+                  usage.leases(lessor::exists),
                   usage.requestsTotal(),
                   usage.refusalsTotal());
             })

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * What a tenant has, and what it asks this member for. Thread-safe.
@@ -34,6 +35,9 @@ final class TenantUsage {
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final Set<Long> leases = ConcurrentHashMap.newKeySet();
+
+  /** Of the loop thread. */
+  private long leasesLeft;
 
   private record Change(long revision, long keys, long bytes) {}
 
@@ -124,9 +128,21 @@ final class TenantUsage {
     return watches;
   }
 
-  /** The leases that were granted here; some may have ended. */
-  Set<Long> leases() {
-    return leases;
+  /**
+   * Notes a lease that was granted here; on the loop thread. Those that have ended are forgotten
+   * whenever there are twice as many as after the last time.
+   */
+  void leaseGranted(long leaseId, LongPredicate exists) {
+    leases.add(leaseId);
+    if (leases.size() > 2 * leasesLeft) {
+      leasesLeft = leases(exists);
+    }
+  }
+
+  /** How many of the leases that were granted here there still are. */
+  long leases(LongPredicate exists) {
+    leases.removeIf(leaseId -> !exists.test(leaseId));
+    return leases.size();
   }
 
   long requestsTotal() {
