@@ -1,6 +1,7 @@
 package io.holdfast.server.grpc;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.AuditAuthorsRequest;
 import io.holdfast.api.holdfastpb.AuditAuthorsResponse;
@@ -8,6 +9,7 @@ import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.AuditReadRequest;
 import io.holdfast.api.holdfastpb.AuditReadResponse;
 import io.holdfast.api.holdfastpb.AuditedKeys;
+import io.holdfast.server.grpc.audit.AuditReader;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.Response;
@@ -18,23 +20,17 @@ import io.holdfast.server.service.audit.AuditTrail;
 import io.holdfast.server.service.audit.Author;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
-/** {@code holdfastpb.Audit}. Files are read on a thread of its own, for one after the other. */
+/** {@code holdfastpb.Audit}. */
 final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoCloseable {
   private static final int RECORDS_MAX = 5_000;
 
   private final AuditTrail trail;
   private final AuthService auth;
-  private final ExecutorService reader =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            Thread thread = new Thread(work, "holdfast-audit-reader");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final AuditReader records = new AuditReader("holdfast-audit-reader");
+
+  /** Every user may ask for authors, and shall not keep operators from the audit by that. */
+  private final AuditReader authors = new AuditReader("holdfast-audit-authors");
 
   /**
    * @param auth asked for the header of answers
@@ -47,13 +43,15 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
   @Override
   public void read(AuditReadRequest request, StreamObserver<AuditReadResponse> observer) {
     AuditQuery query = query(request);
+    Context call = Context.current();
     Answers.send(
         observer,
         () ->
             auth.status()
                 .thenCompose(
                     status ->
-                        CompletableFuture.supplyAsync(() -> trail.read(query), reader)
+                        records
+                            .search(call, () -> trail.read(query))
                             .thenApply(page -> new Response<>(status.header(), page))),
         (header, page) -> response(page).setHeader(header).build());
   }
@@ -61,6 +59,7 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
   @Override
   public void authors(AuditAuthorsRequest request, StreamObserver<AuditAuthorsResponse> observer) {
     KeyRange key = KeyRange.of(Bytes.of(request.getKey()), Bytes.of(request.getRangeEnd()));
+    Context call = Context.current();
     Answers.send(
         observer,
         () -> {
@@ -68,11 +67,12 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
           return auth.status()
               .thenCompose(
                   status ->
-                      CompletableFuture.supplyAsync(
+                      authors
+                          .search(
+                              call,
                               () ->
                                   trail.authors(
-                                      key, request.getFromRevision(), request.getToRevision()),
-                              reader)
+                                      key, request.getFromRevision(), request.getToRevision()))
                           .thenApply(users -> new Response<>(status.header(), users)));
         },
         (header, users) -> authorsResponse(users).setHeader(header).build());
@@ -138,6 +138,7 @@ final class AuditGrpcService extends AuditGrpc.AuditImplBase implements AutoClos
 
   @Override
   public void close() {
-    reader.shutdownNow();
+    records.close();
+    authors.close();
   }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** Keeps what it is told, for tests to look at. */
-public final class RecordedAudit implements AuditTrail {
+public class RecordedAudit implements AuditTrail {
   private final List<AuditRecord> records = new CopyOnWriteArrayList<>();
 
   @Override

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The audit's file. Whoever notes something leaves it in a queue, and waits only when that is full;
  * what then still finds no room is counted, and the count written as a line, into the program's log
- * and the metrics.
+ * and the metrics. Once somebody has waited in vain, nobody waits until the file has caught up.
  */
 public final class AuditLog implements AuditTrail, AutoCloseable {
   private static final System.Logger LOGGER = System.getLogger(AuditLog.class.getName());
@@ -54,6 +55,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private final long lastIndex;
   private final Thread writer;
 
+  /** Set by who has waited in vain; cleared by the thread that writes. */
+  private volatile boolean stalled;
+
   /** How many of those lost a line has told; of the thread that writes. */
   private long lostTold;
 
@@ -62,7 +66,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   private record Note(AuditRecord record) implements Work {}
 
-  private record Sync(CompletableFuture<Void> done) implements Work {}
+  /** Tells when all before it is in the file, and if it is to be durable, on the disk. */
+  private record Sync(boolean durable, CompletableFuture<Void> done) implements Work {}
 
   private record End() implements Work {}
 
@@ -134,34 +139,43 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   @Override
   public void note(AuditRecord record) {
-    if (!offer(new Note(record), PATIENCE_MILLIS)) {
+    if (!offer(new Note(record), stalled ? 0 : PATIENCE_MILLIS)) {
       lost.incrementAndGet();
     }
   }
 
   private boolean offer(Work work, long millis) {
     try {
-      return waiting.offer(work) || waiting.offer(work, millis, TimeUnit.MILLISECONDS);
+      if (waiting.offer(work) || waiting.offer(work, millis, TimeUnit.MILLISECONDS)) {
+        return true;
+      }
+      stalled = true;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return false;
     }
+    return false;
   }
 
   @Override
   public void sync() {
+    awaitWritten(true);
+  }
+
+  private void awaitWritten(boolean durable) {
+    long millis = stalled ? 0 : TimeUnit.SECONDS.toMillis(SYNC_SECONDS_MAX);
     CompletableFuture<Void> done = new CompletableFuture<>();
-    if (!offer(new Sync(done), TimeUnit.SECONDS.toMillis(SYNC_SECONDS_MAX))) {
+    if (!offer(new Sync(durable, done), millis) || millis == 0) {
       return;
     }
     try {
-      done.get(SYNC_SECONDS_MAX, TimeUnit.SECONDS);
+      done.get(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-    } catch (TimeoutException | java.util.concurrent.ExecutionException late) {
+    } catch (TimeoutException | ExecutionException late) {
+      stalled = late instanceof TimeoutException;
       LOGGER.log(
           Level.WARNING,
-          "the audit's file is slow, and may lack its last lines after a" + " power cut: " + late);
+          "the audit's file is slow, and may lack its last lines after a power cut: " + late);
     }
   }
 
@@ -172,7 +186,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   @Override
   public AuditPage read(AuditQuery query) {
-    sync();
+    awaitWritten(false);
     try {
       return AuditSearch.find(file.all(), query);
     } catch (IOException unreadable) {
@@ -182,7 +196,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   @Override
   public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
-    sync();
+    awaitWritten(false);
     try {
       return AuditSearch.authors(file.all(), key, fromRevision, toRevision);
     } catch (IOException unreadable) {
@@ -213,6 +227,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
         batch.add(waiting.take());
         waiting.drainTo(batch, BATCH);
         write(batch);
+        if (batch.size() <= BATCH) {
+          // That was all there was.
+          stalled = false;
+        }
         if (batch.get(batch.size() - 1) instanceof End) {
           return;
         }
@@ -241,7 +259,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   private void finish(Sync sync) {
     try {
-      file.sync();
+      if (sync.durable()) {
+        file.sync();
+      }
       sync.done().complete(null);
     } catch (IOException failed) {
       sync.done().completeExceptionally(failed);

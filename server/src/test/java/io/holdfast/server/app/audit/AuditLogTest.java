@@ -1,6 +1,7 @@
 package io.holdfast.server.app.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,14 +17,20 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("unit")
@@ -162,6 +169,64 @@ class AuditLogTest {
       log.note(put(2));
       log.sync();
       assertEquals(2, log.lostTotal());
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aFileThatStallsIsWaitedForOnce() throws Exception {
+    StallingClock clock = new StallingClock();
+    int records = 12_000;
+    try (AuditLog log = AuditLog.open(directory.resolve("audit.log"), SMALL, clock)) {
+      try {
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(20),
+            () -> {
+              for (int index = 1; index <= records; index++) {
+                log.note(put(index));
+              }
+            });
+        assertTimeoutPreemptively(Duration.ofSeconds(4), log::sync);
+      } finally {
+        clock.goesOn.complete(null);
+      }
+      long lost = log.lostTotal();
+      assertTrue(lost > 0, "nothing had to wait");
+      while (log.writtenTotal() < records - lost) {
+        Thread.sleep(5);
+      }
+      // Once the file has caught up, it is waited for again.
+      log.note(put(records));
+      while (log.writtenTotal() <= records - lost) {
+        Thread.sleep(5);
+      }
+      log.note(put(records + 1));
+      log.sync();
+      assertEquals(records - lost + 2, log.writtenTotal());
+      assertEquals(lost, log.lostTotal());
+    }
+  }
+
+  /** Holds the thread that writes where it names the file that it sets aside. */
+  private static final class StallingClock extends Clock {
+    private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
+
+    @Override
+    public Instant instant() {
+      if (Thread.currentThread().getName().equals("holdfast-audit")) {
+        goesOn.join();
+      }
+      return Instant.now();
+    }
+
+    @Override
+    public ZoneId getZone() {
+      return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+      return this;
     }
   }
 
