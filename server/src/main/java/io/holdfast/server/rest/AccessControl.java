@@ -4,8 +4,10 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.net.URI;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +73,32 @@ public record AccessControl(Set<String> origins, Set<String> hosts) {
     } else {
       call.next();
     }
+  }
+
+  /**
+   * Whether a request comes from a page that must not act with the rights of its visitor: one that
+   * is neither the member's own nor named by {@code --cors}.
+   */
+  public static boolean isOfAnotherOrigin(HttpServerRequest request) {
+    String origin = request.getHeader(HttpHeaders.ORIGIN);
+    if (origin == null) {
+      return false;
+    }
+    try {
+      String authority = URI.create(origin).getAuthority();
+      return authority == null || !authority.equalsIgnoreCase(calledName(request));
+    } catch (IllegalArgumentException malformed) {
+      return true;
+    }
+  }
+
+  /** With the port, where the request has one. HTTP/2 has no header for it. */
+  private static String calledName(HttpServerRequest request) {
+    HostAndPort called = request.authority();
+    if (called == null || request.headers().contains(HttpHeaders.HOST)) {
+      return request.getHeader(HttpHeaders.HOST);
+    }
+    return called.port() < 0 ? called.host() : called.host() + ":" + called.port();
   }
 
   private static void allow(HttpServerResponse response, String origin) {

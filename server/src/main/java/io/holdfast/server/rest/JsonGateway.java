@@ -16,7 +16,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -181,8 +180,7 @@ final class JsonGateway {
               Status.INVALID_ARGUMENT.withDescription(
                   "requests of this content type are refused; send application/json")));
     }
-    String origin = request.getHeader(HttpHeaders.ORIGIN);
-    if (origin != null && !isSameOrigin(origin, request.getHeader(HttpHeaders.HOST))) {
+    if (AccessControl.isOfAnotherOrigin(request)) {
       return Optional.of(
           new Refusal(
               403,
@@ -190,15 +188,6 @@ final class JsonGateway {
                   "requests from pages of another origin are refused")));
     }
     return Optional.empty();
-  }
-
-  private static boolean isSameOrigin(String origin, String host) {
-    try {
-      String authority = URI.create(origin).getAuthority();
-      return authority != null && authority.equalsIgnoreCase(host);
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
   }
 
   private static void refuse(HttpServerRequest request, int httpStatus, Status status) {

@@ -3,6 +3,7 @@ package io.holdfast.server.app.log;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.rest.AccessControl;
 import io.holdfast.server.service.AuthService;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -19,9 +20,8 @@ import java.util.Set;
  * {@code /config/local/log}: shows and changes the level of this process's log without a restart,
  * as etcd 3.4 offered it. {@code PUT {"Level":"DEBUG"}} answers 204; GET tells the level.
  *
- * <p>A page of another origin cannot use it: a browser asks before it sends a PUT elsewhere, and
- * nothing here answers that question. Once authentication is on, changing the level needs root's
- * token, as {@code Authorization: Bearer}.
+ * <p>A page of another origin cannot change it. Once authentication is on, that needs root's token,
+ * as {@code Authorization: Bearer}.
  */
 @Singleton
 public class LogLevelPage {
@@ -58,6 +58,10 @@ public class LogLevelPage {
   }
 
   private void put(HttpServerRequest request) {
+    if (AccessControl.isOfAnotherOrigin(request)) {
+      answer(request.response(), 403, "requests from pages of another origin are refused");
+      return;
+    }
     if (auth == null) {
       answer(request.response(), 503, "the member is starting");
       return;

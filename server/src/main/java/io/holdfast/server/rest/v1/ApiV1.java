@@ -3,6 +3,7 @@ package io.holdfast.server.rest.v1;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.holdfast.server.grpc.ClientApi;
+import io.holdfast.server.rest.AccessControl;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -13,7 +14,6 @@ import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -215,22 +215,12 @@ public final class ApiV1 {
 
   /** A page of another origin must not act with the rights of its visitor. */
   private static void checkOrigin(HttpServerRequest request) {
-    String origin = request.getHeader(HttpHeaders.ORIGIN);
-    if (origin == null) {
-      return;
-    }
-    String authority;
-    try {
-      authority = URI.create(origin).getAuthority();
-    } catch (IllegalArgumentException malformed) {
-      authority = null;
-    }
-    if (authority == null || !authority.equalsIgnoreCase(request.getHeader(HttpHeaders.HOST))) {
+    if (AccessControl.isOfAnotherOrigin(request)) {
       throw new Problem(
           403,
           "foreign-origin",
           "Requests from pages of another origin are refused",
-          "The page comes from " + origin + ".");
+          "The page comes from " + request.getHeader(HttpHeaders.ORIGIN) + ".");
     }
   }
 

@@ -94,6 +94,16 @@ class LogLevelPageTest {
   }
 
   @Test
+  void aPageOfAnotherOriginChangesNothing() throws Exception {
+    String own = "http://" + address.getAuthority();
+    assertEquals(204, put("{\"Level\":\"INFO\"}", "Origin", own).statusCode());
+    for (String origin : new String[] {"https://other.example", "null", "http://a b"}) {
+      assertEquals(403, put("{\"Level\":\"DEBUG\"}", "Origin", origin).statusCode(), origin);
+    }
+    assertEquals("{\"Level\":\"INFO\"}", get().body());
+  }
+
+  @Test
   void nothingChangesBeforeTheMemberServes() throws Exception {
     page.open(null);
     assertEquals(503, put("{\"Level\":\"DEBUG\"}").statusCode());
