@@ -48,9 +48,21 @@ final class AuthRules {
   private static final Map<String, Privilege> PRIVILEGES = new HashMap<>();
 
   static {
+    forEverybody();
+    forUsers();
+    forRoot();
+    forOperators();
+  }
+
+  private AuthRules() {}
+
+  private static void forEverybody() {
     rule(Rule.OPEN, AuthGrpc.getAuthenticateMethod());
     rule(Rule.ANYBODY, AuthGrpc.getAuthStatusMethod());
     rule(Rule.EACH_REQUEST, WatchGrpc.getWatchMethod());
+  }
+
+  private static void forUsers() {
     rule(
         Rule.NAMED,
         // Everybody may ask about themselves and their own roles.
@@ -83,6 +95,9 @@ final class AuthRules {
         ElectionGrpc.getLeaderMethod(),
         ElectionGrpc.getObserveMethod(),
         ElectionGrpc.getResignMethod());
+  }
+
+  private static void forRoot() {
     rule(
         Rule.ROOT,
         AuthGrpc.getAuthEnableMethod(),
@@ -106,6 +121,9 @@ final class AuthRules {
         TenantsGrpc.getDeleteMethod(),
         EncryptionGrpc.getStatusMethod(),
         EncryptionGrpc.getChangeMethod());
+  }
+
+  private static void forOperators() {
     privilege(Privilege.COMPACT, KVGrpc.getCompactMethod());
     privilege(
         Privilege.CHANGE_MEMBERS,
@@ -120,8 +138,6 @@ final class AuthRules {
     privilege(Privilege.DOWNGRADE, MaintenanceGrpc.getDowngradeMethod());
     privilege(Privilege.AUDIT, AuditGrpc.getReadMethod());
   }
-
-  private AuthRules() {}
 
   private static void rule(Rule rule, MethodDescriptor<?, ?>... methods) {
     for (MethodDescriptor<?, ?> method : methods) {
