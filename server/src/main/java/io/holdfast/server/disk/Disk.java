@@ -30,6 +30,11 @@ public interface Disk {
   /** True when the path names a file or a directory. */
   boolean exists(Path path) throws IOException;
 
+  /** Whether a name is a symbolic link, wherever it leads; a disk without links has none. */
+  default boolean isLink(Path path) {
+    return false;
+  }
+
   /** The names in a directory, sorted. */
   List<String> list(Path directory) throws IOException;
 

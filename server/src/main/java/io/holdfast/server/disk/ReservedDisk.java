@@ -160,6 +160,11 @@ public final class ReservedDisk implements Disk {
   }
 
   @Override
+  public boolean isLink(Path path) {
+    return disk.isLink(path);
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     return disk.list(directory);
   }

@@ -43,6 +43,10 @@ final class IncomingFile implements IncomingSnapshot {
     this.target = target;
     this.announced = announced;
     this.clusterId = clusterId;
+    if (disk.isLink(temporary)) {
+      // No transfer has left that, and what it leads to must not be overwritten.
+      disk.delete(temporary);
+    }
     boolean there = disk.exists(temporary);
     this.file = disk.open(temporary, there ? Disk.Mode.WRITE : Disk.Mode.CREATE);
   }

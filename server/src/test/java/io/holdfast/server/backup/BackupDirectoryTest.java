@@ -71,6 +71,15 @@ class BackupDirectoryTest {
   }
 
   @Test
+  void aMembersNameLeadsToNoOtherDirectory() throws IOException {
+    Path backups = root.resolve("backups");
+    String file =
+        save(new BackupDirectory(new RealDisk(), backups, "/../../m1", 0xc1), MONDAY).fileName();
+    assertEquals(List.of(file), names(backups));
+    assertEquals(List.of("backups"), names(root));
+  }
+
+  @Test
   void aDamagedFileDoesNotCountAndStays() throws IOException {
     BackupDirectory before = new BackupDirectory(new RealDisk(), root, "m1", 0xc1);
     for (int i = 0; i < 4; i++) {

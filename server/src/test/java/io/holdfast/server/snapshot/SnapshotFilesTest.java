@@ -26,6 +26,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -54,7 +55,10 @@ class SnapshotFilesTest {
     @Override
     public void forEach(SnapshotRecordConsumer consumer) throws IOException {
       for (int i = 0; i < count; i++) {
-        consumer.accept(i % 4, ("key" + i).getBytes(), new byte[i % 3 == 0 ? 0 : i % 700]);
+        consumer.accept(
+            i % 4,
+            ("key" + i).getBytes(StandardCharsets.UTF_8),
+            new byte[i % 3 == 0 ? 0 : i % 700]);
       }
     }
 
@@ -79,6 +83,19 @@ class SnapshotFilesTest {
     received.delete();
     assertEquals(Optional.empty(), files.newest());
     assertEquals(List.of(), new RealDisk().list(root.resolve("snap")));
+  }
+
+  @Test
+  void nothingIsWrittenThroughALink() throws IOException {
+    SnapshotFiles files = files(new RealDisk(), root);
+    Path other = Files.writeString(root.resolve("other"), "not the member's");
+    Path named = root.resolve("snap/0000000000000003-000000000000004d.snap");
+    Files.createSymbolicLink(named, other);
+    Files.createSymbolicLink(root.resolve("snap/incoming.part"), other);
+    assertEquals(METADATA, received(files, encoded(files, 10)).metadata());
+    assertTrue(!Files.isSymbolicLink(named), "it has another name");
+    assertArrayEquals(
+        "not the member's".getBytes(StandardCharsets.UTF_8), Files.readAllBytes(other));
   }
 
   @Test
@@ -380,7 +397,7 @@ class SnapshotFilesTest {
     byte[] value = new byte[100_000];
     for (int i = 0; i < 120; i++) {
       random.nextBytes(value);
-      writer.accept(1, ("key" + i).getBytes(), value);
+      writer.accept(1, ("key" + i).getBytes(StandardCharsets.UTF_8), value);
     }
     writer.finish(metadata);
     return out.toByteArray();
