@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * was started with, and does not know the caller's address; here every connection gets the newest.
  */
 final class TlsNegotiator implements ProtocolNegotiator {
-  static final long HANDSHAKE_MILLIS_MAX = 10_000;
+  static final long HANDSHAKE_MILLIS_MAX = 7_000;
 
   /** More than any cluster has members: strangers who stay silent hold no more sockets open. */
   static final int HANDSHAKES_MAX = 64;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import grpc.health.v1.HealthGrpc;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
@@ -280,6 +281,29 @@ class GrpcApiTest {
       refused(Status.Code.INVALID_ARGUMENT, refusal, () -> kv.txn(tooDeep));
     }
     assertEquals(0, kv.range(range("nested/too-deep")).getCount());
+  }
+
+  /** Written as bytes: the library's own builders would overflow the stack. */
+  @Test
+  void protobufNestedTenThousandDeepIsRefused() throws Exception {
+    ByteString txn = ByteString.EMPTY;
+    for (int depth = 0; depth < 10_000; depth++) {
+      txn = field(TxnRequest.SUCCESS_FIELD_NUMBER, field(RequestOp.REQUEST_TXN_FIELD_NUMBER, txn));
+    }
+    byte[] request = txn.toByteArray();
+    refused(
+        Status.Code.INVALID_ARGUMENT,
+        "holdfast: transactions may be nested 48 deep at most",
+        () ->
+            ClientCalls.blockingUnaryCall(
+                kv.getChannel(), ofBytes(KVGrpc.getTxnMethod()), CallOptions.DEFAULT, request));
+    assertEquals(0, kv.range(range("nested/too-deep")).getCount());
+  }
+
+  private static ByteString field(int number, ByteString content) throws IOException {
+    byte[] bytes = new byte[CodedOutputStream.computeBytesSize(number, content)];
+    CodedOutputStream.newInstance(bytes).writeBytes(number, content);
+    return ByteString.copyFrom(bytes);
   }
 
   private static TxnRequest nested(int depth, PutRequest deepest) {

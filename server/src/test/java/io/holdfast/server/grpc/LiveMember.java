@@ -5,6 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.server.grpc.listener.ClientListener;
 import io.holdfast.server.grpc.listener.ListenerOptions;
 import io.holdfast.server.member.Member;
+import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.rest.RestApi;
 import io.holdfast.server.service.audit.AuditTrail;
@@ -39,6 +40,7 @@ public final class LiveMember implements AutoCloseable {
       Path directory,
       int requestBytesMax,
       AuditTrail audit,
+      AuthOptions auth,
       UnaryOperator<ListenerOptions> listenerOptions)
       throws Exception {
     member =
@@ -48,6 +50,7 @@ public final class LiveMember implements AutoCloseable {
                 .heartbeatIntervalMillis(20)
                 .electionTimeoutMillis(200)
                 .audit(audit)
+                .auth(auth)
                 .build());
     member.joined().toCompletableFuture().get(60, TimeUnit.SECONDS);
     ClientApi.UseCases useCases =
@@ -99,23 +102,41 @@ public final class LiveMember implements AutoCloseable {
   }
 
   static LiveMember start(Path directory, int requestBytesMax) throws Exception {
-    return new LiveMember(directory, requestBytesMax, AuditTrail.OFF, UnaryOperator.identity());
+    return new LiveMember(
+        directory,
+        requestBytesMax,
+        AuditTrail.OFF,
+        AuthOptions.defaults(),
+        UnaryOperator.identity());
   }
 
   /** Starts one that tells who does what. */
   public static LiveMember start(Path directory, AuditTrail audit) throws Exception {
-    return new LiveMember(directory, REQUEST_BYTES_MAX, audit, UnaryOperator.identity());
+    return new LiveMember(
+        directory, REQUEST_BYTES_MAX, audit, AuthOptions.defaults(), UnaryOperator.identity());
+  }
+
+  /** Starts one that knows its users in another way. */
+  public static LiveMember start(Path directory, AuthOptions auth) throws Exception {
+    return new LiveMember(
+        directory, REQUEST_BYTES_MAX, AuditTrail.OFF, auth, UnaryOperator.identity());
   }
 
   /** Starts with etcd's limits, except those of the client port that are changed. */
   public static LiveMember start(Path directory, UnaryOperator<ListenerOptions> listenerOptions)
       throws Exception {
-    return new LiveMember(directory, REQUEST_BYTES_MAX, AuditTrail.OFF, listenerOptions);
+    return new LiveMember(
+        directory, REQUEST_BYTES_MAX, AuditTrail.OFF, AuthOptions.defaults(), listenerOptions);
   }
 
   /** How many watchers the member has. */
   public long watchers() {
     return member.counters().watches().watchers();
+  }
+
+  /** How many streams of watches are open. */
+  public long watchStreams() {
+    return member.counters().watches().streams();
   }
 
   public InetSocketAddress address() {

@@ -2,6 +2,7 @@ package io.holdfast.server.member;
 
 import static io.holdfast.server.member.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.server.auth.Caller;
@@ -10,13 +11,17 @@ import io.holdfast.server.encryption.KeySource;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,5 +82,65 @@ class EncryptedClusterTest {
       }
       assertEquals(1, hashes.size(), "members store different bytes");
     }
+  }
+
+  /** The key changes; then a member that was away gets the state instead of the log. */
+  @Test
+  void aSnapshotBringsValuesOfBothKeysAndShowsNone() throws Exception {
+    Path keys = Files.writeString(file(0), key(1));
+    try (TestCluster cluster =
+        TestCluster.start(
+            directory,
+            FIRST_PORT + TestCluster.SIZE,
+            config ->
+                config
+                    .snapshotCount(100)
+                    .snapshotCatchupEntries(10)
+                    .encryptionKeys(KeyRing.open(new KeySource.KeyFile(keys))))) {
+      int leader = cluster.awaitLeader();
+      int away = (leader + 1) % TestCluster.SIZE;
+      encrypt(cluster.member(leader), "s/");
+      String first = keyId(cluster.member(leader));
+      cluster.put(leader, "s/old", "the old canary");
+      Files.writeString(keys, key(2) + key(1));
+      encrypt(cluster.member(away));
+      long installed = 0;
+      // How far the log is cut when the member returns is up to the disk.
+      for (int absence = 0; absence < 10 && installed == 0; absence++) {
+        cluster.stopMember(away);
+        cluster.put(leader, "s/new", "the new canary");
+        cluster.putMany(leader, 1000, 10);
+        cluster.startMember(away);
+        cluster.awaitJoined();
+        assertEquals("the new canary", cluster.get(away, "s/new"));
+        installed = cluster.member(away).counters().snapshotsInstalledTotal();
+      }
+      assertEquals(1, installed);
+      Set<Integer> hashes = new HashSet<>();
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        assertEquals("the old canary", cluster.get(i, "s/old"));
+        assertNotEquals(first, keyId(cluster.member(i)));
+        hashes.add(await(cluster.member(i).maintenance().hashKv(0)).body().hash());
+      }
+      assertEquals(1, hashes.size(), "members store different bytes");
+    }
+    assertEquals(List.of(), filesWith("canary"));
+    assertNotEquals(List.of(), filesWith("value999"), "the files are looked through");
+  }
+
+  private static String keyId(Member member) throws Exception {
+    return await(member.encryption().status(Caller.ANONYMOUS)).body().keyId();
+  }
+
+  private List<Path> filesWith(String text) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
   }
 }

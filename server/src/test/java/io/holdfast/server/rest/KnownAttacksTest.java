@@ -178,6 +178,18 @@ class KnownAttacksTest {
   }
 
   @Test
+  void nobodyGetsTheRoleOfMembers() throws Exception {
+    told("their certificates give it", "root", "auth/role/add", "{'name':'etcd-cluster'}");
+    told(
+        "role name not found", "root", "auth/user/grant", "{'user':'owner','role':'etcd-cluster'}");
+    told(
+        "role name not found",
+        "root",
+        "holdfast/role/include",
+        "{'role':'owner','included':'etcd-cluster'}");
+  }
+
+  @Test
   void badNumbers() throws Exception {
     String most = "'" + Long.MAX_VALUE + "'";
     String least = "'" + Long.MIN_VALUE + "'";

@@ -65,7 +65,7 @@ public final class TestIssuer implements AutoCloseable {
         });
   }
 
-  URI address() {
+  public URI address() {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 

@@ -28,9 +28,12 @@ public final class PasswordHasher {
   private final int cost;
   private final RandomGenerator random;
   private final ExecutorService worker;
+  private final Bcrypt bcrypt;
 
-  /** Compared with for users that do not exist, so that they take as long as others. */
-  private volatile String dummyHash = "";
+  /** What takes the time. */
+  interface Bcrypt {
+    BCryptPassword hashed(String password, int cost, byte[] salt) throws GeneralSecurityException;
+  }
 
   /**
    * @param cost the work, as a power of two
@@ -38,6 +41,11 @@ public final class PasswordHasher {
    * @param worker bounded; shut down by the caller
    */
   public PasswordHasher(int cost, RandomGenerator random, ExecutorService worker) {
+    this(cost, random, worker, PasswordHasher::hashed);
+  }
+
+  PasswordHasher(int cost, RandomGenerator random, ExecutorService worker, Bcrypt bcrypt) {
+    this.bcrypt = bcrypt;
     this.cost = cost;
     this.random = random;
     this.worker = worker;
@@ -62,28 +70,24 @@ public final class PasswordHasher {
   CompletionStage<Boolean> matches(String password, String hash) {
     return submit(
         () -> {
-          boolean known = !hash.isEmpty();
-          BCryptPassword expected = (BCryptPassword) ModularCrypt.decode(known ? hash : dummy());
-          BCryptPassword given = hashed(password, expected.getIterationCount(), expected.getSalt());
-          boolean equal = MessageDigest.isEqual(expected.getHash(), given.getHash());
-          return equal && known && fits(password);
+          if (hash.isEmpty()) {
+            bcrypt.hashed(password, cost, new byte[BCryptPassword.BCRYPT_SALT_SIZE]);
+            return false;
+          }
+          BCryptPassword expected = (BCryptPassword) ModularCrypt.decode(hash);
+          BCryptPassword given =
+              bcrypt.hashed(password, expected.getIterationCount(), expected.getSalt());
+          return MessageDigest.isEqual(expected.getHash(), given.getHash()) && fits(password);
         });
-  }
-
-  private String dummy() throws GeneralSecurityException {
-    if (dummyHash.isEmpty()) {
-      dummyHash = newHash("nobody");
-    }
-    return dummyHash;
   }
 
   private String newHash(String password) throws GeneralSecurityException {
     byte[] salt = new byte[BCryptPassword.BCRYPT_SALT_SIZE];
     random.nextBytes(salt);
-    return ModularCrypt.encodeAsString(hashed(password, cost, salt));
+    return ModularCrypt.encodeAsString(bcrypt.hashed(password, cost, salt));
   }
 
-  private static BCryptPassword hashed(String password, int cost, byte[] salt)
+  static BCryptPassword hashed(String password, int cost, byte[] salt)
       throws GeneralSecurityException {
     PasswordFactory factory =
         PasswordFactory.getInstance(

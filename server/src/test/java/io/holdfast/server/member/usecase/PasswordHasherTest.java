@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,27 @@ class PasswordHasherTest {
   @Test
   void nothingMatchesWhereThereIsNoHash() throws Exception {
     assertFalse(await(hasher.matches("", "")));
-    assertFalse(await(hasher.matches("nobody", "")), "what is compared with is no password");
+    assertFalse(await(hasher.matches("nobody", "")));
+  }
+
+  @Test
+  void anUnknownUserCostsWhatAWrongPasswordCosts() throws Exception {
+    List<Integer> costs = new CopyOnWriteArrayList<>();
+    PasswordHasher counting =
+        new PasswordHasher(
+            5,
+            new SecureRandom(),
+            worker,
+            (password, cost, salt) -> {
+              costs.add(cost);
+              return PasswordHasher.hashed(password, cost, salt);
+            });
+    String hash = await(counting.hash("correct horse"));
+    for (String stored : List.of("", hash, "")) {
+      costs.clear();
+      assertFalse(await(counting.matches("a guess", stored)));
+      assertEquals(List.of(5), costs);
+    }
   }
 
   /** bcrypt looks at 72 bytes: who knows these must not get in with a longer password. */
