@@ -430,7 +430,13 @@ class SnapshotFilesTest {
   }
 
   private static String line(int kind, byte[] key, byte[] value) {
-    return kind + " " + new String(key) + " " + value.length + " " + Arrays.hashCode(value);
+    return kind
+        + " "
+        + new String(key, StandardCharsets.UTF_8)
+        + " "
+        + value.length
+        + " "
+        + Arrays.hashCode(value);
   }
 
   /** A stream cut at its seams: header, records, footer. */
