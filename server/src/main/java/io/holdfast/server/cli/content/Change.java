@@ -33,17 +33,24 @@ record Change(Bytes key, Optional<Held> before, Optional<Held> after) {
       }
       return operations;
     }
-    operations.add(put(key, after.get().value()));
-    after
-        .get()
-        .contentType()
-        .ifPresent(type -> operations.add(PutRequest.of(Folder.typeKey(key), type)));
+    operations.add(put(after.get().value()));
+    after.get().contentType().ifPresent(type -> operations.add(putType(type)));
     return operations;
   }
 
-  private PutRequest put(Bytes target, Bytes value) {
-    PutRequest request = PutRequest.of(target, value);
+  private PutRequest put(Bytes value) {
+    PutRequest request = PutRequest.of(key, value);
     return before.filter(Held::leased).isPresent() ? request.keepingLease() : request;
+  }
+
+  /** It names the lease, since this key may be new and have none to keep. */
+  private PutRequest putType(Bytes type) {
+    return PutRequest.of(Folder.typeKey(key), type).withLease(before.map(Held::leaseId).orElse(0L));
+  }
+
+  /** Whether it takes a key from the holder of a lease, or brings such a key back for ever. */
+  boolean defiesALease() {
+    return before.isPresent() != after.isPresent() && before.or(() -> after).orElseThrow().leased();
   }
 
   /** About how long it is in a request. */

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.content;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.RangeRequest;
@@ -19,10 +20,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
-/** What has to happen so that keys hold what they are to hold. */
-record Changes(List<Change> all) {
+/**
+ * What has to happen so that keys hold what they are to hold.
+ *
+ * @param all those that are to be made
+ * @param spared those that are only shown
+ */
+record Changes(List<Change> all, List<Change> spared) {
   /** A change takes two operations at most, and a store takes 128 unless it is told otherwise. */
   private static final int AT_ONCE_MAX = 64;
 
@@ -49,7 +55,14 @@ record Changes(List<Change> all) {
         changes.add(new Change(folder.key(name), before, after));
       }
     }
-    return new Changes(changes);
+    return new Changes(changes, List.of());
+  }
+
+  /** Locks and registrations belong to running programs: they are neither made nor removed. */
+  Changes sparingLeases() {
+    return new Changes(
+        all.stream().filter(change -> !change.defiesALease()).toList(),
+        all.stream().filter(Change::defiesALease).toList());
   }
 
   boolean isEmpty() {
@@ -58,34 +71,93 @@ record Changes(List<Change> all) {
 
   /** For people: each key, and the lines that differ. */
   void show() {
-    all.forEach(
-        change ->
-            Output.print(
-                Visible.line(change.key().asUtf8())
-                    + "\n"
-                    + LineDifference.of(
-                        change.before().map(Held::value), change.after().map(Held::value))));
+    all.forEach(change -> show(change, ""));
+    spared.forEach(change -> show(change, " (goes with a lease: left alone)"));
+  }
+
+  private static void show(Change change, String remark) {
+    Output.print(
+        Visible.line(change.key().asUtf8())
+            + remark
+            + "\n"
+            + LineDifference.of(change.before().map(Held::value), change.after().map(Held::value)));
+  }
+
+  /** Each has as many as any store takes in one transaction. */
+  List<List<Change>> steps() {
+    List<List<Change>> steps = new ArrayList<>();
+    int start = 0;
+    while (start < all.size()) {
+      List<Change> step = atOnce(start);
+      steps.add(step);
+      start += step.size();
+    }
+    return steps;
   }
 
   /**
-   * Makes them all, as many at once as a store takes. Nothing that somebody else has changed
-   * meanwhile is overwritten.
+   * Makes all of them or none. Nothing that somebody else has changed meanwhile is overwritten.
+   *
+   * @return their revision
+   */
+  long makeAtOnce(Connection store) {
+    return make(store, all, "Nothing was changed");
+  }
+
+  /**
+   * The same for each of the {@link #steps}. A failure says what those before it have changed.
    *
    * @return the revision of the last one
    */
-  long make(Connection store) {
+  long makeInSteps(Connection store, Function<HoldfastException, CommandFailure> explain) {
     long revision = 0;
     int done = 0;
-    while (done < all.size()) {
-      List<Change> next = atOnce(done);
-      TxnResult result = store.txn(request(next));
-      if (!result.succeeded()) {
-        throw conflict(next, result, done);
+    for (List<Change> step : steps()) {
+      String progress = progress(done, revision);
+      try {
+        revision = make(store, step, progress);
+      } catch (HoldfastException failed) {
+        if (step.size() == all.size()) {
+          throw failed;
+        }
+        CommandFailure reason = explain.apply(failed);
+        String doubt =
+            failed.outcomeUnknown() ? ", except perhaps the next " + keys(step.size()) : "";
+        throw new CommandFailure(
+            reason.exitCode(),
+            reason.getMessage(),
+            (progress + doubt + ". " + reason.remedy()).strip());
       }
-      revision = result.revision();
-      done += next.size();
+      done += step.size();
     }
     return revision;
+  }
+
+  private String progress(int done, long revision) {
+    if (done == 0) {
+      return "Nothing was changed";
+    }
+    return "The first "
+        + done
+        + " of "
+        + keys(all.size())
+        + " were changed, up to "
+        + Visible.line(all.get(done - 1).key().asUtf8())
+        + " at revision "
+        + revision
+        + "; the others were not";
+  }
+
+  static String keys(int count) {
+    return count + (count == 1 ? " key" : " keys");
+  }
+
+  private static long make(Connection store, List<Change> changes, String progress) {
+    TxnResult result = store.txn(request(changes));
+    if (!result.succeeded()) {
+      throw conflict(changes, result, progress);
+    }
+    return result.revision();
   }
 
   private List<Change> atOnce(int start) {
@@ -111,7 +183,7 @@ record Changes(List<Change> all) {
     return new TxnRequest(conditions, operations, look);
   }
 
-  private static CommandFailure conflict(List<Change> changes, TxnResult result, int done) {
+  private static CommandFailure conflict(List<Change> changes, TxnResult result, String progress) {
     List<String> changed = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
       long expected = changes.get(i).before().map(Held::modRevision).orElse(0L);
@@ -124,10 +196,7 @@ record Changes(List<Change> all) {
     }
     return new CommandFailure(
         ExitCodes.FAILED,
-        "somebody else has changed "
-            + changed.stream().collect(Collectors.joining(", "))
-            + " meanwhile",
-        (done == 0 ? "Nothing was changed" : "Only the first " + done + " keys were changed")
-            + ": look at it again.");
+        "somebody else has changed " + String.join(", ", changed) + " meanwhile",
+        progress + ": look at it again.");
   }
 }

@@ -38,18 +38,16 @@ public final class CopyCommand implements Callable<Integer> {
   public Integer call() {
     Folder source = Folder.of(from);
     Folder target = Folder.of(to);
-    return connection
-        .access()
-        .use(
-            target.action("write", "readwrite"),
-            store -> {
-              SortedMap<Bytes, Held> wanted = source.read(store, 0);
-              if (wanted.isEmpty()) {
-                throw new CommandFailure(
-                    ExitCodes.FAILED, "there is nothing below " + source.path(), "");
-              }
-              return undertaking.run(
-                  store, Changes.between(target, target.read(store, 0), wanted, replace));
-            });
+    return undertaking.runInSteps(
+        connection.access(),
+        target.action("write", "readwrite"),
+        store -> {
+          SortedMap<Bytes, Held> wanted = source.read(store, 0);
+          if (wanted.isEmpty()) {
+            throw new CommandFailure(
+                ExitCodes.FAILED, "there is nothing below " + source.path(), "");
+          }
+          return Changes.between(target, target.read(store, 0), wanted, replace);
+        });
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "  EDITOR='code --wait' holdfast edit config/shop",
       "",
       "The folder stands there as YAML, a key on a line; keys whose lines are gone are deleted.",
-      "Nothing that somebody else changes meanwhile is overwritten."
+      "It is one transaction, and overwrites nothing that somebody else has changed meanwhile."
     })
 public final class EditCommand implements Callable<Integer> {
   @Mixin private ConnectionOptions connection;
@@ -65,7 +66,7 @@ public final class EditCommand implements Callable<Integer> {
       try {
         apply(store, folder, now, file);
       } catch (HoldfastException failed) {
-        throw kept(file, explain.apply(failed));
+        throw kept(file, isTooMuch(failed) ? tooMuch() : explain.apply(failed));
       } catch (CommandFailure failed) {
         throw kept(file, failed);
       }
@@ -79,7 +80,20 @@ public final class EditCommand implements Callable<Integer> {
   private void apply(Connection store, Folder folder, SortedMap<Bytes, Held> now, Path file) {
     SortedMap<Bytes, Held> wanted = KeyFile.read(file.toString(), Optional.of(KeyFile.yaml));
     Held.keepTypes(now, wanted);
-    undertaking.run(store, Changes.between(folder, now, wanted, true));
+    undertaking.runAtOnce(store, Changes.between(folder, now, wanted, true));
+  }
+
+  private static boolean isTooMuch(HoldfastException failure) {
+    return failure.errorState() == ErrorState.MESSAGE_TOO_LARGE
+        || failure.getMessage().contains("too many operations");
+  }
+
+  private static CommandFailure tooMuch() {
+    return new CommandFailure(
+        ExitCodes.FAILED,
+        "this is more than the store takes in one transaction (--max-txn-ops,"
+            + " --max-request-bytes); nothing was changed",
+        "In several: holdfast import FOLDER FILE --replace, first with --dry-run.");
   }
 
   /** Nobody has to type it again. */

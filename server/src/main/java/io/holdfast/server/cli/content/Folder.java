@@ -88,7 +88,7 @@ record Folder(String path, KeyRange range) {
   }
 
   private static Held held(KeyValue found) {
-    return new Held(found.value(), Optional.empty(), found.modRevision(), found.leaseId() != 0);
+    return new Held(found.value(), Optional.empty(), found.modRevision(), found.leaseId());
   }
 
   /** The key that says what the value of another one is. */

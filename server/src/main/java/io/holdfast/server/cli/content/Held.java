@@ -9,16 +9,20 @@ import java.util.SortedMap;
  *
  * @param contentType what the value was said to be when it was stored; it goes where the value goes
  * @param modRevision when it was written last; 0 for what is not in the store
- * @param leased whether it goes with a lease
+ * @param leaseId the lease that it goes with; 0 for none
  */
-record Held(Bytes value, Optional<Bytes> contentType, long modRevision, boolean leased) {
+record Held(Bytes value, Optional<Bytes> contentType, long modRevision, long leaseId) {
   /** A value that nobody has stored yet, of the kind that stood there before. */
   static Held of(Bytes value) {
-    return new Held(value, Optional.empty(), 0, false);
+    return new Held(value, Optional.empty(), 0, 0);
   }
 
   Held withContentType(Optional<Bytes> type) {
-    return new Held(value, type, modRevision, leased);
+    return new Held(value, type, modRevision, leaseId);
+  }
+
+  boolean leased() {
+    return leaseId != 0;
   }
 
   /** Leaves each value that somebody writes anew of the kind that it was. */

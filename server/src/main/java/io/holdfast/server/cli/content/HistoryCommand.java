@@ -8,16 +8,19 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberPages;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast history}: what a key held, and who changed it. */
@@ -29,11 +32,24 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  holdfast history config/shop/greeting",
       "",
-      "It reaches back to the last compaction. Who it was is known to members with --audit-log.",
+      "It reaches back to the last compaction. Members with --audit-log know who it was, and when.",
       "`rollback` brings a version back."
     })
 public final class HistoryCommand implements Callable<Integer> {
+  /** The forms of the answer by the name they have on the command line. */
+  enum Form {
+    simple,
+    json
+  }
+
   @Mixin private ConnectionOptions connection;
+
+  @Option(
+      names = {"-w", "--write-out"},
+      paramLabel = "form",
+      defaultValue = "simple",
+      description = "${COMPLETION-CANDIDATES}: the lines that differ, or each version as a whole.")
+  private Form form;
 
   @Parameters(paramLabel = "KEY", description = "The key; also one that has been deleted.")
   private String key;
@@ -55,9 +71,16 @@ public final class HistoryCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCodes.FAILED, "no such key, as far as the history reaches back: " + key, "");
     }
-    for (int i = versions.size() - 1; i >= 0; i--) {
+    Collections.reverse(versions);
+    if (form == Form.json) {
+      JsonObject answer = new JsonObject().put("key", key).put("versions", new JsonArray(versions));
+      Output.print(answer.encode() + "\n");
+      return 0;
+    }
+    for (int i = 0; i < versions.size(); i++) {
       JsonObject version = versions.get(i);
-      Optional<Bytes> before = i > 0 ? value(versions.get(i - 1)) : Optional.empty();
+      Optional<Bytes> before =
+          i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
       Output.print(title(version) + LineDifference.of(before, value(version)));
     }
     return 0;
@@ -67,6 +90,7 @@ public final class HistoryCommand implements Callable<Integer> {
     String by = version.getString("by", "");
     return "revision "
         + version.getLong("modRevision")
+        + (version.containsKey("at") ? ", " + Visible.line(version.getString("at")) : "")
         + (by.isEmpty() ? "" : ", by " + Visible.line(by))
         + (version.getBoolean("deleted", false) ? ", deleted" : "")
         + "\n";

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
       "  holdfast import config/shop application.properties",
       "  holdfast import config/shop shop.yaml --replace      what the file lacks is deleted",
       "",
-      "Names that are nested in YAML or JSON are joined by slashes. Up to 64 keys change at once, and",
-      "none that somebody else has changed meanwhile."
+      "Names that are nested in YAML or JSON are joined by slashes. More than 64 keys, or 1 MiB, change in",
+      "several transactions. None is overwritten that somebody else has changed meanwhile."
     })
 public final class ImportCommand implements Callable<Integer> {
   @Mixin private ConnectionOptions connection;
@@ -56,12 +56,13 @@ public final class ImportCommand implements Callable<Integer> {
     // First, since standard input may begin with the password.
     Access access = connection.access();
     SortedMap<Bytes, Held> wanted = KeyFile.read(file, Optional.ofNullable(form));
-    return access.use(
+    return undertaking.runInSteps(
+        access,
         target.action("write", "readwrite"),
         store -> {
           SortedMap<Bytes, Held> now = target.read(store, 0);
           Held.keepTypes(now, wanted);
-          return undertaking.run(store, Changes.between(target, now, wanted, replace));
+          return Changes.between(target, now, wanted, replace);
         });
   }
 }

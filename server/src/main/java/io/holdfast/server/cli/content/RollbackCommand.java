@@ -41,14 +41,10 @@ public final class RollbackCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "a REVISION is at least 1");
     }
     Folder folder = Folder.orKey(key);
-    return connection
-        .access()
-        .use(
-            folder.action("bring back", "readwrite"),
-            store ->
-                undertaking.run(
-                    store,
-                    Changes.between(
-                        folder, folder.read(store, 0), folder.read(store, revision), true)));
+    return undertaking.runInSteps(
+        connection.access(),
+        folder.action("bring back", "readwrite"),
+        store ->
+            Changes.between(folder, folder.read(store, 0), folder.read(store, revision), true));
   }
 }

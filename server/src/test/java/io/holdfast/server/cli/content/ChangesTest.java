@@ -19,7 +19,7 @@ class ChangesTest {
   private static final Folder SHOP = Folder.of("shop");
 
   private static Held held(String value, long revision) {
-    return new Held(Bytes.utf8(value), Optional.empty(), revision, false);
+    return new Held(Bytes.utf8(value), Optional.empty(), revision, 0);
   }
 
   private static Changes between(Map<String, Held> now, Map<String, Held> wanted, boolean only) {
@@ -49,16 +49,33 @@ class ChangesTest {
     Bytes key = Bytes.utf8("shop/a");
     Bytes typeKey = Bytes.utf8("shop/a\0content-type");
     Optional<Bytes> json = Optional.of(Bytes.utf8("application/json"));
-    Held before = new Held(Bytes.utf8("{}"), json, 5, true);
-    Held after = new Held(Bytes.utf8("[]"), json, 0, false);
+    Held before = new Held(Bytes.utf8("{}"), json, 5, 7);
+    Held after = new Held(Bytes.utf8("[]"), json, 0, 0);
     assertEquals(
         List.of(
             PutRequest.of(key, Bytes.utf8("[]")).keepingLease(),
-            PutRequest.of(typeKey, json.get())),
+            PutRequest.of(typeKey, json.get()).withLease(7)),
         new Change(key, Optional.of(before), Optional.of(after)).operations());
     assertEquals(
         List.of(DeleteRequest.of(KeyRange.single(key)), DeleteRequest.of(KeyRange.single(typeKey))),
         new Change(key, Optional.of(before), Optional.empty()).operations());
+  }
+
+  @Test
+  void keysWithALeaseAreNeitherMadeNorRemoved() {
+    Held leased = new Held(Bytes.utf8("1"), Optional.empty(), 5, 7);
+    Changes changes =
+        between(
+                Map.of("holder", leased, "changed", leased, "plain", held("1", 6)),
+                Map.of("former", leased, "changed", held("2", 3)),
+                true)
+            .sparingLeases();
+    assertEquals(List.of("shop/changed", "shop/plain"), keys(changes.all()));
+    assertEquals(List.of("shop/former", "shop/holder"), keys(changes.spared()));
+  }
+
+  private static List<String> keys(List<Change> changes) {
+    return changes.stream().map(change -> change.key().asUtf8()).toList();
   }
 
   @Test
