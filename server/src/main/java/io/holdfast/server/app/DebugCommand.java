@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.app.diagnosis.DebugArchive;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
@@ -75,9 +76,7 @@ final class DebugCommand implements Callable<Integer> {
     if (Files.exists(output)) {
       throw unwritable("it exists already");
     }
-    FlagValues values = FlagOptions.given(spec);
-    DebugArchive archive = new DebugArchive(values, ServerOptionsReader.read(values));
-    archive.collect(Optional.ofNullable(log));
+    DebugArchive archive = collect();
     archive.add(
         "version.txt", () -> String.join("\n", new Versions.Provider().getVersion()) + "\n");
     archive.add(
@@ -98,6 +97,16 @@ final class DebugCommand implements Callable<Integer> {
         .forEach(part -> spec.commandLine().getErr().println("holdfast: without " + part));
     Output.print(output + "\n");
     return 0;
+  }
+
+  /** A member that refuses its settings is one that help is needed for. */
+  private DebugArchive collect() {
+    try {
+      FlagValues values = FlagOptions.given(spec);
+      return DebugArchive.of(values, ServerOptionsReader.read(values), Optional.ofNullable(log));
+    } catch (UsageException unusable) {
+      return DebugArchive.ofUnusable(FlagOptions.unchecked(spec), Optional.ofNullable(log));
+    }
   }
 
   private CommandFailure unwritable(String reason) {

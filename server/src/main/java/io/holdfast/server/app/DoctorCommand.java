@@ -28,7 +28,7 @@ final class DoctorCommand implements Callable<Integer> {
       and run it as the member's user.
 
       Examples:
-        holdfast doctor --data-dir /var/lib/holdfast
+        holdfast doctor --data-dir /var/lib/holdfast/data
         holdfast doctor --config-file /etc/holdfast.yaml
 
       Exit code 1 when something is wrong.

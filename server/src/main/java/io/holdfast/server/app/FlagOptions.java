@@ -36,13 +36,22 @@ final class FlagOptions {
    * @throws io.holdfast.server.app.flag.UsageException when a value is unusable
    */
   static FlagValues given(CommandSpec spec) {
+    return FlagValues.of(onCommandLine(spec), System.getenv());
+  }
+
+  /** The same, usable or not. */
+  static FlagValues unchecked(CommandSpec spec) {
+    return FlagValues.unchecked(onCommandLine(spec), System.getenv());
+  }
+
+  private static Map<String, String> onCommandLine(CommandSpec spec) {
     Map<String, String> given = new LinkedHashMap<>();
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
       given.put(option.longestName().substring(2), lastOf(option.stringValues()));
     }
     // A command may have options of its own.
     given.keySet().removeIf(name -> Flags.find(name).isEmpty());
-    return FlagValues.of(given, System.getenv());
+    return given;
   }
 
   private static String lastOf(List<String> values) {

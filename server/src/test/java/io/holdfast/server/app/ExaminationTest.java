@@ -71,6 +71,20 @@ class ExaminationTest {
   }
 
   @Test
+  void aFolderWithoutAMemberIsNotTakenForOne() throws IOException {
+    Path given = Files.createDirectories(directory.resolve("data/lost+found")).getParent();
+    assertTrue(
+        found(Weight.FINE)
+            .contains("data: there is none in " + given + ": a start founds a cluster"));
+    Path meant = Files.createDirectories(given.resolve("data"));
+    expect(found(Weight.NOTE), "data: there is none in .* is --data-dir right\\?");
+    Files.createDirectories(meant.resolve("member/snap"));
+    expect(found(Weight.WRONG), "data: there is none in .* give --data-dir " + meant);
+    flags.put("data-dir", meant.resolve("member").toString());
+    expect(found(Weight.WRONG), "data: there is none in .* give --data-dir " + meant);
+  }
+
+  @Test
   void aPortInUseIsNamed() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + other.getLocalPort();

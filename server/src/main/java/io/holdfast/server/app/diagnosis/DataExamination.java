@@ -20,6 +20,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A member's files and the disk that they lie on. Changes nothing. */
 public final class DataExamination {
@@ -47,11 +49,7 @@ public final class DataExamination {
     Path directory = options.dataDir();
     try {
       if (!Files.exists(directory)) {
-        add(
-            Weight.FINE,
-            "there is none in "
-                + directory
-                + (options.clusterIsNew() ? ": a start founds a cluster" : ": a start joins one"));
+        add(Weight.FINE, none());
       } else if (!Files.isWritable(directory) || !Files.isReadable(directory)) {
         add(
             Weight.WRONG,
@@ -65,8 +63,10 @@ public final class DataExamination {
         add(
             Weight.WRONG,
             directory + " is an etcd's: take its data over with holdfast snapshot restore");
-      } else {
+      } else if (Files.isDirectory(data.member())) {
         files();
+      } else {
+        withoutAMember();
       }
       space(existing(directory));
       if (options.walDir().isPresent()) {
@@ -80,6 +80,32 @@ public final class DataExamination {
 
   private void add(Weight weight, String text) {
     findings.add(new Finding(weight, SUBJECT, text));
+  }
+
+  private String none() {
+    return "there is none in "
+        + options.dataDir()
+        + (options.clusterIsNew() ? ": a start founds a cluster" : ": a start joins one");
+  }
+
+  /** The folder above the right one, or one below it, is easily taken for it. */
+  private void withoutAMember() throws IOException {
+    Path directory = options.dataDir().toAbsolutePath().normalize();
+    List<Path> entries;
+    try (Stream<Path> listed = Files.list(directory)) {
+      entries = listed.filter(entry -> !entry.endsWith("lost+found")).sorted().toList();
+    }
+    Optional<Path> meant =
+        Stream.concat(entries.stream(), Stream.ofNullable(directory.getParent()))
+            .filter(near -> Files.isDirectory(near.resolve("member/snap")))
+            .findFirst();
+    if (meant.isPresent()) {
+      add(Weight.WRONG, none() + ". A member's data is near: give --data-dir " + meant.get());
+    } else if (entries.isEmpty()) {
+      add(Weight.FINE, none());
+    } else {
+      add(Weight.NOTE, none() + ". It holds other files: is --data-dir right?");
+    }
   }
 
   private void files() throws IOException {

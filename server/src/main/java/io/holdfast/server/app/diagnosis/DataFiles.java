@@ -8,13 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Where the files of a member lie. */
 public record DataFiles(Path member, Path log) {
   public static DataFiles of(ServerOptions options) {
-    Path member = options.dataDir().resolve("member");
-    return new DataFiles(member, options.walDir().orElse(member.resolve("wal")));
+    return of(options.dataDir(), options.walDir());
+  }
+
+  static DataFiles of(Path dataDir, Optional<Path> walDir) {
+    Path member = dataDir.resolve("member");
+    return new DataFiles(member, walDir.orElse(member.resolve("wal")));
   }
 
   Path lock() {

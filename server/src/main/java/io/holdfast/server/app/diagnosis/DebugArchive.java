@@ -2,11 +2,13 @@ package io.holdfast.server.app.diagnosis;
 
 import io.holdfast.server.app.ServerOptions;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.MemberPages;
+import io.holdfast.server.input.CommaList;
 import io.holdfast.server.input.MemberUrl;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +33,6 @@ import java.util.zip.ZipOutputStream;
 public final class DebugArchive {
   private static final int LOG_BYTES_MAX = 8 << 20;
 
-  private final ServerOptions options;
-  private final DataFiles data;
   private final Redaction redaction;
   private final Map<String, String> parts = new LinkedHashMap<>();
   private final List<String> missing = new ArrayList<>();
@@ -42,10 +42,9 @@ public final class DebugArchive {
     String read() throws IOException;
   }
 
-  public DebugArchive(FlagValues values, ServerOptions options) {
-    this.options = options;
-    this.data = DataFiles.of(options);
-    this.redaction = new Redaction(values);
+  private DebugArchive(FlagValues values) {
+    redaction = new Redaction(values);
+    parts.put("settings.txt", redaction.settings());
   }
 
   public void add(String name, Source source) {
@@ -63,19 +62,44 @@ public final class DebugArchive {
    *
    * @param log a file with the log, in place of those that the settings name
    */
-  public void collect(Optional<Path> log) {
-    add("settings.txt", redaction::settings);
-    add("files.txt", this::listing);
+  public static DebugArchive of(FlagValues values, ServerOptions options, Optional<Path> log) {
+    DebugArchive archive = new DebugArchive(values);
+    archive.collect(options, log);
+    return archive;
+  }
+
+  /** What can be had of a member that refuses its settings, which are {@code unchecked} ones. */
+  public static DebugArchive ofUnusable(FlagValues values, Optional<Path> log) {
+    DebugArchive archive = new DebugArchive(values);
+    archive.missing.add("metrics and stacks: the settings cannot be used, as doctor.txt says");
+    values.warnings().forEach(why -> archive.missing.add("the settings of the file: " + why));
+    if (values.isGiven(Flags.DATA_DIR)) {
+      Optional<Path> walDir =
+          Optional.of(Flags.WAL_DIR).filter(values::isGiven).map(values::text).map(Path::of);
+      DataFiles data = DataFiles.of(Path.of(values.text(Flags.DATA_DIR)), walDir);
+      archive.add("files.txt", () -> listing(data));
+    } else {
+      archive.missing.add("files.txt: give --data-dir");
+    }
+    List<String> outputs = CommaList.of(values.text(Flags.LOG_OUTPUTS));
+    archive.add(
+        "log.txt", () -> tail(log.or(() -> fileAmong(outputs)).orElseThrow(DebugArchive::noLog)));
+    return archive;
+  }
+
+  private void collect(ServerOptions options, Optional<Path> log) {
+    DataFiles data = DataFiles.of(options);
+    add("files.txt", () -> listing(data));
     boolean isRunning = new DataExamination(options).isInUse();
     if (isRunning) {
       add("stacks.txt", () -> RunningProcess.of(data).stacks());
       add("limits.txt", () -> Files.readString(RunningProcess.of(data).file("limits")));
-      add("metrics.txt", () -> pages().text("/metrics"));
-      add("readiness.txt", () -> pages().text("/readyz?verbose"));
+      add("metrics.txt", () -> pages(options).text("/metrics"));
+      add("readiness.txt", () -> pages(options).text("/readyz?verbose"));
     } else {
       missing.add("metrics and stacks: no member of this user runs on " + options.dataDir());
     }
-    add("log.txt", () -> tail(log.isPresent() ? log.get() : ownLog(isRunning)));
+    add("log.txt", () -> tail(log.isPresent() ? log.get() : ownLog(options, isRunning)));
   }
 
   /** Each part that could not be had, with the reason. */
@@ -101,7 +125,7 @@ public final class DebugArchive {
     }
   }
 
-  private String listing() throws IOException {
+  private static String listing(DataFiles data) throws IOException {
     return data.list().stream()
         .map(
             file ->
@@ -110,7 +134,7 @@ public final class DebugArchive {
   }
 
   /** Without TLS where the member offers that; no certificate is for a wildcard address. */
-  private MemberPages pages() throws IOException {
+  private static MemberPages pages(ServerOptions options) throws IOException {
     MemberUrl address =
         Stream.of(
                 options.listenMetricsUrls(),
@@ -126,19 +150,29 @@ public final class DebugArchive {
         Action.ofRoot("read", "it"));
   }
 
-  private Path ownLog(boolean isRunning) throws IOException {
+  private static Path ownLog(ServerOptions options, boolean isRunning) throws IOException {
     List<String> outputs = options.logging().outputs();
-    Optional<String> named = outputs.stream().filter(Logs::isFile).findFirst();
+    Optional<Path> named = fileAmong(outputs);
     if (named.isPresent()) {
-      return Path.of(named.get());
+      return named.get();
     }
     if (isRunning) {
-      Path stream = RunningProcess.of(data).file(outputs.contains("stdout") ? "fd/1" : "fd/2");
+      Path stream =
+          RunningProcess.of(DataFiles.of(options))
+              .file(outputs.contains("stdout") ? "fd/1" : "fd/2");
       if (Files.isRegularFile(stream)) {
         return stream;
       }
     }
-    throw new IOException(
+    throw noLog();
+  }
+
+  private static Optional<Path> fileAmong(List<String> outputs) {
+    return outputs.stream().filter(Logs::isFile).findFirst().map(Path::of);
+  }
+
+  private static IOException noLog() {
+    return new IOException(
         "the settings name no file; save the log (journalctl -u holdfast > FILE) and give --log FILE");
   }
 

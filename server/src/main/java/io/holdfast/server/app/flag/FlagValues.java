@@ -49,6 +49,26 @@ public final class FlagValues {
     return checked(written, warnings);
   }
 
+  /**
+   * What was given, usable or not, for a report on it: only {@link #isGiven} and {@link #text} may
+   * be asked. Why a configuration file could not be read is its one warning.
+   */
+  public static FlagValues unchecked(
+      Map<String, String> commandLine, Map<String, String> environment) {
+    Map<String, Setting> values =
+        Variables.read(environment, commandLine.keySet(), new ArrayList<>());
+    commandLine.forEach((name, value) -> values.put(name, Setting.unquoted("--" + name, value)));
+    Setting file = values.get(Flags.CONFIG_FILE.name());
+    try {
+      if (file != null && !file.value().isEmpty()) {
+        values.putAll(ConfigFile.read(file));
+      }
+      return new FlagValues(values, List.of());
+    } catch (UsageException unreadable) {
+      return new FlagValues(values, List.of(unreadable.getMessage()));
+    }
+  }
+
   private static FlagValues checked(Map<String, Setting> given, List<String> warnings) {
     Map<String, Setting> values = new LinkedHashMap<>();
     given.forEach(
