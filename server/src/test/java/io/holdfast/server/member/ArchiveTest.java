@@ -286,6 +286,14 @@ class ArchiveTest {
   }
 
   @Test
+  @Timeout(60)
+  void theFirstRehearsalDoesNotWaitForAWholeInterval() throws Exception {
+    try (Member member = start(config("m").archive(options(NEVER, NEVER, Duration.ofMinutes(1))))) {
+      awaitTrue("a rehearsal", () -> metric(member, "rehearsal_success_total") > 0);
+    }
+  }
+
+  @Test
   void aRehearsalFindsDamageAndDifferencesAndANewChainMendsThem() throws Exception {
     try (Member member = start(config("m").archive(options(NEVER, NEVER, OFTEN)))) {
       await(member.leases().grant(7, 3600));

@@ -38,6 +38,12 @@ final class RestoreRehearsal implements Duty {
 
   private static final int HEAP_SHARE = 4;
 
+  /**
+   * The first rehearsal waits for this part of the period: not for all of it, which a member that
+   * is restarted often never reaches, but until the member has caught up.
+   */
+  private static final int FIRST_WAIT_DIVISOR = 60;
+
   private final MemberContext member;
   private final LogArchiver archiver;
   private final LongSupplier watermarkBytes;
@@ -68,7 +74,7 @@ final class RestoreRehearsal implements Duty {
             member.config().dataDirectory().toAbsolutePath().resolve("rehearsal"),
             member.config().encryption().keys(),
             this::requireRoomToGoOn);
-    nextNanos = member.nanoTime() + period.toNanos();
+    nextNanos = member.nanoTime() + period.toNanos() / FIRST_WAIT_DIVISOR;
   }
 
   @Override
