@@ -1,12 +1,14 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.PlainCommand;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /**
@@ -15,6 +17,9 @@ import java.util.concurrent.Callable;
  */
 @QuarkusMain
 public final class Main {
+  private static final Set<String> ASKS_FOR_VERSION =
+      Set.of("--version", "-V", FamiliarForms.VERSION);
+
   private Main() {}
 
   public static void main(String... arguments) throws Exception {
@@ -25,7 +30,12 @@ public final class Main {
     }
   }
 
-  private static int ask(String... arguments) throws Exception {
+  static int ask(String... arguments) throws Exception {
+    if (arguments.length == 1 && ASKS_FOR_VERSION.contains(arguments[0])) {
+      // The library would first set up every command.
+      Output.print(String.join("\n", new Versions.Provider().getVersion()) + "\n");
+      return 0;
+    }
     Optional<Callable<Integer>> plain = PlainCommand.of(arguments);
     if (plain.isEmpty()) {
       return CommandLineRunner.run(arguments);

@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# How long the packaged command line takes to answer, beside etcdctl: medians in milliseconds, by the clock and of the
+# processors. Fails if one of Holdfast's is 300 or more by the clock, so give it a quiet machine.
+#
+#   integration-tests/measure-command-line.sh [RUNS]      21 of each unless told; JAVA_HOME chooses the Java
+#
+# Needs etcdctl, curl and python3. The archive is unpacked in a temporary folder, and its member listens on loopback.
+set -euo pipefail
+
+sources=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+runs=${1:-21} limit_millis=300 too_slow=0
+archive=$("$sources/packaging/build" archive)
+# As people run it.
+export HOLDFAST_OPTS='' LC_ALL=C.UTF-8
+unset HOLDFAST_ARCHIVE
+# shellcheck source=everyday/lib.sh
+. "$sources/integration-tests/everyday/lib.sh"
+cd "$work"
+tar -xzf "$archive"
+root=$(echo "$work"/holdfast-*)
+hold prepare
+start_member measured
+disown
+ctl put greeting hello >/dev/null
+
+median() { sort -n | sed -n "$(((runs + 1) / 2))p"; }
+
+# measure COMMAND...: sets clock and processors
+measure() {
+  local TIMEFORMAT='%R %U %S' run
+  "$@" >/dev/null
+  for ((run = 0; run < runs; run++)); do
+    { time "$@" >/dev/null 2>&3; } 3>&2 2>&1
+  done >times
+  clock=$(awk '{ printf "%.0f\n", 1000 * $1 }' times | median)
+  processors=$(awk '{ printf "%.0f\n", 1000 * ($2 + $3) }' times | median)
+}
+
+export HOLDFAST_ENDPOINTS=$H ETCDCTL_ENDPOINTS=$H
+hold --version | grep Java
+echo '| command | holdfast | its processors | etcdctl | its processors |'
+echo '|---|---|---|---|---|'
+for line in 'get greeting' 'put greeting hello' 'get greeting -w json' 'member list' 'endpoint status' version; do
+  read -ra arguments <<<"$line"
+  measure "$root/holdfast" "${arguments[@]}"
+  [ "$clock" -lt "$limit_millis" ] || too_slow=$((too_slow + 1))
+  ours="$clock | $processors"
+  measure etcdctl "${arguments[@]}"
+  echo "| \`$line\` | $ours | $clock | $processors |"
+done
+[ "$too_slow" -eq 0 ] || { echo "$too_slow commands take $limit_millis ms or more" >&2; exit 1; }
