@@ -2,25 +2,27 @@
 # Builds each package and uses it on a new Debian that has a Java runtime, systemd and no sources: a key is written,
 # the member killed, and the key read again.
 #
-#   integration-tests/packages.sh [archive] [deb] [image] [chart] [kustomize]
+#   integration-tests/packages.sh [clone] [archive] [deb] [image] [chart] [kustomize]
 #
-# Needs root, mmdebstrap, systemd-nspawn, podman, iproute2, openssl and python3; for the last two also helm, kubectl and
+# A clone is of the last commit, and is built on this machine from what Maven has fetched before.
+#
+# Needs root, git, mmdebstrap, systemd-nspawn, podman, iproute2, openssl and python3; for the last two also helm, kubectl and
 # kube-apiserver. The Debian is fetched once, into target/packages/debian. All else runs in namespaces without a way out.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 debian=$root/target/packages/debian
-[ $# -gt 0 ] || set -- archive deb image chart kustomize
+[ $# -gt 0 ] || set -- clone archive deb image chart kustomize
 
 if [ "$1" != --inside ]; then
   for kind in "$@"; do
     case $kind in
-      archive | deb | image | chart | kustomize) ;;
+      clone | archive | deb | image | chart | kustomize) ;;
       *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
     esac
   done
   "$root/holdfast" --version >/dev/null
-  if [ ! -d "$debian" ]; then
+  if [ "$*" != clone ] && [ ! -d "$debian" ]; then
     rm -rf "$debian.part"
     mkdir -p "$debian.part"
     mmdebstrap --quiet --variant=apt --include=openjdk-17-jre-headless,systemd-sysv,passwd bookworm "$debian.part"
@@ -66,6 +68,7 @@ main_job() { # main_job FUNCTION-THAT-KILLS-AND-STARTS COMMAND-LINE...
   expect '^hello$' "$("$@" get greeting --print-value-only)"
 }
 
+. "$root/integration-tests/packages/clone.sh"
 . "$root/integration-tests/packages/machine.sh"
 . "$root/integration-tests/packages/containers.sh"
 "try_$kind"

@@ -36,6 +36,7 @@ try_image() {
   build_image
   run_image
   main_job replace_container podman exec member holdfast
+  podman exec member test -s /opt/holdfast/commands.jsa
   podman stop --time 60 member
   expect '^0$' "$(podman wait member)"
 }
@@ -80,6 +81,18 @@ try_kustomize() {
   kubectl apply --warnings-as-errors -k "$root/k8s/base"
   start_pods
   main_job replace_pods podman exec holdfast-1 holdfast
+  examine_pod
+}
+
+# Neither command is told the member's flags.
+examine_pod() {
+  local said
+  said=$(podman exec holdfast-1 holdfast doctor 2>&1 || true)
+  expect 'settings: member holdfast-1 of 3' "$said"
+  expect 'member: runs and is ready' "$said"
+  said=$(podman exec holdfast-1 holdfast debug --output /tmp/debug.zip 2>&1)
+  expect '^/tmp/debug.zip$' "$said"
+  expect '^0$' "$(grep -c 'without metrics' <<<"$said")"
 }
 
 make_secrets() {
@@ -112,5 +125,6 @@ try_chart() {
   expect 'may not write greeting' "$(podman exec holdfast-1 holdfast put greeting forged 2>&1 || true)"
   await "${as_root[@]}" encryption add greeting
   main_job replace_pods "${as_root[@]}"
+  examine_pod
   expect 'replicas alone does not' "$(helm upgrade holdfast "$chart" -f "$values" --set replicas=1 --no-hooks 2>&1 || true)"
 }

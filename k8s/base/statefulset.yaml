@@ -107,6 +107,12 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/holdfast
+            # "holdfast debug" asks the member for its stacks through a socket there.
+            - name: temporary
+              mountPath: /tmp
+      volumes:
+        - name: temporary
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

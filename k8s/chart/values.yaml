@@ -15,6 +15,9 @@ replicas: 3
 clusterState: new
 
 # Flags of "holdfast server" without their dashes, such as auto-compaction-retention: 24h.
+# The console and "holdfast history" say who changed a key only with an audit, which takes up to 1.1 GB of the volume:
+#   flags:
+#     audit-log: /var/lib/holdfast/audit.log
 flags: {}
 
 resources:
