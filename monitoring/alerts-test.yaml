@@ -326,3 +326,117 @@ tests:
       - {series: 'process_start_time_seconds{job="holdfast", instance="n1"}', values: '_x1600 96000x100'}
     alert_rule_test:
       - {eval_time: 28h, alertname: HoldfastBackupOld}
+
+  - name: one pod of three is gone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x4 stale'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="2"}', values: '1x30'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="3"}', values: '1x30'}
+      - {series: 'etcd_server_has_leader{job="holdfast", instance="n1"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HoldfastMemberDown}
+      - eval_time: 15m
+        alertname: HoldfastMemberDown
+        exp_alerts:
+          - exp_labels: {job: holdfast, severity: warning}
+            exp_annotations:
+              summary: 'a member of holdfast has not answered for 5 minutes'
+              runbook: docs/alerts/HoldfastMemberDown.md
+      - {eval_time: 15m, alertname: HoldfastNoQuorum}
+
+  - name: two pods of three are gone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x4 stale'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x4 stale'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="2"}', values: '1x30'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="3"}', values: '1x30'}
+      - {series: 'etcd_server_has_leader{job="holdfast", instance="n1"}', values: '1x4 0x25'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: HoldfastNoQuorum
+        exp_alerts:
+          - exp_labels: {job: holdfast, severity: critical}
+            exp_annotations:
+              summary: 'holdfast: only 1 members answer, which is no majority: nothing can be written'
+              runbook: docs/alerts/HoldfastNoQuorum.md
+
+  - name: all pods are gone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x4 stale'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x4 stale'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x4 stale'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="2"}', values: '1x4 stale'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="3"}', values: '1x4 stale'}
+      - {series: 'etcd_server_is_learner{job="holdfast", instance="n1"}', values: '0x4 stale'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HoldfastNoQuorum}
+      - eval_time: 15m
+        alertname: HoldfastNoQuorum
+        exp_alerts:
+          - exp_labels: {job: holdfast, severity: critical}
+            exp_annotations:
+              summary: 'holdfast: only 0 members answer, which is no majority: nothing can be written'
+              runbook: docs/alerts/HoldfastNoQuorum.md
+
+  - name: pods come back at other addresses
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x4 stale'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x4 stale'}
+      - {series: 'up{job="holdfast", instance="n4"}', values: '_x6 1x24'}
+      - {series: 'up{job="holdfast", instance="n5"}', values: '_x6 1x24'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="2"}', values: '1x30'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="3"}', values: '1x30'}
+      - {series: 'etcd_server_is_learner{job="holdfast", instance="n2"}', values: '0x4 stale'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: HoldfastNoQuorum}
+      - {eval_time: 15m, alertname: HoldfastMemberDown}
+
+  - name: a member is removed from the cluster, and its pod goes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", instance="n1"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n2"}', values: '1x30'}
+      - {series: 'up{job="holdfast", instance="n3"}', values: '1x4 stale'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="2"}', values: '1x30'}
+      - {series: 'etcd_network_known_peers{job="holdfast", instance="n1", Remote="3"}', values: '1x4 stale'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: HoldfastNoQuorum}
+      - {eval_time: 15m, alertname: HoldfastMemberDown}
+
+  - name: the archive is away for 20 minutes
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_archive_reached_timestamp_seconds{job="holdfast", instance="n1"}', values: '0+60x10 600x19 1860+60x10'}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: HoldfastArchiveBehind}
+      - eval_time: 25m
+        alertname: HoldfastArchiveBehind
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 has not archived for more than 5 minutes'
+              runbook: docs/alerts/HoldfastArchiveBehind.md
+      - {eval_time: 35m, alertname: HoldfastArchiveBehind}
+
+  - name: one rehearsal fails
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_archive_rehearsal_failures_total{job="holdfast", instance="n1"}', values: '0x10 1x500'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: HoldfastRehearsalFails}
+      - eval_time: 6h20m
+        alertname: HoldfastRehearsalFails
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 could not restore its state from the archive'
+              runbook: docs/alerts/HoldfastRehearsalFails.md
+      - {eval_time: 8h, alertname: HoldfastRehearsalFails}

@@ -5,9 +5,16 @@ groups:
     rules:
       - alert: HoldfastNoQuorum
         # Learners have no vote; one that is down is known by what it said last.
+        # A pod that is gone is no target any more: the second part counts the members that the others know of, and the third
+        # is for a cluster of which no voter is left.
         expr: >-
           sum by (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1)
           <= count by (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1) / 2
+          or (sum by (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1)
+          <= max by (job) (count by (job, instance) (etcd_network_known_peers{job=~".*holdfast.*"})) + 1 - sum by (job) (up{job=~".*holdfast.*"})
+          unless on (job) etcd_server_has_leader == 1)
+          or (sum by (job) (last_over_time(etcd_server_is_learner{job=~".*holdfast.*"}[1d]) == 0)
+          unless on (job) (up{job=~".*holdfast.*"} unless on (job, instance) last_over_time(etcd_server_is_learner[1d]) == 1))
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -15,11 +22,14 @@ groups:
           runbook: docs/alerts/HoldfastNoQuorum.md
 
       - alert: HoldfastMemberDown
-        expr: up{job=~".*holdfast.*"} == 0
+        # The second part is for members that are no targets, such as pods that are gone.
+        expr: >-
+          up{job=~".*holdfast.*"} == 0
+          or max by (job) (count by (job, instance) (etcd_network_known_peers{job=~".*holdfast.*"})) + 1 - count by (job) (up{job=~".*holdfast.*"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not answered for 5 minutes"
+          summary: "{{ or $labels.instance (print \"a member of \" $labels.job) }} has not answered for 5 minutes"
           runbook: docs/alerts/HoldfastMemberDown.md
 
       - alert: HoldfastNoLeader
@@ -149,6 +159,23 @@ groups:
         annotations:
           summary: "the last backup of {{ $labels.instance }} is older than a day"
           runbook: docs/alerts/HoldfastBackupOld.md
+
+      - alert: HoldfastArchiveBehind
+        # Before a member's first base the time is 0: it has the five minutes of "for" to write one.
+        expr: time() - holdfast_archive_reached_timestamp_seconds > 5 * 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not archived for more than 5 minutes"
+          runbook: docs/alerts/HoldfastArchiveBehind.md
+
+      - alert: HoldfastRehearsalFails
+        # Longer than the usual six hours from one rehearsal to the next.
+        expr: increase(holdfast_archive_rehearsal_failures_total[7h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} could not restore its state from the archive"
+          runbook: docs/alerts/HoldfastRehearsalFails.md
 
       - alert: HoldfastConnectionsRefused
         expr: increase(holdfast_connections_refused_total[5m]) > 0

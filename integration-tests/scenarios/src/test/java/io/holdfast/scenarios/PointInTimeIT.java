@@ -53,8 +53,7 @@ class PointInTimeIT {
 
   @Test
   void aDeletionIsUndoneFromABucket() throws Exception {
-    assumeTrue(Programs.find("rclone").isPresent() || Needs.skipped("rclone is not on the PATH"));
-    assumeTrue(Programs.available("etcdctl"));
+    assumeTrue(Needs.programs("rclone", "etcdctl"));
     Path stored = Files.createDirectories(directory.resolve("s3/bucket")).resolve("team/store");
     Path credentials = credentials("wrong-secret");
     List<String> archive =

@@ -94,6 +94,9 @@ class AlertDrillsIT {
   void membersDie() throws IOException {
     MemberProcess second = site.cluster().member(1);
     MemberProcess third = site.cluster().member(2);
+    site.await(
+        () -> site.prometheus().finds("count(etcd_network_known_peers) == 3 * 2"),
+        "each member names the two others, by which the rules count pods that are gone");
     second.kill();
     fires("HoldfastMemberDown", second, "ports: free");
     third.kill();
@@ -185,9 +188,11 @@ class AlertDrillsIT {
     Path stranger =
         Files.write(site.dataDisk().resolve("stranger.log"), new byte[(int) (free - left)]);
     try {
-      fires("HoldfastDiskFull", site.first(), "stranger.log");
+      fires("HoldfastDiskFull", site.first(), "stranger.log")
+          .mitigate(shellWith("UNWANTED", stranger));
+      site.await(() -> !site.prometheus().fires("HoldfastDiskFull"), "there is room again");
     } finally {
-      Files.delete(stranger);
+      Files.deleteIfExists(stranger);
     }
   }
 
@@ -197,10 +202,43 @@ class AlertDrillsIT {
     Path stranger = site.sideDisk().resolve("stranger.log");
     assertThrows(IOException.class, () -> Files.write(stranger, new byte[32 << 20]));
     try {
-      fires("HoldfastAuditIncomplete", site.first(), "(99|100)%");
-      fires("HoldfastBackupOld", site.first(), "holdfast_backup_failures_total [1-9]");
+      Runbook audit = fires("HoldfastAuditIncomplete", site.first(), "(99|100)%");
+      savesABackup(
+          fires("HoldfastBackupOld", site.first(), "holdfast_backup_failures_total [1-9]"));
+      audit.mitigate(shellWith("UNWANTED", stranger));
+      assertFalse(Files.exists(stranger));
     } finally {
-      Files.delete(stranger);
+      Files.deleteIfExists(stranger);
+    }
+  }
+
+  @Tag("soak")
+  @Drill({"HoldfastArchiveBehind", "HoldfastRehearsalFails"})
+  void theArchiveIsAway() throws IOException {
+    Path archive = directory.resolve("archive");
+    MemberProcess member = site.cluster().member(1);
+    restart(
+        member
+            .withFlag("--archive=" + archive)
+            .withFlag("--archive-interval=1s")
+            .withFlag("--archive-rehearsal-interval=5s"));
+    site.await(
+        () -> member.metric("holdfast_archive_rehearsal_success_total") > 0, "a good rehearsal");
+    awaitQuiet();
+    Path away = directory.resolve("archive-away");
+    // Paused, so that the member does not make the folder anew between the two steps.
+    member.pause();
+    Files.move(archive, away);
+    Files.createFile(archive);
+    member.resume();
+    try {
+      savesABackup(fires("HoldfastRehearsalFails", member, "rehearsal_failures_total [1-9]"));
+      savesABackup(fires("HoldfastArchiveBehind", member, "archive_failures_total [1-9]"));
+    } finally {
+      member.pause();
+      Files.delete(archive);
+      Files.move(away, archive);
+      member.resume();
     }
   }
 
@@ -270,6 +308,18 @@ class AlertDrillsIT {
         Pattern.compile(pattern).matcher(diagnosis).find(),
         () -> runbook.path() + " does not show " + pattern + ":\n" + diagnosis);
     return runbook;
+  }
+
+  private static Map<String, String> shellWith(String variable, Path file) {
+    Map<String, String> shell = site.shellAt(site.first());
+    shell.put(variable, file.toString());
+    return shell;
+  }
+
+  private static void savesABackup(Runbook runbook) throws IOException {
+    Path backup = directory.resolve(runbook.alert() + ".db");
+    runbook.mitigate(shellWith("BACKUP", backup));
+    assertTrue(Files.size(backup) > 0);
   }
 
   private void awaitQuiet() {

@@ -34,6 +34,6 @@ record ShippedRules(String text) {
     return text.replaceAll("for: \\d+m", "for: 1s")
         .replace("[5m]", "[10s]")
         .replaceAll("\\[\\d+[mh]]", "[20s]")
-        .replaceAll("\\d+ \\* 3600", "20");
+        .replaceAll("\\d+ \\* (3600|60)", "20");
   }
 }
