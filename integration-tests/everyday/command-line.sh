@@ -17,7 +17,7 @@ ends() {
 
 # A store with the users root and ann; ann may do everything below config/.
 start_member_with_users() {
-  start_member h
+  start_member h "$@"
   use_store
   ctl user add root:rootpw
   ctl user grant-role root root
@@ -64,13 +64,19 @@ password_is_asked_for() {
 }
 
 users_sign_in() {
-  start_member_with_users
+  start_member_with_users --audit-log "$PWD/audit.log"
   hold put config/a 1 --user ann:geheim
   ETCDCTL_USER=ann:geheim hold get config/a
   printf 'geheim\r\n' >password
   expect '^2$' "$(printf 2 | HOLDFAST_USER=ann HOLDFAST_PASSWORD_FILE=password hold put config/a &&
     hold get config/a --user ann --password geheim)"
   printf 'geheim\n3' | hold put config/a --user ann --password-file -
+  expect '^revision [0-9]+, [^,]+, by ann$' "$(hold history config/a --user ann:geheim)"
+  expect '^ann 3 2 1$' "$(hold history config/a -w json --user ann:geheim | python3 -c '
+import json, sys
+versions = json.load(sys.stdin)["versions"]
+print(versions[0]["by"], *[version["value"] for version in versions])')"
+  ends 5 hold history other --user ann:geheim
   expect '^3$' "$(hold del config/a --prev-kv --user ann --password-file password)"
   export HOLDFAST_USER=root HOLDFAST_PASSWORD=rootpw
   hold snapshot save backup.db
@@ -124,6 +130,7 @@ tls_store() {
   export ETCDCTL_CACERT=ca.pem HOLDFAST_CERT=client.pem HOLDFAST_KEY=client.key
   hold put greeting hello
   expect '^hello$' "$(hold get greeting --endpoints "127.0.0.1:$port")"
+  expect '^\+ hello$' "$(hold history greeting)"
   hold snapshot save backup.db
   hold bench get --total 10 --clients 1 --conns 1
   export HOLDFAST_COMMAND_TIMEOUT=500ms
@@ -247,6 +254,52 @@ shells_complete() {
 }
 row 'shells complete commands' shells_complete
 
+fish_completes() {
+  hold completion fish >completion.fish
+  expect '^timetolive' "$(HOME=$PWD fish --no-config -c 'function holdfast; end; source completion.fish; complete -C "holdfast lease ti"')"
+}
+row_with fish 'fish completes commands' fish_completes
+
+# Only a terminal makes zsh complete.
+zsh_completes() {
+  hold completion zsh >completion.zsh
+  zsh -n completion.zsh
+  HOME=$PWD timeout 60 zsh -f -c '
+    zmodload zsh/zpty
+    zpty person zsh -f -i
+    zpty -w person "holdfast() { echo asked \$* end }; source ./completion.zsh"
+    zpty -w person $'"'holdfast lease ti\\t'"'
+    zpty -r person seen "*asked lease* end*"
+    print -r -- $seen' >seen
+  expect 'asked lease timetolive end' "$(cat seen)"
+}
+row_with zsh 'zsh completes commands' zsh_completes
+
+# A Java that only says what it was given shows which command the launcher has found.
+launcher_finds_the_command() {
+  local commands name
+  commands=$(hold --help | sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\).*/\1/p')
+  mkdir -p java/bin package/app
+  echo 'JAVA_VERSION="17.0.1"' >java/release
+  printf '#!/bin/sh\necho "$@"\n' >java/bin/java
+  chmod +x java/bin/java
+  cp "$root/holdfast" package
+  : >package/app/quarkus-run.jar
+  started() { JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE=never HOLDFAST_OPTS='' package/holdfast "$@" 2>&1 || true; }
+  expect '^make-mirror$' "$commands"
+  for name in $(grep -vx demo <<<"$commands") help; do
+    expect "Main $name add demo$" "$(started "$name" add demo)"
+  done
+  for name in $(grep -vx demo <<<"$commands"); do
+    expect "Main -w json $name demo$" "$(started -w json "$name" demo)"
+  done
+  expect 'TieredStopAtLevel=1 .*Main --user demo get k$' "$(started --user demo get k)"
+  expect 'TieredStopAtLevel=1 .*Main role add server$' "$(started role add server)"
+  expect 'ExitOnOutOfMemoryError' "$(started --name n1 server)"
+  expect 'the demo is built from the sources' "$(started demo)"
+}
+row 'the launcher takes no name or value for the command' launcher_finds_the_command
+
 folders_as_files() {
   start_member h --audit-log "$PWD/audit.log"
   use_store
@@ -271,7 +324,7 @@ folders_as_files() {
   expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"
   grep -q 'greeting: mine' "$(sed -n 's/.*kept in \(.*\)\.$/\1/p' <<<"$said")"
 
-  expect '^revision [0-9]+$' "$(hold history config/shop/greeting)"
+  expect '^revision [0-9]+, 20[0-9-]+T[0-9:.]+Z$' "$(hold history config/shop/greeting)"
   expect 'deleted$' "$(hold history config/shop/db/host)"
   hold rollback config/shop/ "$before" --dry-run
   expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"
@@ -295,6 +348,64 @@ folders_as_files() {
   expect 'nowhere.yaml: there is no such file' "$said"
 }
 row 'folders as files, in an editor, copied and brought back' folders_as_files
+
+leases_are_left_alone() {
+  start_member h
+  use_store
+  local former present
+  former=$(ctl lease grant 600 | cut -d' ' -f2) present=$(ctl lease grant 600 | cut -d' ' -f2)
+  ctl put app/port 1
+  ctl put app/lock/former x --lease "$former"
+  ctl lease revoke "$former"
+  ctl put app/lock/present x --lease "$present"
+  ctl put app/port 2
+  keys() { ctl get --prefix "$1" --keys-only | xargs; }
+  expect '^app/lock/former .*left alone' "$(hold rollback app/ 3)"
+  expect '^app/lock/present app/port$' "$(keys app/)"
+  expect '^1$' "$(ctl get app/port --print-value-only)"
+  hold copy app other
+  expect '^other/port$' "$(keys other/)"
+  hold import app - --format yaml --replace <<<'port: 3'
+  expect '^app/lock/present app/port$' "$(keys app/)"
+}
+row 'keys with a lease are not brought back, copied or taken from their holder' leases_are_left_alone
+
+many_keys_change() {
+  start_member_with_users
+  export HOLDFAST_USER=root:rootpw
+  seq -f 'k%03g: old' 200 >many.yaml
+  ends 0 hold import many many.yaml
+  expect '200 keys change in 4 transactions' "$said"
+  # The import has made the revisions 2 to 5.
+  expect '^changed 100 keys at revision 6$' "$(EDITOR='sed -i 1,100s/old/new/' hold edit many)"
+  EDITOR="sed -i 's/: .*/: all/'" ends 1 hold edit many
+  expect 'more than the store takes in one transaction.*nothing was changed' "$said"
+  expect '^200$' "$(grep -c ': all$' "$(sed -n 's/.*kept in \(.*\)\.$/\1/p' <<<"$said")")"
+  expect '"revision":6,' "$(ctl --user root:rootpw get many -w json)"
+  ctl --user root:rootpw role grant-permission config --prefix=true read half/
+  ctl --user root:rootpw role grant-permission config --prefix=true readwrite half/k0
+  ends 5 hold import half many.yaml --user ann:geheim
+  expect 'The first 64 of 200 keys were changed, up to half/k064 at revision 7; the others were not' "$said"
+}
+row 'an edit is one transaction, and an import says how far it has come' many_keys_change
+
+certificates_are_examined() {
+  local url=https://127.0.0.1:0
+  local flags=(--data-dir data --listen-client-urls "$url" --advertise-client-urls https://127.0.0.1:1
+    --listen-peer-urls http://127.0.0.1:0 --cert-file member.pem --key-file member.key)
+  openssl req -newkey rsa:2048 -nodes -subj /CN=member -keyout member.key -out member.csr
+  # Unlike x509, ca takes any dates.
+  : >index
+  printf '%s\n' '[ca]' default_ca=own '[own]' database=index serial=serial new_certs_dir=. policy=any '[any]' commonName=supplied >ca.conf
+  openssl ca -batch -notext -config ca.conf -create_serial -md sha256 -selfsign -keyfile member.key -in member.csr \
+    -startdate 20200101000000Z -enddate 20200102000000Z -out member.pem
+  ends 1 hold doctor "${flags[@]}"
+  expect 'WRONG certificates: .*member.pem.* expired.*2020-01-02' "$said"
+  echo 'no certificate' >member.pem
+  ends 1 hold doctor "${flags[@]}"
+  expect 'WRONG certificates: .*member.pem' "$said"
+}
+row 'doctor finds a certificate that has expired or cannot be loaded' certificates_are_examined
 
 a_member_is_examined() {
   start_member h
@@ -334,6 +445,21 @@ a_mirror_follows() {
   await 60 copied "b: two words c: '3' "
 }
 row 'a mirror follows, and waits for a store that is away' a_mirror_follows
+
+a_mirror_signs_in() {
+  start_member_with_users
+  local guarded=$H
+  start_member open
+  use_store
+  ctl put config/a 1
+  ends 5 timeout 60 "$root/holdfast" make-mirror "$guarded" --prefix config/ --dest-user ann:falsch
+  echo geheim >password
+  "$root/holdfast" make-mirror "$guarded" --prefix config/ --dest-user ann --dest-password-file password >mirror.log 2>&1 &
+  echo $! >>"$work/pids"
+  H=$guarded
+  await 60 eval '[ "$(ctl --user ann:geheim get config/a --print-value-only)" = 1 ]'
+}
+row 'a mirror signs in at its destination' a_mirror_signs_in
 
 flags_of_etcdctl() {
   start_member h --watch-progress-notify-interval 200ms
@@ -433,3 +559,24 @@ debug_has_no_secrets() {
   ends 1 grep -rF -e canary -e "${key: -40}" -e "$token" -e "$(sed -n 3p tls.key)" up down
 }
 row 'debug packs what is known of a member, without its secrets' debug_has_no_secrets
+
+debug_of_refused_settings() {
+  echo 'a wrapper says: canary-cluster' >member.log
+  printf '%s\n' 'data-dir: data' 'initial-cluster-token: canary-cluster' 'log-outputs: [member.log]' >common.yaml
+  local wrong
+  # A value that is none, and two that do not go together.
+  for wrong in 'election-timeout: soon' 'archive-interval: 1m'; do
+    { cat common.yaml; echo "$wrong"; } >settings.yaml
+    hold debug --config-file settings.yaml -o debug.zip
+    python3 -m zipfile -e debug.zip parts
+    grep "WRONG settings: .*${wrong%:*}" parts/doctor.txt
+    grep -x -- "--${wrong/: /=}" parts/settings.txt
+    grep 'a wrapper says' parts/log.txt
+    ends 1 grep -r canary parts
+    rm -r debug.zip parts
+  done
+  echo '{ no yaml' >settings.yaml
+  ends 0 hold debug --config-file settings.yaml -o debug.zip
+  expect 'without the settings of the file: .*not YAML' "$said"
+}
+row 'debug packs what it can of a member that refuses its settings' debug_of_refused_settings

@@ -2,6 +2,7 @@
 # `row`; a function succeeds when what should happen did, and whatever it prints is shown only if it fails.
 #
 #   row TITLE FUNCTION             runs FUNCTION in a subshell with `set -e`, with an empty folder as its own
+#   row_with PROGRAM TITLE FUNCTION    the same where the program is installed; in CI it has to be
 #   unit_row TITLE MODULE TEST     the same for what only Java can show: a test method, Class#method, of a module
 #                                  (not run with --processes, since the module's own tests contain them)
 #
@@ -56,6 +57,14 @@ row() {
   set -e
   rm -rf "$own"
   tell "$1" "$succeeded" "$(tail -n 25 <<<"$output")"
+}
+
+row_with() {
+  if [ -n "${CI:-}$only_list" ] || command -v "$1" >/dev/null; then
+    row "$2" "$3"
+  elif wanted "$2"; then
+    echo "SKIPPED $group: $2: $1 is not installed"
+  fi
 }
 
 unit_row() {
