@@ -297,8 +297,14 @@ launcher_finds_the_command() {
   expect 'TieredStopAtLevel=1 .*Main role add server$' "$(started role add server)"
   expect 'ExitOnOutOfMemoryError' "$(started --name n1 server)"
   expect 'the demo is built from the sources' "$(started demo)"
+  # A trial run that had the member's variables would open its files, and join its cluster.
+  mkdir package/prepared
+  printf '#!/bin/sh\necho "trial ${ETCD_WAL_DIR:-}${NOTIFY_SOCKET:-}."\n' >java/bin/java
+  ETCD_WAL_DIR=wal NOTIFY_SOCKET=notify JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE='' package/holdfast server >member
+  expect '^trial \.$' "$(cat package/prepared/holdfast-trial.log)"
+  expect '^trial walnotify\.$' "$(cat member)"
 }
-row 'the launcher takes no name or value for the command' launcher_finds_the_command
+row 'the launcher takes no name or value for the command, and keeps settings from its trial' launcher_finds_the_command
 
 folders_as_files() {
   start_member h --audit-log "$PWD/audit.log"
