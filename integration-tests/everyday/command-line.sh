@@ -182,6 +182,20 @@ nobody_there() {
 }
 row 'a member that cannot be reached is named, with the reason' nobody_there
 
+# With -w the library reads the command line, and without it the quicker way does.
+plain_questions() {
+  start_member h
+  use_store
+  expect '^[0-9a-f]+, started, h, ' "$(hold member list)"
+  diff <(hold member list) <(hold member list -w simple)
+  diff <(hold endpoint status | cut -d, -f1-3,5,6) <(hold endpoint status -w simple | cut -d, -f1-3,5,6)
+  hold_port bound
+  ends 1 hold endpoint status --endpoints "$H,http://127.0.0.1:$port" --command-timeout 5s
+  expect ', true, false, ' "$said"
+  expect "^holdfast: .*$port" "$said"
+}
+row 'members are listed alike by the quick way and by the library' plain_questions
+
 values_are_bytes() {
   start_member h
   use_store

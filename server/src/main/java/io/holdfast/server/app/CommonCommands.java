@@ -14,6 +14,7 @@ public final class CommonCommands {
           "get --prefix trial/ -w json",
           "del trial/key",
           "member list",
+          "endpoint status",
           "endpoint status -w table",
           "endpoint health");
 

@@ -3,6 +3,7 @@ package io.holdfast.server.app;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.PlainCommand;
+import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ public final class Main {
       Output.print(String.join("\n", new Versions.Provider().getVersion()) + "\n");
       return 0;
     }
-    Optional<Callable<Integer>> plain = PlainCommand.of(arguments);
+    Optional<Callable<Integer>> plain = PlainCommand.of(AdministrationCommands::plain, arguments);
     if (plain.isEmpty()) {
       return CommandLineRunner.run(arguments);
     }

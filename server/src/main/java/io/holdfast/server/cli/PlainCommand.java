@@ -23,6 +23,16 @@ public final class PlainCommand {
    * What the arguments ask for; empty when they hold anything that may need a word of explanation.
    */
   public static Optional<Callable<Integer>> of(String... arguments) {
+    return of((words, connection) -> Optional.empty(), arguments);
+  }
+
+  /** Commands of other packages that need nothing but their words, and where the store is. */
+  public interface Others {
+    Optional<Callable<Integer>> named(List<String> words, ConnectionOptions connection);
+  }
+
+  /** The same, with more commands. */
+  public static Optional<Callable<Integer>> of(Others others, String... arguments) {
     if (FormVariable.value().isPresent()) {
       return Optional.empty();
     }
@@ -49,7 +59,9 @@ public final class PlainCommand {
         return Optional.empty();
       }
     }
-    return command(words, switches, ConnectionOptions.of(reaching));
+    ConnectionOptions connection = ConnectionOptions.of(reaching);
+    return command(words, switches, connection)
+        .or(() -> switches.isEmpty() ? others.named(words, connection) : Optional.empty());
   }
 
   private static String next(String[] arguments, int at) {

@@ -1,7 +1,11 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.server.cli.access.ConnectionOptions;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /** The commands of this package by their names, in the order of the help text. */
@@ -25,5 +29,17 @@ public final class AdministrationCommands {
     commands.put("move-leader", MoveLeaderCommand::new);
     commands.put("downgrade", DowngradeCommand::new);
     return commands;
+  }
+
+  /** Those that scripts ask most, for a command line that is read without the library. */
+  public static Optional<Callable<Integer>> plain(
+      List<String> words, ConnectionOptions connection) {
+    if (words.equals(List.of("member", "list"))) {
+      return Optional.of(() -> new MemberCommand().list(StoreOptions.plain(connection)));
+    }
+    if (words.equals(List.of("endpoint", "status"))) {
+      return Optional.of(() -> new EndpointCommand().status(StoreOptions.plain(connection), false));
+    }
+    return Optional.empty();
   }
 }

@@ -42,6 +42,14 @@ final class StoreOptions {
       description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private Form form;
 
+  /** As if the command line had said no more than where the store is; there is no spec then. */
+  static StoreOptions plain(ConnectionOptions connection) {
+    StoreOptions options = new StoreOptions();
+    options.connection = connection;
+    options.form = Form.simple;
+    return options;
+  }
+
   Access access() {
     return connection.access();
   }
@@ -133,6 +141,10 @@ final class StoreOptions {
   }
 
   void complain(String text) {
-    spec.commandLine().getErr().println("holdfast: " + text);
+    if (spec == null) {
+      System.err.println("holdfast: " + text);
+    } else {
+      spec.commandLine().getErr().println("holdfast: " + text);
+    }
   }
 }
