@@ -59,6 +59,15 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <!-- The mappings of tests are an application's, not settings of this extension. -->
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.holdfast.clients.jetcd.Staying;
 import io.holdfast.harness.Flavor;
 import io.holdfast.harness.Machine;
-import io.holdfast.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * An upgrade as operators do it: three members are restarted one after the other, under load, while
- * clients in several languages watch and lock. A real etcd goes through the same, round by round in
- * turn, with the same programs.
+ * clients in several languages watch and lock. With {@code holdfast.rolling.beside} a real etcd
+ * goes through the same, round by round in turn, with the same programs.
  *
  * <p>Settings: {@code holdfast.rolling.rounds}, {@code holdfast.rolling.rate} (writes a second),
  * {@code holdfast.peer.etcd} (another etcd), {@code holdfast.flavor=etcd} (etcd in the place of
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class RollingRestartIT {
   private static final int ROUNDS = Integer.getInteger("holdfast.rolling.rounds", 2);
   private static final int WRITES_PER_SECOND = Integer.getInteger("holdfast.rolling.rate", 200);
+  private static final boolean BESIDE_ETCD = Boolean.getBoolean("holdfast.rolling.beside");
 
   /** Those whose library opens a watch again by itself. */
   private static final List<String> RESUMING = List.of("Go", "Java", "Node");
@@ -42,26 +43,35 @@ class RollingRestartIT {
 
   @Test
   void clientsWatchAndLockThroughARollingRestart() throws IOException {
-    assumeTrue(Programs.available("etcd"));
     assumeTrue(Client.GO.isAvailable());
-    List<String> go = Client.GO.command();
-    Map<String, List<String>> commands = commands(go);
-    try (RollingStore etcd = new RollingStore("etcd", Flavor.ETCD, directory("etcd"), commands);
-        RollingStore tested =
-            new RollingStore("Holdfast", Flavor.underTest(), directory("tested"), commands)) {
-      etcd.awaitClients();
-      tested.awaitClients();
-      for (int round = 0; round < ROUNDS; round++) {
-        etcd.restartAll(round, go, WRITES_PER_SECOND);
-        tested.restartAll(round, go, WRITES_PER_SECOND);
+    Map<String, List<String>> commands = commands(Client.GO.command());
+    try (RollingStore tested =
+        new RollingStore("Holdfast", Flavor.underTest(), directory("tested"), commands)) {
+      if (BESIDE_ETCD) {
+        try (RollingStore etcd =
+            new RollingStore("etcd", Flavor.ETCD, directory("etcd"), commands)) {
+          restart(new TreeMap<>(Map.of("etcd", etcd, "Holdfast", tested)));
+        }
+      } else {
+        restart(Map.of("Holdfast", tested));
       }
-      String tables = tables(etcd, tested);
-      System.out.println(tables);
-      Files.writeString(Path.of("target", "rolling-restart.md"), tables);
-      System.err.println(etcd.troubles() + tested.troubles());
       assertEquals(0, tested.killed(), "members that did not end in time");
       assertAll(tested.clients().stream().map(client -> () -> assertUndisturbed(client)));
     }
+  }
+
+  private static void restart(Map<String, RollingStore> stores) throws IOException {
+    List<String> go = Client.GO.command();
+    stores.values().forEach(RollingStore::awaitClients);
+    for (int round = 0; round < ROUNDS; round++) {
+      for (RollingStore store : stores.values()) {
+        store.restartAll(round, go, WRITES_PER_SECOND);
+      }
+    }
+    String tables = tables(stores);
+    System.out.println(tables);
+    Files.writeString(Path.of("target", "rolling-restart.md"), tables);
+    stores.values().forEach(store -> System.err.println(store.troubles()));
   }
 
   private static void assertUndisturbed(StayingClient client) {
@@ -89,7 +99,7 @@ class RollingRestartIT {
     return Files.createDirectories(directory.resolve(store));
   }
 
-  private static String tables(RollingStore etcd, RollingStore tested) {
+  private static String tables(Map<String, RollingStore> stores) {
     StringBuilder text = new StringBuilder();
     text.append(
         String.format(
@@ -97,14 +107,11 @@ class RollingRestartIT {
     text.append("| client | store | events | missing | doubled | out of order | watches ended |");
     text.append(" locks | waits lost | other calls refused |\n|---|---|");
     text.append("---:|".repeat(8)).append('\n');
-    for (int i = 0; i < tested.clients().size(); i++) {
-      text.append(etcd.clients().get(i).row("etcd"));
-      text.append(tested.clients().get(i).row("Holdfast"));
-    }
+    stores.forEach((name, store) -> store.clients().forEach(one -> text.append(one.row(name))));
     text.append("\n| store | writes | p50 ms | p99 ms | p99.9 ms | max ms | refused |");
     text.append(" s for a restart | not ended in 30 s |\n|---|");
     text.append("---:|".repeat(8)).append('\n');
-    text.append(etcd.writesRow(3 * ROUNDS)).append(tested.writesRow(3 * ROUNDS));
+    stores.values().forEach(store -> text.append(store.writesRow(3 * ROUNDS)));
     return text.toString();
   }
 }
