@@ -72,6 +72,11 @@ enum Client {
       "etcd-client = \"=([0-9.]+)\"") {
     @Override
     List<String> prepare(Path source, Path target) {
+      // Its libraries take minutes to compile: they are kept from build to build, as Go's are.
+      Path home = Path.of(System.getProperty("user.home"));
+      Path cache =
+          home.resolve(System.getenv().getOrDefault("XDG_CACHE_HOME", ".cache"))
+              .resolve("holdfast-rust");
       run(
           Map.of(),
           "cargo",
@@ -81,8 +86,8 @@ enum Client {
           "--manifest-path",
           source.resolve("Cargo.toml"),
           "--target-dir",
-          target);
-      return List.of(target.resolve("debug/holdfast-clients-rust").toString());
+          cache);
+      return List.of(cache.resolve("debug/holdfast-clients-rust").toString());
     }
 
     /** Many machines have no Rust, or one too old for the crate. */

@@ -54,7 +54,7 @@ public final class Quantity {
   }
 
   private static Instant before(Instant now, Duration span) {
-    return span.getSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(span);
+    return span.toSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(span);
   }
 
   /**

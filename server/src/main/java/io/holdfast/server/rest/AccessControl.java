@@ -68,7 +68,7 @@ public record AccessControl(Set<String> origins, Set<String> hosts) {
       // What comes behind refuses pages of other origins. This one counts as the member's own.
       request.headers().remove("Origin");
     }
-    if (request.method() == HttpMethod.OPTIONS) {
+    if (HttpMethod.OPTIONS.equals(request.method())) {
       response.end();
     } else {
       call.next();

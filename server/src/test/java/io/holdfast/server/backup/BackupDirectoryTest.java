@@ -60,7 +60,7 @@ class BackupDirectoryTest {
     save(other, MONDAY);
     Files.writeString(shared.resolve("notes.txt"), "not mine");
     for (int i = 0; i < 5; i++) {
-      save(mine, MONDAY + i * 1000);
+      save(mine, MONDAY + i * 1000L);
     }
     BackupDirectory.Retention retention = mine.retain(2);
     assertEquals(2, retention.kept());
@@ -83,7 +83,7 @@ class BackupDirectoryTest {
   void aDamagedFileDoesNotCountAndStays() throws IOException {
     BackupDirectory before = new BackupDirectory(new RealDisk(), root, "m1", 0xc1);
     for (int i = 0; i < 4; i++) {
-      save(before, MONDAY + i * 1000);
+      save(before, MONDAY + i * 1000L);
     }
     String newest = names(root).get(3);
     byte[] bytes = Files.readAllBytes(root.resolve(newest));

@@ -203,7 +203,7 @@ class SnapshotFilesTest {
   @Test
   void whatAnInterruptedTransferLeftIsOfferedAndGoneOnFrom() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(root);
-    byte[] stream = big(files(disk, root), METADATA);
+    byte[] stream = big(METADATA);
     int brought = HeldPrefix.SPACING_BYTES_MAX + 12_345;
     files(disk, root).receive(METADATA).write(stream, 0, brought);
     SnapshotFiles restarted = files(disk.processKill(), root);
@@ -390,7 +390,7 @@ class SnapshotFilesTest {
     return out.toByteArray();
   }
 
-  private static byte[] big(SnapshotFiles files, SnapshotMetadata metadata) throws IOException {
+  private static byte[] big(SnapshotMetadata metadata) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     SnapshotWriter writer = new SnapshotWriter(out, CLUSTER);
     Random random = new Random(5);

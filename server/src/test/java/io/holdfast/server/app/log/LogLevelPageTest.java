@@ -59,25 +59,25 @@ class LogLevelPageTest {
         Proxy.newProxyInstance(
             AuthService.class.getClassLoader(),
             new Class<?>[] {AuthService.class},
-            (proxy, method, arguments) -> {
-              switch (method.getName()) {
-                case "isEnabled":
-                  return withUsers;
-                case "recognize":
-                  String name = ((String) arguments[0]).replace(".1", "");
-                  if (!name.equals("root") && !name.equals("alice")) {
-                    throw EtcdError.INVALID_AUTH_TOKEN.asException();
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "isEnabled" -> withUsers;
+                  case "recognize" -> {
+                    String name = ((String) arguments[0]).replace(".1", "");
+                    if (!name.equals("root") && !name.equals("alice")) {
+                      throw EtcdError.INVALID_AUTH_TOKEN.asException();
+                    }
+                    yield new Caller.SignedIn(name, 1);
                   }
-                  return new Caller.SignedIn(name, 1);
-                default:
-                  if (arguments[0].equals(Caller.ANONYMOUS)) {
-                    throw EtcdError.USER_NAME_IS_EMPTY.asException();
-                  } else if (!arguments[0].equals(new Caller.SignedIn("root", 1))) {
-                    throw EtcdError.PERMISSION_DENIED.asException();
+                  default -> {
+                    if (arguments[0].equals(Caller.ANONYMOUS)) {
+                      throw EtcdError.USER_NAME_IS_EMPTY.asException();
+                    } else if (!arguments[0].equals(new Caller.SignedIn("root", 1))) {
+                      throw EtcdError.PERMISSION_DENIED.asException();
+                    }
+                    yield null;
                   }
-                  return null;
-              }
-            });
+                });
   }
 
   @Test
