@@ -283,6 +283,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Shading has made the folder of its reduced pom the module's own. -->
+          <workingDirectory>${maven.multiModuleProjectDirectory}/config-source</workingDirectory>
           <systemPropertyVariables combine.self="override">
             <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
           </systemPropertyVariables>

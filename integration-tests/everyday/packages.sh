@@ -37,6 +37,7 @@ deb() {
     sed "s:/usr/bin/holdfast:$PWD/installed/usr/bin/holdfast:" installed/usr/lib/systemd/system/holdfast.service >holdfast.service
     [ -z "$(systemd-analyze verify ./holdfast.service 2>&1 | grep 'holdfast.service')" ]
   fi
-  runs_from "$PWD/installed/usr/share/holdfast"
+  # The archive's row has the same launcher prepare its quick start.
+  HOLDFAST_ARCHIVE=never runs_from "$PWD/installed/usr/share/holdfast"
 }
 row 'a Debian package holds a program that runs, and a unit that systemd takes' deb

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.smallrye.config.SmallRyeConfig;
@@ -151,29 +150,5 @@ class StoredDocumentTest extends ApplicationWithStore {
     SmallRyeConfig config = config();
     assertEquals("file", config.getValue("from.file", String.class));
     assertEquals(Set.of("template.json"), source(config).orElseThrow().getPropertyNames());
-  }
-
-  /** As after a compaction, and at a start with saved values. */
-  @Test
-  void aBrokenDocumentKeepsItsEntriesWhenAllKeysAreListedAgain() {
-    Layers layers = Layers.of("config/", Optional.of("demo"), List.of());
-    StoredKeys keys = new StoredKeys(layers, true);
-    ConfigSnapshot good = listed(keys, "greeting: hello", ConfigSnapshot.EMPTY);
-    for (ConfigSnapshot after :
-        List.of(
-            listed(keys, "greeting: [", ConfigSnapshot.EMPTY),
-            listed(new StoredKeys(layers, true), "greeting: [", good))) {
-      assertEquals("hello", after.property("greeting").orElseThrow().value());
-    }
-    keys.forget();
-    assertEquals(
-        Optional.empty(), listed(keys, "greeting: [", ConfigSnapshot.EMPTY).property("greeting"));
-  }
-
-  private ConfigSnapshot listed(StoredKeys keys, String document, ConfigSnapshot saved) {
-    connection.put("config/demo/application.yaml", document);
-    KeyValue stored = connection.get("config/demo/application.yaml").orElseThrow();
-    keys.replaceAll(List.of(stored), Set.of("greeting"), saved);
-    return ConfigSnapshot.EMPTY.with(stored.modRevision(), keys.takeUpdates());
   }
 }

@@ -1,0 +1,42 @@
+package io.holdfast.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a listing of all keys makes of the properties there were. */
+@Tag("unit")
+class StoredKeysTest {
+  private long revision = 1;
+
+  /** As after a compaction, and at a start with saved values. */
+  @Test
+  void aBrokenDocumentKeepsItsEntriesWhenAllKeysAreListedAgain() {
+    Layers layers = Layers.of("config/", Optional.of("demo"), List.of());
+    StoredKeys keys = new StoredKeys(layers, true);
+    ConfigSnapshot good = listed(keys, "greeting: hello", ConfigSnapshot.EMPTY);
+    for (ConfigSnapshot after :
+        List.of(
+            listed(keys, "greeting: [", ConfigSnapshot.EMPTY),
+            listed(new StoredKeys(layers, true), "greeting: [", good))) {
+      assertEquals("hello", after.property("greeting").orElseThrow().value());
+    }
+    keys.forget();
+    assertEquals(
+        Optional.empty(), listed(keys, "greeting: [", ConfigSnapshot.EMPTY).property("greeting"));
+  }
+
+  private ConfigSnapshot listed(StoredKeys keys, String document, ConfigSnapshot saved) {
+    revision++;
+    Bytes key = Bytes.utf8("config/demo/application.yaml");
+    KeyValue stored = new KeyValue(key, Bytes.utf8(document), 2, revision, revision - 1, 0);
+    keys.replaceAll(List.of(stored), Set.of("greeting"), saved);
+    return ConfigSnapshot.EMPTY.with(revision, keys.takeUpdates());
+  }
+}
