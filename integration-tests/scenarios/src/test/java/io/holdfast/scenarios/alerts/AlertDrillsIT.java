@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -252,7 +251,10 @@ class AlertDrillsIT {
       Path segment =
           files.filter(file -> file.toString().endsWith(".wal")).sorted().findFirst().orElseThrow();
       byte[] content = Files.readAllBytes(segment);
-      Arrays.fill(content, 1000, 1600, (byte) 'x');
+      // Inverted, not filled: the bytes may be a value of other drills that is made of the filling.
+      for (int at = 1000; at < 1600; at++) {
+        content[at] = (byte) ~content[at];
+      }
       Files.write(segment, content);
     }
     member.start().awaitReady(PATIENCE);
