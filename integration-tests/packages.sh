@@ -6,7 +6,7 @@
 #
 # A clone is of the last commit, and is built on this machine from what Maven has fetched before.
 #
-# Needs root, git, mmdebstrap, systemd-nspawn, podman, iproute2, openssl and python3; for the last two also helm, kubectl and
+# Needs root, git, mmdebstrap, systemd-nspawn, podman (with runc where cgroups are hybrid), iproute2, openssl and python3; for the last two also helm, kubectl and
 # kube-apiserver. The Debian is fetched once, into target/packages/debian. All else runs in namespaces without a way out.
 set -euo pipefail
 

@@ -158,5 +158,7 @@ public final class ConfigWatch implements AutoCloseable {
   @Override
   public void close() {
     sources.forEach(source -> source.removeListener(this));
+    // The process may end before the pause between two savings does.
+    sources.forEach(source -> source.store().saver().ifPresent(ValueSaver::write));
   }
 }

@@ -110,7 +110,8 @@ final class ValueSaver implements AutoCloseable {
     write();
   }
 
-  private void write() {
+  /** Writes at once what waits to be saved; this one does wait for the disk. */
+  void write() {
     synchronized (writing) {
       takeUnsaved().ifPresent(this::writeFile);
     }

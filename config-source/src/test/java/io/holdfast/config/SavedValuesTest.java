@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +129,20 @@ class SavedValuesTest extends ApplicationWithStore {
     await(() -> ConfigStatus.of(second).get(0).current());
     connection.put("config/demo/greeting", "live");
     awaitValue(second, "greeting", "live");
+  }
+
+  @Test
+  void theLastChangeIsSavedWhenTheApplicationEnds() throws Exception {
+    Path written = directory.resolve("config.saved");
+    set("holdfast.config.saved-values", written.toString());
+    SmallRyeConfig config = config();
+    BlockingQueue<ConfigChanged> told = new LinkedBlockingQueue<>();
+    try (ConfigWatch watch = ConfigWatch.open(config, told::add)) {
+      await(() -> Files.exists(written));
+      connection.put("config/demo/greeting", "the last word");
+      assertNotNull(told.poll(30, TimeUnit.SECONDS));
+    }
+    assertTrue(Files.readString(written, StandardCharsets.ISO_8859_1).contains("the last word"));
   }
 
   /** The file is kept waiting by its seal, whose key is derived under a lock. */

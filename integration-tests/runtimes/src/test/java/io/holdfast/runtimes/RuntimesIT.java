@@ -10,12 +10,14 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,7 @@ class RuntimesIT {
         assertEquals(Set.of("hello"), values(ways), ways::toString);
         store.kill();
         assertEquals(ways, application.awaitWays("field hello"));
+        awaitSaved("hello");
       }
       try (RunningApplication application = RunningApplication.start(runtime, own, port, options)) {
         Map<String, String> ways = application.awaitWays("field hello");
@@ -73,6 +76,17 @@ class RuntimesIT {
           application.awaitEndOf(threads);
         }
       }
+    }
+  }
+
+  /** The application is killed, and values are saved only twice a second. */
+  private void awaitSaved(String value) throws IOException, InterruptedException {
+    Path file = directory.resolve("ways.saved");
+    for (int tries = 0;
+        !Files.exists(file) || !Files.readString(file, StandardCharsets.ISO_8859_1).contains(value);
+        tries++) {
+      assertTrue(tries < 600, "the values were not saved within a minute");
+      TimeUnit.MILLISECONDS.sleep(100);
     }
   }
 
