@@ -3,11 +3,17 @@
 # three that serve anybody, in alternating windows of one warm client. Then what a tenant in a tight loop costs its neighbour.
 #
 #   integration-tests/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
+#
+# Fails if the guarded store keeps less than 80 % of the rate, or the neighbour's p99 grows by more than half.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-windows=${1:-5} warm_up=${2:-60}
+windows=${1:-5} warm_up=${2:-180}
 export HOLDFAST_DIAL_TIMEOUT=30s HOLDFAST_COMMAND_TIMEOUT=30s
+# The JVM's own thresholds in place of the launcher's: with those the members of both stores would still be compiling while
+# they are measured, which takes several times as much of the processors as TLS does.
+export HOLDFAST_OPTS="-XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600 -XX:Tier4CompileThreshold=15000 -XX:Tier4BackEdgeThreshold=40000"
+missed=0
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-security.XXXXXX")
 members=()
 cleanup() {
@@ -46,7 +52,7 @@ await_health() {
 
 # neighbour: the p99 of its puts, in milliseconds
 neighbour() {
-  "$root/holdfast" bench put --endpoints "$open" --prefix neighbour/ --clients 4 --conns 3 --json --windows 1 --seconds 3 --warm-up 2 |
+  "$root/holdfast" bench put --endpoints "$open" --prefix neighbour/ --clients 4 --conns 3 --json --windows 1 --seconds 5 --warm-up 4 |
     sed -E 's/.*"p99Millis":([0-9.]+).*/\1/'
 }
 
@@ -81,11 +87,13 @@ administer user add writer --no-password
 administer user grant-role writer writer
 administer auth enable
 
-# The heaviest load has members compiled soonest.
-"$root/holdfast" bench put --clients 1000 --conns 18 --windows 1 --seconds 1 --warm-up "$warm_up" "${as_writer[@]}" --against "$open" >/dev/null
 "$root/holdfast" bench put --clients 64 --conns 9 --windows "$windows" --seconds 4 --warm-up "$warm_up" \
   --name guarded "${as_writer[@]}" --pids "${members[3]},${members[4]},${members[5]}" \
-  --against-name open --against "$open" --against-pids "${members[0]},${members[1]},${members[2]}"
+  --against-name open --against "$open" --against-pids "${members[0]},${members[1]},${members[2]}" | tee "$work/rates"
+awk '$1 == "ratio" && $2 >= 0.8 { kept = 1 } END { exit !kept }' "$work/rates" || missed=1
+kill "${members[@]:3}"
+wait "${members[@]:3}" || true
+members=("${members[@]:0:3}")
 
 # Its own compiler would take the processors from the members.
 export HOLDFAST_OPTS=-XX:TieredStopAtLevel=1
@@ -93,7 +101,9 @@ export HOLDFAST_OPTS=-XX:TieredStopAtLevel=1
 "$root/holdfast" bench put --endpoints "$open" --prefix noisy/ --clients 64 --conns 9 --windows 1 --seconds 3600 >"$work/noisy.log" 2>&1 &
 noisy=$!
 members+=("$noisy")
-sleep 5
+# Tenants and few clients take the members along other ways, which are compiled first.
+neighbour >/dev/null
+neighbour >/dev/null
 alone=() beside=()
 for ((window = 0; window < windows; window++)); do
   kill -STOP "$noisy"
@@ -105,5 +115,6 @@ echo "p99 in ms of a neighbour's puts, 4 clients, by turns:"
 echo "  alone:                                  ${alone[*]}"
 echo "  beside 64 clients beyond their quota:   ${beside[*]}"
 awk -v beside="$(median "${beside[@]}")" -v alone="$(median "${alone[@]}")" \
-  'BEGIN { printf "  ratio of the medians:                   %.2f\n", beside / alone }'
+  'BEGIN { printf "  ratio of the medians:                   %.2f\n", beside / alone; exit beside > 1.5 * alone }' || missed=1
 curl -s 127.0.0.1:25500/metrics | grep '^holdfast_tenant_re'
+exit "$missed"

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * The one entry of the program. The command line is parsed before anything else is started; only
@@ -37,6 +39,9 @@ public final class Main {
       Output.print(String.join("\n", new Versions.Provider().getVersion()) + "\n");
       return 0;
     }
+    // Until the framework has booted, which it does for a member only, its log takes every level:
+    // each frame of each call would be formatted, and kept for nobody.
+    Logger.getLogger("").setLevel(Level.INFO);
     Optional<Callable<Integer>> plain = PlainCommand.of(AdministrationCommands::plain, arguments);
     if (plain.isEmpty()) {
       return CommandLineRunner.run(arguments);

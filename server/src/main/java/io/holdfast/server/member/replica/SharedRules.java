@@ -76,7 +76,12 @@ public final class SharedRules {
 
   private boolean areKnownToAll(String marks) {
     long self = member.identity().memberId();
-    return member.applier().members().membership().members().keySet().stream()
-        .allMatch(id -> id == self || versionsOfOthers.apply(id).endsWith(marks));
+    // No stream: this is asked for every write of a user.
+    for (long id : member.applier().members().membership().members().keySet()) {
+      if (id != self && !versionsOfOthers.apply(id).endsWith(marks)) {
+        return false;
+      }
+    }
+    return true;
   }
 }
