@@ -112,14 +112,17 @@ enum Client {
 
   private final String title;
   private final String folder;
+
+  @SuppressWarnings("ImmutableEnumChecker") // An immutable copy.
   private final List<String> programs;
+
   private final String versionFile;
   private final Pattern version;
 
   Client(String title, String folder, List<String> programs, String versionFile, String version) {
     this.title = title;
     this.folder = folder;
-    this.programs = programs;
+    this.programs = List.copyOf(programs);
     this.versionFile = versionFile;
     this.version = Pattern.compile(version);
   }
