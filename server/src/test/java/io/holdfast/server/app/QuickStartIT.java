@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The launcher prepares a quick start once for each build and each Java. Here it takes its half
- * minute beside other tests; all processes of later modules start from what it leaves.
+ * The launcher prepares a quick start once for each build and each Java. Here it does so beside
+ * other tests; all processes of later modules start from what it leaves.
  */
 @Tag("process")
 @Timeout(300)

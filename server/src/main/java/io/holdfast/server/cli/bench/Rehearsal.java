@@ -19,13 +19,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A bit of every load on a cluster, with its first member as leader and then as follower. Nothing
- * is measured: it is for the members to get into practice.
+ * is measured: it is for the members to load the classes that each load needs.
  */
 public final class Rehearsal {
-  private static final int KEYS = 1_000;
+  private static final int KEYS = 200;
   private static final int KEY_BYTES = 18;
   private static final int VALUE_BYTES = 256;
   private static final int CLIENTS = 64;
+  private static final int REQUESTS_OF_ONE = 20;
   private static final int CONNECTIONS = 9;
   private static final long CALL_SECONDS_MAX = 10;
   private static final List<String> PAGES =
@@ -60,18 +61,18 @@ public final class Rehearsal {
   private void loads() {
     Loads many = new Loads("rehearsal/", KEYS, KEY_BYTES, VALUE_BYTES, CLIENTS);
     Loads one = new Loads("rehearsal/", KEYS, KEY_BYTES, VALUE_BYTES, 1);
-    load(many.put(), 2.5);
-    load(one.put(), 1.5);
-    load(many.get(false), 0.7);
-    load(one.get(false), 0.3);
-    load(many.range(KEYS / 10, false), 0.4);
-    load(many.txn(), 0.7);
-    load(one.watch(100, 0, 10, false), 0.7);
+    load(many.put(), 4 * CLIENTS);
+    load(one.put(), REQUESTS_OF_ONE);
+    load(many.get(false), 2 * CLIENTS);
+    load(one.get(false), REQUESTS_OF_ONE);
+    load(many.range(KEYS / 2, false), CLIENTS);
+    load(many.txn(), 2 * CLIENTS);
+    load(one.watch(100, 0, 10, false), REQUESTS_OF_ONE);
   }
 
-  private void load(Workload workload, double seconds) {
+  private void load(Workload workload, int requests) {
     Runner runner = new Runner(new PrintStream(PrintStream.nullOutputStream()), false);
-    runner.run(List.of(cluster), workload, 0, 1, () -> Limit.seconds(seconds));
+    runner.run(List.of(cluster), workload, 0, 1, () -> Limit.operations(requests));
   }
 
   /** Makes a member the leader; where that fails, the rehearsal goes on with the one there is. */

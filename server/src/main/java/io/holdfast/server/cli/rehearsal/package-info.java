@@ -1,7 +1,6 @@
 /**
- * The rehearsal: a small cluster under all sorts of load, for half a minute, in which the JVM that
- * records learns what a member does. The classes that it has loaded and linked let later members
- * start faster.
+ * The rehearsal: a small cluster under all sorts of load, in which the JVM that records learns what
+ * a member does. The classes that it has loaded and linked let later members start faster.
  *
  * <p>The main thread starts the members as processes and runs the loads; a shutdown hook ends the
  * members.
