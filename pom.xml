@@ -174,10 +174,12 @@
               <jqwik.database>target/jqwik-database</jqwik.database>
               <holdfast.seeds>few</holdfast.seeds>
             </systemPropertyVariables>
-            <!-- Three classes at once: many wait for a time that is part of what they test. Nothing here
+            <!-- Four classes at once: many wait for a time that is part of what they test. Nothing here
                  runs long enough to earn back a thorough compilation. -->
-            <forkCount>3</forkCount>
+            <forkCount>4</forkCount>
             <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <!-- The same order everywhere, with the classes that wait longest (transport, token) early. -->
+            <runOrder>reversealphabetical</runOrder>
           </configuration>
         </plugin>
         <plugin>

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys and authorities in stores, and what is said of certificates that are of no use. */
-@Tag("unit")
+@Tag("process")
 class TlsFilesTest {
   @TempDir static Path directory;
   private static TestKeys keys;

@@ -17,6 +17,8 @@ import picocli.CommandLine;
 
 @Tag("unit")
 class CommandLineRunnerTest {
+  private static final CommandLine WITH_EVERY_COMMAND = CommandLineRunner.commandLine();
+
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
@@ -134,7 +136,7 @@ class CommandLineRunnerTest {
   @Test
   void whatHasCommandsOfItsOwnIsAGroup() {
     Set<String> groups =
-        CommandLineRunner.commandLine().getSubcommands().entrySet().stream()
+        WITH_EVERY_COMMAND.getSubcommands().entrySet().stream()
             .filter(command -> !command.getValue().getSubcommands().isEmpty())
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
@@ -142,14 +144,14 @@ class CommandLineRunnerTest {
   }
 
   private static String[] translated(String... given) {
-    return FamiliarForms.translate(
-        CommandLineRunner.commandLine().getSubcommands().keySet(), given);
+    return FamiliarForms.translate(WITH_EVERY_COMMAND.getSubcommands().keySet(), given);
   }
 
   private int run(String... arguments) {
-    CommandLine command = CommandLineRunner.commandLine();
+    String[] understood = translated(arguments);
+    CommandLine command = CommandLineRunner.commandLine(understood);
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
-    return command.execute(translated(arguments));
+    return command.execute(understood);
   }
 }

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,8 @@ import java.util.function.UnaryOperator;
  */
 public final class LiveMember implements AutoCloseable {
   private static final int REQUEST_BYTES_MAX = 3 * 512 * 1024;
+  private static final AuthOptions CHEAP_PASSWORDS =
+      new AuthOptions(300, AuthOptions.BCRYPT_COST_MIN, Optional.empty());
   private static final AtomicInteger NAMES = new AtomicInteger();
 
   private final Member member;
@@ -103,17 +106,13 @@ public final class LiveMember implements AutoCloseable {
 
   static LiveMember start(Path directory, int requestBytesMax) throws Exception {
     return new LiveMember(
-        directory,
-        requestBytesMax,
-        AuditTrail.OFF,
-        AuthOptions.defaults(),
-        UnaryOperator.identity());
+        directory, requestBytesMax, AuditTrail.OFF, CHEAP_PASSWORDS, UnaryOperator.identity());
   }
 
   /** Starts one that tells who does what. */
   public static LiveMember start(Path directory, AuditTrail audit) throws Exception {
     return new LiveMember(
-        directory, REQUEST_BYTES_MAX, audit, AuthOptions.defaults(), UnaryOperator.identity());
+        directory, REQUEST_BYTES_MAX, audit, CHEAP_PASSWORDS, UnaryOperator.identity());
   }
 
   /** Starts one that knows its users in another way. */
@@ -126,7 +125,7 @@ public final class LiveMember implements AutoCloseable {
   public static LiveMember start(Path directory, UnaryOperator<ListenerOptions> listenerOptions)
       throws Exception {
     return new LiveMember(
-        directory, REQUEST_BYTES_MAX, AuditTrail.OFF, AuthOptions.defaults(), listenerOptions);
+        directory, REQUEST_BYTES_MAX, AuditTrail.OFF, CHEAP_PASSWORDS, listenerOptions);
   }
 
   /** How many watchers the member has. */

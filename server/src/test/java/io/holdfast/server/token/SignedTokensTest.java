@@ -39,7 +39,7 @@ class SignedTokensTest {
   private static final String CLAIMS = "{\"username\":\"root\",\"revision\":7,\"exp\":1800000300}";
 
   @TempDir Path directory;
-  private static final KeyPair OWN = TestKeys.pair("RSA", 2048);
+  private static final KeyPair OWN = TestKeys.ANOTHER_RSA;
   private static final KeyPair FOREIGN = TestKeys.pair("RSA", 2048);
   private SignedTokens tokens;
 

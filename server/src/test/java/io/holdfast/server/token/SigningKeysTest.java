@@ -52,8 +52,8 @@ class SigningKeysTest {
 
   @Test
   void keysThatDoNotBelongTogetherAreRefused() {
-    Path foreign = TestKeys.publicKey(directory, TestKeys.pair("RSA", 2048));
-    Path own = TestKeys.privateKey(directory, TestKeys.pair("RSA", 2048));
+    Path foreign = TestKeys.publicKey(directory, TestKeys.ANOTHER_RSA);
+    Path own = TestKeys.privateKey(directory, TestKeys.RSA);
     refused(
         options(SigningMethod.RS256, foreign, own),
         "private.pem: it does not belong to the public key " + foreign);
@@ -61,7 +61,7 @@ class SigningKeysTest {
 
   @Test
   void keysOfAnotherKindAreRefused() {
-    Path rsa = TestKeys.privateKey(directory, TestKeys.pair("RSA", 2048));
+    Path rsa = TestKeys.privateKey(directory, TestKeys.RSA);
     refused(options(SigningMethod.ES256, null, rsa), "ES256 needs a key of the kind EC, not RSA");
     refused(options(SigningMethod.EDDSA, null, rsa), "EdDSA needs a key of the kind EdDSA");
     Path curve = TestKeys.privateKey(directory, TestKeys.pair("EC", 384));

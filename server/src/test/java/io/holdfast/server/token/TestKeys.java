@@ -15,7 +15,9 @@ import org.bouncycastle.util.io.pem.PemWriter;
 /** Makes keys for tests and writes them to files. */
 public final class TestKeys {
   /** One for all: such a pair takes a second to find where code is not compiled thoroughly. */
-  private static final KeyPair RSA = pair("RSA", 2048);
+  static final KeyPair RSA = pair("RSA", 2048);
+
+  static final KeyPair ANOTHER_RSA = pair("RSA", 2048);
 
   private TestKeys() {}
 

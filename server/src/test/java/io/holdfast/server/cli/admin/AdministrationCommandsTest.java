@@ -38,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -348,7 +349,8 @@ class AdministrationCommandsTest {
 
   @Test
   void helpOfEveryCommandHasAnExampleOfItself() {
-    List<CommandLine> commands = new ArrayList<>(root().getSubcommands().values());
+    List<CommandLine> commands =
+        new ArrayList<>(root(AdministrationCommands.all().keySet()).getSubcommands().values());
     for (int index = 0; index < commands.size(); index++) {
       CommandLine command = commands.get(index);
       commands.addAll(command.getSubcommands().values());
@@ -376,13 +378,16 @@ class AdministrationCommandsTest {
     }
     // The first request of a process may be slow on a busy machine.
     arguments.add("--command-timeout=60s");
-    return root().execute(arguments.toArray(String[]::new));
+    // As the program does it: all commands only for a second name of one.
+    Set<String> names = AdministrationCommands.all().keySet();
+    String name = arguments.get(0);
+    return root(names.contains(name) ? Set.of(name) : names)
+        .execute(arguments.toArray(String[]::new));
   }
 
-  private CommandLine root() {
+  private CommandLine root(Set<String> names) {
     CommandLine root = new CommandLine(CommandLine.Model.CommandSpec.create().name("holdfast"));
-    AdministrationCommands.all()
-        .forEach((name, command) -> root.addSubcommand(name, command.get()));
+    names.forEach(name -> root.addSubcommand(name, AdministrationCommands.all().get(name).get()));
     root.setErr(new PrintWriter(err, true));
     root.setExecutionExceptionHandler(
         (failure, command, parsed) -> {

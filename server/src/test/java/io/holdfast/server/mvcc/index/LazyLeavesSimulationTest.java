@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.seed.SeedSource;
+import io.holdfast.server.seed.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 @Tag("simulation")
 class LazyLeavesSimulationTest {
   private static final int KEYS = 1_500;
+  private static final int RACES = Seeds.all() ? 2_000 : 200;
 
   private final TreeMap<Key, KeyVersion> model = new TreeMap<>();
   private final KeyTree tree = new KeyTree();
@@ -170,7 +172,7 @@ class LazyLeavesSimulationTest {
     int threads = 2;
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
-      for (int round = 0; round < 2_000; round++) {
+      for (int round = 0; round < RACES; round++) {
         KeyTree raced = new KeyTree();
         KeyVersion[] all = versions.keys(100, 3).values().toArray(new KeyVersion[0]);
         raced.load(
