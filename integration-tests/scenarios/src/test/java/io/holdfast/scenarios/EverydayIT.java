@@ -23,14 +23,17 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The ordinary situations of {@code integration-tests/everyday}, as anyone can go through them with
  * the script beside that folder. Those that a module's own tests cover are left to these. The first
- * to run: it takes longest, and others fit beside it.
+ * to run: it takes longest, so its groups run beside each other.
  */
 @Tag("process")
 @Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class EverydayIT {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final String PASSED = "ok      ";

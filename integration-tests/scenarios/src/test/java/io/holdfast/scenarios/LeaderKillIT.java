@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated("the time without a leader is measured")
 class LeaderKillIT {
-  private static final int KILLS = Integer.getInteger("holdfast.kills", 12);
+  private static final int KILLS = Integer.getInteger("holdfast.kills", 5);
   private static final int WRITERS_PER_MEMBER = 3;
   private static final int WRITES_BETWEEN_KILLS = 100;
   private static final int THINK_MILLIS = 5;

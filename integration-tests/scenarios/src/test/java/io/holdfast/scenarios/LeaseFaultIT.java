@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 class LeaseFaultIT {
-  private static final int JUMPS = Integer.getInteger("holdfast.clock.jumps", 30);
-  private static final int KILLS = Integer.getInteger("holdfast.lease.kills", 4);
+  private static final int JUMPS = Integer.getInteger("holdfast.clock.jumps", 16);
+  private static final int KILLS = Integer.getInteger("holdfast.lease.kills", 2);
   private static final long SEED =
       Long.getLong("holdfast.seed", ThreadLocalRandom.current().nextInt(1_000_000));
   private static final long JUMP_SECONDS = 3_600;

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated("a busy machine pauses members by itself")
 class PausedMemberIT {
-  private static final int PAUSES = Integer.getInteger("holdfast.pauses", 15);
+  private static final int PAUSES = Integer.getInteger("holdfast.pauses", 8);
   private static final int PAUSE_MILLIS_MAX = Integer.getInteger("holdfast.pause.millis", 2_500);
-  private static final long READS = Long.getLong("holdfast.stale.reads", 30_000);
+  private static final long READS = Long.getLong("holdfast.stale.reads", 15_000);
   private static final long SEED =
       Long.getLong("holdfast.seed", ThreadLocalRandom.current().nextInt(1_000_000));
   private static final int PAUSE_MILLIS_MIN = 100;

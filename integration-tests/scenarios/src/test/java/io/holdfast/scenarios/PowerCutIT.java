@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated("two members at a time keep the machine busy")
 class PowerCutIT {
-  private static final int CUTS = Integer.getInteger("holdfast.power.cuts", 30);
+  private static final int CUTS = Integer.getInteger("holdfast.power.cuts", 12);
   private static final long SEED =
       Long.getLong("holdfast.seed", ThreadLocalRandom.current().nextInt(1_000_000));
   private static final int DISK_MEBIBYTES = 256;

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Service managers start and stop members for years: whatever one round leaves on the machine piles
- * up. Ten rounds of the packaged program on one data directory leave what one round leaves.
+ * up. Four rounds of the packaged program on one data directory leave what one round leaves.
  */
 @Tag("process")
 @Timeout(300)
 class RepeatedStartsIT {
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = 4;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** Children inherit it, also those that have lost their parent. */

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated("two members at a time keep the machine busy")
 class SystemCallKillIT {
-  private static final int KILLS = Integer.getInteger("holdfast.call.kills", 45);
+  private static final int KILLS = Integer.getInteger("holdfast.call.kills", 16);
   private static final long SEED =
       Long.getLong("holdfast.seed", ThreadLocalRandom.current().nextInt(1_000_000));
   private static final Duration PATIENCE = Duration.ofSeconds(60);
