@@ -2,11 +2,16 @@
 # Measures Holdfast beside etcd on this machine: the same load on both, in alternating windows of one
 # warm client, with processor time per operation of every server process. Prints a Markdown table.
 #
-#   integration-tests/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--only REGEX] [--before DIR]
+#   integration-tests/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--only REGEX] [--before DIR]
 #
+#   --warm-up S     of load on each store before each row
+#   --break-in S    of load on Holdfast alone, which compiles itself meanwhile, before the first puts and the first gets
+#                   of one member; twice as long for three
 #   --only REGEX    only the rows whose title matches
-#   --before DIR    another source tree of Holdfast, built: the last column is this build's rate by that one's,
-#                   and each of the three stores is also started five times
+#   --before DIR    another source tree of Holdfast, built: it takes its turns too, a column has this build's rate by
+#                   that one's, and each of the three stores is also started seven times
+#
+# Windows in which others took a tenth of a processor are left out, unless a store has no other; the last column counts them.
 #
 # Needs an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder
 # on the disk of $TMPDIR (never a tmpfs), and is removed at the end. The quota is above what a long
@@ -15,13 +20,14 @@ set -euo pipefail
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 etcd=${ETCD:-$(command -v etcd || true)}
-windows=3 seconds=5 warm_up=10 only=. before=
+windows=7 seconds=1.5 warm_up=5 break_in=30 only=. before=
 quota_bytes=$((32 << 30))
 while [ $# -gt 0 ]; do
   case $1 in
     --windows) windows=$2 ;;
     --seconds) seconds=$2 ;;
     --warm-up) warm_up=$2 ;;
+    --break-in) break_in=$2 ;;
     --only) only=$2 ;;
     --before) before=$(cd "$2" && pwd) ;;
     *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
@@ -32,6 +38,7 @@ done
 
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-compare.XXXXXX")
 declare -a running=()
+broken_in=''
 cleanup() {
   for pid in "${running[@]:-}"; do kill "$pid" 2>/dev/null || true; done
   wait 2>/dev/null || true
@@ -113,36 +120,44 @@ lead_by_first() {
 stop_all() {
   for pid in "${running[@]}"; do kill "$pid" 2>/dev/null || true; done
   for pid in "${running[@]}"; do wait "$pid" 2>/dev/null || true; done
-  running=()
+  running=() broken_in=''
 }
 
-# beside ENDPOINTS PIDS LOAD OPTIONS...: the load on this build and on another store, a line of JSON for each
-beside() {
-  local -a against=(--against "$1" --against-pids "$2")
-  shift 2
-  "$root/holdfast" bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${against[@]}" \
+# in_turns LOAD OPTIONS...: the load on this build, etcd and the build before, a line of JSON for each
+# shellcheck disable=SC2154
+in_turns() {
+  local -a others=(--against "$endpoints_etcd" --against-pids "$pids_etcd")
+  [ -z "$before" ] || others+=(--also-against "$endpoints_before" --also-against-pids "$pids_before")
+  "$root/holdfast" bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${others[@]}" \
     --windows "$windows" --seconds "$seconds" --warm-up "$warm_up"
 }
 
-# by_before LOAD OPTIONS...: this build's rate by that of the build before, in a column
-by_before() {
-  [ -n "$before" ] || { echo; return; }
-  # shellcheck disable=SC2154
-  beside "$endpoints_before" "$pids_before" "$@" |
-    sed -E 's/.*"perSecond":([0-9.]+).*/\1/' | paste -sd' ' | awk '{ printf " %.2f |\n", $1 / $2 }'
+# break_in_for LOAD OPTIONS...: once for puts and once for gets, for the members that run now
+break_in_for() {
+  local endpoints length=$break_in
+  [[ $1 =~ ^(put|get)$ && $broken_in != *$1* && $break_in != 0 ]] || return 0
+  broken_in+=" $1"
+  [[ $pids_holdfast != *,* ]] || length=$((2 * break_in))
+  for endpoints in "$endpoints_holdfast" ${before:+"$endpoints_before"}; do
+    "$root/holdfast" bench "$@" --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
+  done
 }
 
-# start_times STORE PORT: milliseconds from the start of one member until it is healthy, five times
+# start_times: milliseconds from the start of one member until it is healthy; the stores take turns
 start_times() {
-  local round began times=""
-  for round in 1 2 3 4 5; do
-    began=$(date +%s%N)
-    start_cluster "$1" 1 "$2"
-    times+=" $((($(date +%s%N) - began) / 1000000))"
-    stop_all
-    rm -rf "$work/$1"-1-*
+  local round store began
+  local -A times=()
+  for round in 0 1 2 3 4 5 6 7; do
+    for store in holdfast before etcd; do
+      began=$(date +%s%N)
+      start_cluster "$store" 1 24100
+      # In the first round the launchers prepare their archives.
+      [ "$round" = 0 ] || times[$store]+=" $((($(date +%s%N) - began) / 1000000))"
+      stop_all
+      rm -rf "$work/$store"-1-*
+    done
   done
-  echo "$times"
+  echo "Milliseconds from start to healthy: this build${times[holdfast]}, the build before${times[before]}, etcd${times[etcd]}."
 }
 
 # only_leaders: from here on, clients know the first members alone, which lead
@@ -158,8 +173,8 @@ compare() {
   shift
   [[ $title =~ $only ]] || return 0
   echo "measuring: $title" >&2
-  # shellcheck disable=SC2154
-  beside "$endpoints_etcd" "$pids_etcd" "$@" >"$work/row.json"
+  break_in_for "$@"
+  in_turns "$@" >"$work/row.json"
   awk -v title="$title" '
     function field(name,   m) {
       match($0, "\"" name "\":[0-9.]+")
@@ -176,25 +191,23 @@ compare() {
         rate[2], p50[2], p99[2], p999[2], cpu[2], rss[2]
       printf " **%.2f** | %.2f | %.2f |", rate[1] / rate[2], p99[2] / (p99[1] ? p99[1] : 1), \
         cpu[2] / (cpu[1] ? cpu[1] : 1)
+      if (NR == 3) printf " %.2f |", rate[1] / rate[3]
+      printf " %d |\n", left[1] + left[2] + left[3]
     }' "$work/row.json"
-  by_before "$@"
 }
 
 # compare_cold TITLE LOAD OPTIONS...: one row of three members in the seconds 5 to 15 of their first load, from a
 # client that another store has warmed
 compare_cold() {
-  local title=$1 windows=1 seconds=10 warm_up=5 before=
+  local title=$1 windows=1 seconds=10 warm_up=5 break_in=0
   [[ $title =~ $only ]] || return 0
   start_cluster etcd 1 24900
   # shellcheck disable=SC2154
   local client_store=$endpoints_etcd
-  start_cluster holdfast 3 24500
-  start_cluster etcd 3 24700
-  lead_by_first 3 24500
-  lead_by_first 3 24700
+  start_clusters_of_three
   compare "$@" --warm-client-on "$client_store"
   stop_all
-  rm -rf "$work"/{holdfast,etcd}-*
+  rm -rf "$work"/{holdfast,etcd,before}-*
 }
 
 # resident PIDS: MB of each of these processes
@@ -220,7 +233,7 @@ idle_memory() {
 
 # rolling_restart STORE FIRST_PORT: 45 s of puts, in which each member is stopped and started, the leader last
 rolling_restart() {
-  local title="put, 3 members in a rolling restart, 16 clients" store=$1 port=$2 addresses=endpoints_$1 load number
+  local title="put, 3 members in a rolling restart, 16 clients" warm_up=10 store=$1 port=$2 addresses=endpoints_$1 load number
   [[ $title =~ $only ]] || return 0
   rm -rf "$work/$store"-3-*
   start_cluster "$store" 3 "$port"
@@ -248,14 +261,21 @@ start_before() {
   [ -z "$before" ] || start_cluster before "$1" "$2"
 }
 
+start_clusters_of_three() {
+  start_cluster holdfast 3 24500
+  start_cluster etcd 3 24700
+  start_before 3 25300
+  lead_by_first 3 24500
+  lead_by_first 3 24700
+  [ -z "$before" ] || lead_by_first 3 25300
+}
+
 echo "Machine: $(nproc) cores, $(uname -sr), $("$etcd" --version | head -1), $("$root/holdfast" --version | head -1); $(date -u +%F)"
-echo "Windows: $windows of $seconds s each per store, alternating, after $warm_up s of warm-up; 256-byte values, 10,000 keys."
-if [ -n "$before" ]; then
-  echo "Milliseconds from start to healthy: this build$(start_times holdfast 24100), the build before$(start_times before 25100), etcd$(start_times etcd 24300)."
-fi
+echo "Windows: $windows of $seconds s each per store, alternating, after $warm_up s of warm-up and $break_in s of break-in; 256-byte values, 10,000 keys."
+[ -z "$before" ] || start_times
 echo
-echo "| load | Holdfast/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | etcd/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | rate ratio | p99 ratio | CPU ratio |${before:+ by the build before |}"
-echo "|---|---|---|---|---|---|---|---|---|---|---|---|${before:+---|}"
+echo "| load | Holdfast/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | etcd/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | rate ratio | p99 ratio | CPU ratio |${before:+ by the build before |} disturbed windows |"
+echo "|---|---|---|---|---|---|---|---|---|---|---|---|${before:+---|}---|"
 
 start_cluster holdfast 1 24100
 start_cluster etcd 1 24300
@@ -272,12 +292,7 @@ compare "watch, 1000 watchers on 10 streams, 16 writers" watch --clients 16 --wa
 compare "watch, 1000 watchers on 1000 streams, 16 writers" watch --clients 16 --watchers 1000 --streams 1000 --conns 16
 stop_all
 
-start_cluster holdfast 3 24500
-start_cluster etcd 3 24700
-start_before 3 25300
-lead_by_first 3 24500
-lead_by_first 3 24700
-[ -z "$before" ] || lead_by_first 3 25300
+start_clusters_of_three
 # The heaviest load first: it warms three members and the client for the rows that follow.
 compare "put, 3 members, 1000 clients" put --clients 1000 --conns 18
 compare "put, 3 members, 64 clients" put --clients 64 --conns 9

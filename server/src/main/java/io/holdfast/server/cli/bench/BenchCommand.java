@@ -91,6 +91,20 @@ public final class BenchCommand implements Callable<Integer> {
   private String againstName;
 
   @Option(
+      names = "--also-against",
+      paramLabel = "host:port,...",
+      description =
+          "endpoints of a third store, such as an older release, which takes its turns too")
+  private String alsoAgainst;
+
+  @Option(
+      names = "--also-against-pids",
+      paramLabel = "pid,...",
+      split = ",",
+      description = "its serving processes")
+  private List<Long> alsoAgainstPids = List.of();
+
+  @Option(
       names = "--clients",
       paramLabel = "number",
       defaultValue = "64",
@@ -225,6 +239,11 @@ public final class BenchCommand implements Callable<Integer> {
       if (against != null) {
         targets.add(
             new Target(againstName, access.to("against", against), againstPids, connections));
+      }
+      if (alsoAgainst != null) {
+        targets.add(
+            new Target(
+                "third", access.to("also-against", alsoAgainst), alsoAgainstPids, connections));
       }
       targets.forEach(loads::tryOut);
       if (fill) {

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * Processor time and memory of processes, as Linux accounts for them under {@code /proc}.
  *
  * @param cpuMicros user and system time used so far by the named processes, in microseconds
- * @param machineBusyMicros time that all processes of the machine have used so far, in microseconds
+ * @param machineBusyMicros time that all processes of the machine, and other machines on its host,
+ *     have taken of its processors so far, in microseconds
  * @param ownMicros time that this process has used so far, in microseconds
  * @param residentBytes resident memory of the named processes
  */
@@ -43,11 +44,11 @@ record ProcessUsage(long cpuMicros, long machineBusyMicros, long ownMicros, long
     return matcher.find() ? Long.parseLong(matcher.group(1)) * 1024 : 0;
   }
 
-  /** User, nice, system, irq and softirq time of all processors; idle, wait and steal left out. */
+  /** User, nice, system, irq, softirq and stolen time of all processors; not idle and wait. */
   private static long machineBusy() {
     String[] fields = read(Path.of("/proc/stat")).lines().findFirst().orElse("").split("\\s+");
     long ticks = 0;
-    for (int field : new int[] {1, 2, 3, 6, 7}) {
+    for (int field : new int[] {1, 2, 3, 6, 7, 8}) {
       ticks += Long.parseLong(fields[field]);
     }
     return ticks * MICROS_PER_TICK;

@@ -45,16 +45,17 @@ final class Report {
         out.printf("%-12s %,d requests failed%n", "", summary.failures());
       }
     }
-    if (summaries.size() == 2) {
-      printRatio(out, summaries.get(0), summaries.get(1));
+    for (Summary other : summaries.subList(1, summaries.size())) {
+      String label = summaries.size() == 2 ? "ratio" : "by " + other.target();
+      printRatio(out, label, summaries.get(0), other);
     }
   }
 
   /** How the first target stands against the second; above 1 is better in every column. */
-  private static void printRatio(PrintStream out, Summary first, Summary second) {
+  private static void printRatio(PrintStream out, String label, Summary first, Summary second) {
     out.printf(
         ROW,
-        "ratio",
+        label,
         ratio(first.perSecond(), second.perSecond()),
         ratio(second.p50Millis(), first.p50Millis()),
         ratio(second.p99Millis(), first.p99Millis()),

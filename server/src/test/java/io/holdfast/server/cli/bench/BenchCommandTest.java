@@ -116,6 +116,16 @@ class BenchCommandTest {
   }
 
   @Test
+  void aThirdStoreTakesItsTurnsToo() {
+    String others = " --against 127.0.0.1:PORT --also-against 127.0.0.1:PORT";
+    String line = "put --total 50 --windows 3" + others.replace("PORT", "" + server.getPort());
+    Run run = run(line.split(" "));
+    assertEquals(0, run.exitCode, run.err);
+    assertEquals(3 * 3 * 50, puts.get());
+    assertTrue(run.out.contains("\nby etcd ") && run.out.contains("\nby third "), run.out);
+  }
+
+  @Test
   void watchersShareOneKeyOrHaveTheirOwn() {
     String[] load = {
       "watch", "--watchers", "6", "--streams", "2", "--total", "30", "--clients", "2"
