@@ -19,17 +19,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A bit of every load on a cluster, with its first member as leader and then as follower. Nothing
- * is measured: it is for the members to use the classes and methods that each load needs.
+ * is measured: it is for the members to load the classes that each load needs.
  */
 public final class Rehearsal {
   private static final int KEYS = 200;
   private static final int KEY_BYTES = 18;
   private static final int VALUE_BYTES = 256;
   private static final int CLIENTS = 64;
-
-  /** The JVM takes note of a method after 200 calls. */
-  private static final int REQUESTS_OF_ONE = 300;
-
+  private static final int REQUESTS_OF_ONE = 20;
   private static final int CONNECTIONS = 9;
   private static final long CALL_SECONDS_MAX = 10;
   private static final List<String> PAGES =
@@ -64,13 +61,13 @@ public final class Rehearsal {
   private void loads() {
     Loads many = new Loads("rehearsal/", KEYS, KEY_BYTES, VALUE_BYTES, CLIENTS);
     Loads one = new Loads("rehearsal/", KEYS, KEY_BYTES, VALUE_BYTES, 1);
-    load(many.put(), 20 * CLIENTS);
+    load(many.put(), 4 * CLIENTS);
     load(one.put(), REQUESTS_OF_ONE);
-    load(many.get(false), 10 * CLIENTS);
+    load(many.get(false), 2 * CLIENTS);
     load(one.get(false), REQUESTS_OF_ONE);
     load(many.range(KEYS / 2, false), CLIENTS);
-    load(many.txn(), 5 * CLIENTS);
-    load(one.watch(100, 0, 10, false), CLIENTS);
+    load(many.txn(), 2 * CLIENTS);
+    load(one.watch(100, 0, 10, false), REQUESTS_OF_ONE);
   }
 
   private void load(Workload workload, int requests) {
