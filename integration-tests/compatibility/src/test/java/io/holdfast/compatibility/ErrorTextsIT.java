@@ -25,15 +25,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Every error of the protocol that a client can bring about, over gRPC and through the JSON
  * gateway: code and text are what clients match on.
  */
 @Tag("process")
-@Execution(ExecutionMode.CONCURRENT)
 class ErrorTextsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Map<String, String> PLAIN = Map.of();
