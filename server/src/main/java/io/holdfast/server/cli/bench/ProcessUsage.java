@@ -35,7 +35,7 @@ record ProcessUsage(long cpuMicros, long machineBusyMicros, long ownMicros, long
   private static long cpuTime(long pid) {
     String stat = read(Path.of("/proc", Long.toString(pid), "stat"));
     // The command's name stands in parentheses and may hold blanks: count fields behind it.
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
@@ -46,7 +46,7 @@ record ProcessUsage(long cpuMicros, long machineBusyMicros, long ownMicros, long
 
   /** User, nice, system, irq, softirq and stolen time of all processors; not idle and wait. */
   private static long machineBusy() {
-    String[] fields = read(Path.of("/proc/stat")).lines().findFirst().orElse("").split("\\s+");
+    String[] fields = read(Path.of("/proc/stat")).lines().findFirst().orElse("").split("\\s+", -1);
     long ticks = 0;
     for (int field : new int[] {1, 2, 3, 6, 7, 8}) {
       ticks += Long.parseLong(fields[field]);

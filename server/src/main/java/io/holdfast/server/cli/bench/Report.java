@@ -61,7 +61,7 @@ final class Report {
         ratio(second.p99Millis(), first.p99Millis()),
         ratio(second.p999Millis(), first.p999Millis()),
         ratio(second.cpuMicrosPerOperation(), first.cpuMicrosPerOperation()),
-        ratio(second.residentBytes(), first.residentBytes()),
+        ratio((double) second.residentBytes(), (double) first.residentBytes()),
         "");
   }
 

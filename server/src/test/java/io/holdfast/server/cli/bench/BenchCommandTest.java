@@ -20,6 +20,7 @@ import io.holdfast.api.etcdserverpb.WatchResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -50,7 +51,7 @@ class BenchCommandTest {
   @BeforeEach
   void start() throws IOException {
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
             .addService(new CountingStore())
             .addService(new CreatingWatches())
@@ -146,7 +147,7 @@ class BenchCommandTest {
 
   @Test
   void idleWatchersWatchWhatNobodyWrites() {
-    run(("watch --watchers 2 --idle-watchers 5 --streams 2 --total 30 --clients 2").split(" "));
+    run("watch --watchers 2 --idle-watchers 5 --streams 2 --total 30 --clients 2".split(" "));
     assertEquals(7, watched.size());
     assertEquals(6, Set.copyOf(watched).size(), "one key of the two, and one of each idle one");
     assertEquals(1, keys.size());
