@@ -9,7 +9,7 @@
 #                   of one member; twice as long for three
 #   --only REGEX    only the rows whose title matches
 #   --before DIR    another source tree of Holdfast, built: it takes its turns too, a column has this build's rate by
-#                   that one's, and each of the three stores is also started seven times
+#                   that one's, and each of the three stores is also started sixteen times
 #
 # Windows in which others took a tenth of a processor are left out, unless a store has no other; the last column counts them.
 #
@@ -147,8 +147,10 @@ break_in_for() {
 start_times() {
   local round store began
   local -A times=()
-  for round in 0 1 2 3 4 5 6 7; do
-    for store in holdfast before etcd; do
+  local -a builds=(holdfast before)
+  for ((round = 0; round <= 16; round++)); do
+    # Each build is the second as often as the other: that one gets memory which the first has just given back.
+    for store in "${builds[round % 2]}" "${builds[1 - round % 2]}" etcd; do
       began=$(date +%s%N)
       start_cluster "$store" 1 24100
       # In the first round the launchers prepare their archives.
@@ -157,7 +159,14 @@ start_times() {
       rm -rf "$work/$store"-1-*
     done
   done
-  echo "Milliseconds from start to healthy: this build${times[holdfast]}, the build before${times[before]}, etcd${times[etcd]}."
+  echo "Milliseconds from start to healthy, median (least to most): this build $(spread "${times[holdfast]}")," \
+    "the build before $(spread "${times[before]}"), etcd $(spread "${times[etcd]}")."
+}
+
+# spread NUMBERS: their median, and the least and the most of them
+spread() {
+  xargs -n 1 <<<"$1" | sort -n |
+    awk '{ at[NR] = $1 } END { printf "%d (%d to %d)", (at[int((NR + 1) / 2)] + at[int(NR / 2) + 1]) / 2, at[1], at[NR] }'
 }
 
 # only_leaders: from here on, clients know the first members alone, which lead
