@@ -299,7 +299,7 @@ launcher_finds_the_command() {
   chmod +x java/bin/java
   cp "$root/holdfast" package
   : >package/app/quarkus-run.jar
-  started() { JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE=never HOLDFAST_OPTS='' package/holdfast "$@" 2>&1 || true; }
+  started() { JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE=never HOLDFAST_OPTS='' JAVA_OPTS='' package/holdfast "$@" 2>&1 || true; }
   expect '^make-mirror$' "$commands"
   for name in $(grep -vx demo <<<"$commands") help; do
     expect "Main $name add demo$" "$(started "$name" add demo)"
