@@ -206,8 +206,10 @@
             <configuration>
               <groups>simulation</groups>
               <excludedGroups>soak,once</excludedGroups>
-              <forkCount>1</forkCount>
-              <argLine>@{argLine} -XX:+UseParallelGC</argLine>
+              <!-- Two, since planted bugs are hunted on one thread. A young generation of fixed size is
+                   used again, where a growing one has the system hand out new memory. -->
+              <forkCount>2</forkCount>
+              <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms512m -Xmn192m</argLine>
               <systemPropertyVariables>
                 <holdfast.seeds>all</holdfast.seeds>
               </systemPropertyVariables>

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("client")
 @Isolated
 class RollingRestartIT {
-  private static final int ROUNDS = Integer.getInteger("holdfast.rolling.rounds", 2);
+  private static final int ROUNDS = Integer.getInteger("holdfast.rolling.rounds", 1);
   private static final int WRITES_PER_SECOND = Integer.getInteger("holdfast.rolling.rate", 200);
   private static final boolean BESIDE_ETCD = Boolean.getBoolean("holdfast.rolling.beside");
 

@@ -218,7 +218,7 @@ public final class Cluster implements AutoCloseable {
           return member;
         }
       }
-      pause();
+      Await.pauseMillis(MemberProcess.PAUSE_BETWEEN_QUESTIONS_MILLIS);
     }
     throw new IllegalStateException("no member leads after " + timeout);
   }
@@ -237,14 +237,5 @@ public final class Cluster implements AutoCloseable {
   @Override
   public void close() {
     members.forEach(MemberProcess::close);
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(20);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
   }
 }

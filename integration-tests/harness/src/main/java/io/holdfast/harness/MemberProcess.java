@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 
 /** One member as a process; it can be killed and started again on the same data. */
 public final class MemberProcess implements AutoCloseable {
+  /** A member that has just started needs several milliseconds of a processor for an answer. */
+  static final long PAUSE_BETWEEN_QUESTIONS_MILLIS = 100;
+
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
@@ -178,7 +181,7 @@ public final class MemberProcess implements AutoCloseable {
       if (get("/health").filter(body -> body.contains("\"true\"")).isPresent()) {
         return true;
       }
-      Await.pauseMillis(20);
+      Await.pauseMillis(PAUSE_BETWEEN_QUESTIONS_MILLIS);
     }
     throw new IllegalStateException(name + " is not ready after " + timeout + ":\n" + log());
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Etcdctl;
 import io.holdfast.harness.Flavor;
@@ -35,13 +36,16 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated("latencies are measured")
 class LearnerJoinIT {
-  private static final int KEYS = Integer.getInteger("holdfast.learner.keys", 100_000);
+  private static final int KEYS = Integer.getInteger("holdfast.learner.keys", 25_000);
 
   /** How many times as slow the slowest hundredth of the writes may become; 0: not asserted. */
   private static final double RATIO_MAX =
       Double.parseDouble(System.getProperty("holdfast.learner.ratio", "0"));
 
-  private static final int VALUE_BYTES = 256;
+  /** So much that a transfer can be stopped half way. */
+  private static final int SNAPSHOT_BYTES_MIN = 25_600_000;
+
+  private static final int VALUE_BYTES = Math.max(256, SNAPSHOT_BYTES_MIN / KEYS);
   private static final long HALF_BYTES = (long) KEYS * VALUE_BYTES / 2;
 
   /** A ratio that counts needs steady latencies before. */
@@ -79,7 +83,7 @@ class LearnerJoinIT {
         joinAndKillReceiver(cluster);
         joinAndKillSender(cluster, load);
         assertEquals(List.of(), load.stopAndVerify(), () -> "lost: " + load.failures());
-        await("equal members", () -> hashes(cluster).size() == 1);
+        Await.until(() -> hashes(cluster).size() == 1, PATIENCE, () -> "the members differ");
       } catch (Exception | Error e) {
         throw new AssertionError(e.getMessage() + "\n" + cluster.logTails(), e);
       }
@@ -186,15 +190,21 @@ class LearnerJoinIT {
   }
 
   /** Waits until the learner has applied everything that the leader has now. */
-  private static void awaitCaughtUp(Cluster cluster, Learner learner) throws Exception {
+  private static void awaitCaughtUp(Cluster cluster, Learner learner) {
     long index = cluster.awaitLeader(PATIENCE).appliedIndex().orElseThrow();
-    await(
-        learner.process().name() + " to catch up",
-        () -> learner.process().appliedIndex().orElse(0) >= index);
+    Await.until(
+        () -> learner.process().appliedIndex().orElse(0) >= index,
+        PATIENCE,
+        () -> learner.process().name() + " does not catch up");
   }
 
+  /** Looks often: the other half follows at once. */
   private static void awaitHalf(Learner learner) throws Exception {
-    await("half a snapshot", () -> partBytes(learner) >= HALF_BYTES);
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (partBytes(learner) < HALF_BYTES) {
+      assertTrue(System.nanoTime() < end, "half a snapshot does not arrive");
+      Thread.sleep(2);
+    }
   }
 
   private static long partBytes(Learner learner) {
@@ -206,9 +216,12 @@ class LearnerJoinIT {
     }
   }
 
-  private static void assertGoesOn(Learner learner, String when) throws Exception {
+  private static void assertGoesOn(Learner learner, String when) {
     MemberProcess process = learner.process();
-    await("the transfer to go on", () -> GOING_ON.matcher(process.log()).find());
+    Await.until(
+        () -> GOING_ON.matcher(process.log()).find(),
+        PATIENCE,
+        () -> "the transfer does not go on");
     long from = Long.parseLong(first(GOING_ON, process.log()));
     System.out.println(when + " the transfer goes on at byte " + from);
     assertTrue(from >= HALF_BYTES / 2, "went on at byte " + from + " only");
@@ -222,18 +235,6 @@ class LearnerJoinIT {
       hashes.add(matcher.find() ? matcher.group(1) : "none of " + member.name());
     }
     return hashes;
-  }
-
-  private interface Condition {
-    boolean holds();
-  }
-
-  private static void await(String what, Condition condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.holds()) {
-      assertTrue(System.nanoTime() < end, "waited in vain for " + what);
-      Thread.sleep(2);
-    }
   }
 
   private static String first(Pattern pattern, String text) {
