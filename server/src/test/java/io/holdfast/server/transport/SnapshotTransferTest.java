@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -67,7 +68,7 @@ class SnapshotTransferTest {
           throw new IOException("the sender was interrupted");
         }
         new Random(i).nextBytes(value);
-        consumer.accept(1, ("key" + i).getBytes(), value);
+        consumer.accept(1, ("key" + i).getBytes(UTF_8), value);
       }
     }
 
@@ -82,6 +83,9 @@ class SnapshotTransferTest {
     private final SnapshotFiles files;
     private final AtomicLong resumedAt = new AtomicLong(-1);
     private final AtomicLong written = new AtomicLong();
+
+    /** Parts are still being written when their sender has ended, but not once another goes on. */
+    private final AtomicLong writtenBeforeResuming = new AtomicLong();
 
     CountingStore(Path directory) throws IOException {
       files = SnapshotFiles.open(new RealDisk(), directory, CLUSTER);
@@ -105,6 +109,7 @@ class SnapshotTransferTest {
         @Override
         public void resumeAt(long bytes) throws IOException {
           resumedAt.set(bytes);
+          writtenBeforeResuming.set(written.get());
           incoming.resumeAt(bytes);
         }
 
@@ -243,12 +248,12 @@ class SnapshotTransferTest {
         assertFalse(sender.send(new Content(at(100), RECORDS, RECORDS / 2)));
       }
       assertEquals(0, receiver.store.resumedAt.get());
-      long before = receiver.store.written.get();
       // The sender's process is another one now, and its state has moved on.
       try (End sender = new End(SENDER, 1 << 30)) {
         sender.awaitConnection(RECEIVER);
         assertTrue(sender.send(new Content(at(200), RECORDS + 5, -1)));
       }
+      long before = receiver.store.writtenBeforeResuming.get();
       long resumedAt = receiver.store.resumedAt.get();
       assertTrue(
           resumedAt > before / 2 && resumedAt <= before,
@@ -311,7 +316,7 @@ class SnapshotTransferTest {
     snapshot.forEach(
         (kind, key, value) -> {
           new Random(found[0]).nextBytes(expected);
-          assertEquals("key" + found[0], new String(key));
+          assertEquals("key" + found[0], new String(key, UTF_8));
           assertTrue(Arrays.equals(expected, value));
           found[0]++;
         });
