@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -149,9 +150,12 @@ class LoneNodeTest {
       }
       harness.await("a mark", () -> !harness.log.marks().isEmpty());
       harness.settle();
-      long mark = harness.log.marks().get(harness.log.marks().size() - 1).index();
+      // Points may still follow. All three figures only grow, so each is read before its bound.
+      long cut = harness.log.truncatedBelow();
+      List<SnapshotMetadata> marks = harness.log.marks();
+      long mark = marks.get(marks.size() - 1).index();
       assertTrue(mark <= harness.state.durableIndex(), mark + " is durable");
-      assertTrue(harness.log.truncatedBelow() <= mark + 1, "the log is cut below the mark only");
+      assertTrue(cut <= mark + 1, "the log is cut below the mark only");
       assertTrue(harness.node.status().firstIndex() > 1, "memory was given back");
       assertTrue(
           harness.node.status().firstIndex() <= harness.node.status().appliedIndex() - 4,
