@@ -292,6 +292,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     }
   }
 
+  /** Waits, some seconds at most, until nothing changes the files any more. */
   @Override
   public void close() {
     offer(new End(), TimeUnit.SECONDS.toMillis(SYNC_SECONDS_MAX));
@@ -299,6 +300,10 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
       writer.join(TimeUnit.SECONDS.toMillis(SYNC_SECONDS_MAX));
       file.sync();
       file.close();
+      tidying.shutdown();
+      if (!tidying.awaitTermination(SYNC_SECONDS_MAX, TimeUnit.SECONDS)) {
+        LOGGER.log(Level.WARNING, "older files of the audit are still being compressed");
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (IOException failed) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +98,21 @@ class AuditLogTest {
     assertEquals(100, lines.size());
     for (int i = 0; i < lines.size(); i++) {
       assertEquals(i + 1, new JsonObject(lines.get(i)).getLong("index"));
+    }
+  }
+
+  @Test
+  void whatWasSetAsideIsCompressedWhenItHasClosed() throws Exception {
+    try (AuditLog log = AuditLog.open(directory.resolve("audit.log"), SMALL)) {
+      for (int index = 1; index <= 1_000; index++) {
+        log.note(put(index));
+      }
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      List<String> names = files.map(file -> file.getFileName().toString()).toList();
+      assertEquals(
+          List.of("audit.log"), names.stream().filter(name -> !name.endsWith(".gz")).toList());
+      assertTrue(names.size() > 1, "nothing was set aside");
     }
   }
 
