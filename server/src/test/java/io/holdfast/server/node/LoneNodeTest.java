@@ -99,10 +99,17 @@ class LoneNodeTest {
   @Test
   void aLoneRequestIsDoneOnTheCallersThread() throws Exception {
     try (NodeHarness harness = NodeHarness.leading()) {
-      harness.settle();
-      harness.nanoTime.addAndGet(1_000_000);
-      harness.propose("at rest");
-      assertEquals(List.of("at rest"), harness.state.commands(), "when propose returns");
+      String caller = Thread.currentThread().getName();
+      // Nothing tells when the loop's thread has left its turn; until then requests are its own.
+      harness.await(
+          "a request that is applied when propose returns",
+          () -> {
+            harness.nanoTime.addAndGet(1_000_000);
+            String command = "at " + harness.nanoTime.get();
+            harness.propose(command);
+            return harness.state.commands().contains(command)
+                && harness.log.lastSyncThread().equals(caller);
+          });
     }
   }
 

@@ -37,6 +37,8 @@ class NodeFailureTest {
       harness.await("the loop's end", () -> harness.propose("late").refusal().isPresent());
       List<String> applied = harness.state.commands();
       NodeHarness.Ticket late = harness.propose("later still");
+      // The loop's thread may be the one that refuses it, with the last of its mail.
+      harness.await("the refusal", () -> late.refusal().isPresent());
       assertEquals(Optional.of(EtcdError.SERVER_STOPPED), late.refusal());
       assertEquals(applied, harness.state.commands(), "nothing is applied after the failure");
     }

@@ -41,12 +41,14 @@ class BusyAuditTest {
   @TempDir Path directory;
 
   private static final class SlowAudit extends RecordedAudit {
+    private final CompletableFuture<Void> hasBegun = new CompletableFuture<>();
     private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
     private final AtomicInteger searches = new AtomicInteger();
 
     @Override
     public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
       searches.incrementAndGet();
+      hasBegun.complete(null);
       goesOn.join();
       return super.authors(key, fromRevision, toRevision);
     }
@@ -60,7 +62,10 @@ class BusyAuditTest {
       doors.byAddress("PUT", "/api/v1/keys/k", "v", "");
       AuditGrpc.AuditFutureStub stub = AuditGrpc.newFutureStub(member.channel());
       List<Future<AuditAuthorsResponse>> answers = new ArrayList<>();
-      for (int number = 0; number < 100; number++) {
+      answers.add(stub.authors(REQUEST));
+      // Taken up later, the first would leave its place in the queue to any other.
+      audit.hasBegun.get();
+      for (int number = 1; number < 100; number++) {
         answers.add(stub.authors(REQUEST));
       }
       ExecutionException refusal =
