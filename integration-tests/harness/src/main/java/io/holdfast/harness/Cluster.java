@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Several members on loopback that form one cluster; each a process with a folder of its own. */
 public final class Cluster implements AutoCloseable {
-  private static final Duration READY_WITHIN = Duration.ofSeconds(120);
+  private static final Duration READY_WITHIN = Duration.ofMinutes(2);
 
   private static final int LOG_TAIL_CHARACTERS = 4_000;
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.raft.message.AppendEntriesResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -24,9 +23,8 @@ class NodeFailureTest {
     try (NodeHarness harness =
         NodeHarness.leading(NodeOptions.defaults().toBuilder().snapshots(2, 1).build())) {
       harness.log.failAtCall(call);
-      List<NodeHarness.Ticket> tickets = new ArrayList<>();
       for (int i = 0; i < 200 && harness.failures.isEmpty(); i++) {
-        tickets.add(harness.propose("command" + i));
+        harness.propose("command" + i);
         harness.settleUnlessFailed();
       }
       harness.await("the end", () -> !harness.failures.isEmpty());

@@ -24,6 +24,7 @@ import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -168,7 +169,9 @@ class SnapshotTransferTest {
               PeerTransportConfig.plaintext(
                       CLUSTER,
                       id,
-                      List.of(new InetSocketAddress("127.0.0.1", 26_620 + (int) id)),
+                      List.of(
+                          new InetSocketAddress(
+                              InetAddress.getLoopbackAddress(), 26_620 + (int) id)),
                       both.members().get(id).peerUrls(),
                       "3.6.0")
                   .withSnapshotBytesPerSecond(bytesPerSecond),
