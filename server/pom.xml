@@ -206,10 +206,8 @@
             <configuration>
               <groups>simulation</groups>
               <excludedGroups>soak,once</excludedGroups>
-              <!-- Two, since planted bugs are hunted on one thread. A young generation of fixed size is
-                   used again, where a growing one has the system hand out new memory. -->
-              <forkCount>2</forkCount>
-              <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms512m -Xmn192m</argLine>
+              <forkCount>1</forkCount>
+              <argLine>@{argLine} -XX:+UseParallelGC</argLine>
               <systemPropertyVariables>
                 <holdfast.seeds>all</holdfast.seeds>
               </systemPropertyVariables>
