@@ -110,14 +110,17 @@ final class ManagedWatch implements Watch {
 
   @Override
   public void close() {
-    // Two callers at once may both come by here, and the second changes nothing.
-    if (!closing) {
-      closing = true;
-      WatchStream open = stream;
-      if (open != null) {
-        open.cancel();
-      }
-      serial.execute(() -> end(Optional.empty()));
+    stop();
+    // Of several callers only the first changes anything.
+    serial.execute(() -> end(Optional.empty()));
+  }
+
+  /** Nothing more is delivered. The listener is told of the end only by {@link #close}. */
+  void stop() {
+    closing = true;
+    WatchStream open = stream;
+    if (open != null) {
+      open.cancel();
     }
   }
 

@@ -175,9 +175,12 @@ public final class StoreConnection implements Connection {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    watches.forEach(ManagedWatch::close);
-    leases.forEach(ManagedLease::abandon);
+    // Watches stop first, or they would take their failing requests for an outage. They are told
+    // last, when nothing can be sent any more: a term that hears of it would revoke its lease.
+    watches.forEach(ManagedWatch::stop);
     caller.close();
+    leases.forEach(ManagedLease::abandon);
+    watches.forEach(ManagedWatch::close);
     Thread cleaner = new Thread(this::release, "holdfast-close");
     cleaner.setDaemon(true);
     cleaner.start();
