@@ -15,10 +15,13 @@ start_tls_member() { # start_tls_member NAME-OF-HOST FLAG...: sets url; cert.pem
   await 120 grep 'ready to serve client requests' "$log" || { tail "$log"; return 1; }
 }
 
+# The first handshake of two programs that have just started takes seconds on a busy machine.
+hold_by_tls() { hold "$@" --endpoints "$url" --cacert cert.pem --dial-timeout 20s --command-timeout 20s; }
+
 tls_1_3_only() {
   start_tls_member localhost --tls-min-version TLS1.3
-  hold put --endpoints "$url" --cacert cert.pem greeting hello
-  expect '^hello$' "$(hold get --endpoints "$url" --cacert cert.pem greeting)"
+  hold_by_tls put greeting hello
+  expect '^hello$' "$(hold_by_tls get greeting)"
 }
 row 'a server that speaks TLS 1.3 only is reached' tls_1_3_only
 
@@ -27,7 +30,7 @@ host_names() {
   start_tls_member my_store
   echo '127.0.0.1 my_store' >hosts
   export JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=$PWD/hosts
-  hold put --endpoints "$url" --cacert cert.pem greeting hello
+  hold_by_tls put greeting hello
   told=$(hold get --endpoints "no_store:${url##*:}" greeting 2>&1) && return 1
   expect 'no_store:[0-9]+: unknown host' "$told"
   ! grep -E 'Exception|^\s+at ' <<<"$told"

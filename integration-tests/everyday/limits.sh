@@ -113,7 +113,8 @@ slow_readers() {
   ctl put last 1
   touch read-on
   kill -CONT "$watcher"
-  await 60 test -s saw
+  # Some 700 MB are read. A watch that stands still for a minute ends the reader, which says so.
+  await 240 test -s saw
   expect '^30$' "$(grep -c 'caught up' saw)"
   await 60 grep -q '^last' watch.out
   kill -0 "$pid"
