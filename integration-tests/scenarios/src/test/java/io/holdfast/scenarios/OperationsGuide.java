@@ -87,6 +87,9 @@ final class OperationsGuide implements AutoCloseable {
     environment.put("ETCDCTL_API", "3");
     environment.put("HOLDFAST_BUILD", "never");
     environment.put("HOLDFAST_OPTS", "-Xmx512m");
+    // Beside other tests a first handshake or the hash of a password takes seconds.
+    environment.put("HOLDFAST_DIAL_TIMEOUT", "20s");
+    environment.put("HOLDFAST_COMMAND_TIMEOUT", "20s");
     try {
       Programs.Outcome outcome = Programs.run(List.of("bash", "-c", script), environment, PATIENCE);
       if (outcome.exitCode() != 0) {
