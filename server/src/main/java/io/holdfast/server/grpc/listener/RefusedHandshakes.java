@@ -3,6 +3,8 @@ package io.holdfast.server.grpc.listener;
 import io.holdfast.server.ops.SparseLog;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
 
 /** Says in the log why clients are not served, once a second at most. Thread-safe. */
 final class RefusedHandshakes {
@@ -22,10 +24,14 @@ final class RefusedHandshakes {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    // The exception itself shows what was sent, which may be a password.
-    return root instanceof NotSslRecordException
-        ? "it does not speak TLS; use https:// there"
-        : root.getMessage();
+    if (root instanceof NotSslRecordException) {
+      // The exception itself shows what was sent, which may be a password.
+      return "it does not speak TLS; use https:// there";
+    }
+    if (root instanceof ClosedChannelException) {
+      return "the connection was closed during the handshake";
+    }
+    return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
   }
 
   /**

@@ -29,14 +29,17 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -260,6 +263,19 @@ class ClientListenerTlsTest {
         .refused(null, new NotSslRecordException("not an SSL/TLS record: 63616e617279"));
     assertTrue(plaintext.get(0).contains("does not speak TLS"), plaintext::toString);
     assertFalse(plaintext.get(0).contains("63616e"), "what was sent is shown");
+  }
+
+  @Test
+  void aRefusalWithoutAMessageHasAReasonToo() {
+    Map.of(
+            new ClosedChannelException(), ": the connection was closed during the handshake",
+            new EOFException(), ": EOFException")
+        .forEach(
+            (cause, ending) -> {
+              List<String> lines = new ArrayList<>();
+              new RefusedHandshakes(new SparseLog(lines::add)).refused(null, cause);
+              assertTrue(lines.get(0).endsWith(ending), lines::toString);
+            });
   }
 
   private static Status.Code call(ClientListener listener, Optional<KeyFiles> shown) {
