@@ -132,14 +132,15 @@ in_turns() {
     --windows "$windows" --seconds "$seconds" --warm-up "$warm_up"
 }
 
-# break_in_for LOAD OPTIONS...: once for puts and once for gets, for the members that run now
+# break_in_for LOAD: once for puts and once for gets, for the members that run now. With many clients whatever the
+# row has: a single one does not get a member compiled in that time.
 break_in_for() {
   local endpoints length=$break_in
   [[ $1 =~ ^(put|get)$ && $broken_in != *$1* && $break_in != 0 ]] || return 0
   broken_in+=" $1"
   [[ $pids_holdfast != *,* ]] || length=$((2 * break_in))
   for endpoints in "$endpoints_holdfast" ${before:+"$endpoints_before"}; do
-    "$root/holdfast" bench "$@" --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
+    "$root/holdfast" bench "$1" --clients 64 --conns 9 --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
   done
 }
 
@@ -169,11 +170,14 @@ spread() {
     awk '{ at[NR] = $1 } END { printf "%d (%d to %d)", (at[int((NR + 1) / 2)] + at[int(NR / 2) + 1]) / 2, at[1], at[NR] }'
 }
 
-# only_leaders: from here on, clients know the first members alone, which lead
-only_leaders() {
-  endpoints_holdfast=${endpoints_holdfast%%,*}
-  endpoints_etcd=${endpoints_etcd%%,*}
-  [ -z "$before" ] || endpoints_before=${endpoints_before%%,*}
+# compare_at NUMBER TITLE LOAD OPTIONS...: a row whose clients know one member alone; the first one leads
+compare_at() {
+  local ours theirs former
+  ours=$(cut -d, -f"$1" <<<"$endpoints_holdfast")
+  theirs=$(cut -d, -f"$1" <<<"$endpoints_etcd")
+  former=$(cut -d, -f"$1" <<<"${endpoints_before:-}")
+  shift
+  endpoints_holdfast=$ours endpoints_etcd=$theirs endpoints_before=$former compare "$@"
 }
 
 # compare TITLE LOAD OPTIONS...: one row of the table
@@ -182,7 +186,7 @@ compare() {
   shift
   [[ $title =~ $only ]] || return 0
   echo "measuring: $title" >&2
-  break_in_for "$@"
+  break_in_for "$1"
   in_turns "$@" >"$work/row.json"
   awk -v title="$title" '
     function field(name,   m) {
@@ -225,7 +229,7 @@ resident() {
   for pid in ${1//,/ }; do awk '/^VmRSS/ { printf " %d", $2 / 1024 }' "/proc/$pid/status"; done
 }
 
-# idle_memory: of three members that hold 100,000 keys and have nothing to do
+# idle_memory: of three members that hold 100,000 keys and have had nothing to do for a minute
 idle_memory() {
   local title="MB of each of 3 idle members with 100,000 keys" store
   [[ $title =~ $only ]] || return 0
@@ -234,7 +238,7 @@ idle_memory() {
   for store in "$endpoints_holdfast" "$endpoints_etcd"; do
     "$root/holdfast" bench get --endpoints "$store" --key-space 100000 --fill --total 1 >/dev/null
   done
-  sleep 20
+  sleep 60
   echo
   echo "$title: Holdfast$(resident "$pids_holdfast"), etcd$(resident "$pids_etcd")."
   stop_all
@@ -308,13 +312,12 @@ compare "put, 3 members, 64 clients" put --clients 64 --conns 9
 compare "put, 3 members, 1 client" put --clients 1 --conns 3
 compare "get, 3 members, 1000 clients" get --clients 1000 --conns 18
 compare "get, 3 members, 64 clients" get --clients 64 --conns 9
-compare "get, 3 members, 1 client" get --clients 1 --conns 3
 compare "serializable get, 3 members, 64 clients" get --serializable --clients 64 --conns 9
 compare "serializable range of 1000, 3 members, 16 clients" range --serializable --clients 16 --conns 9
-only_leaders
-compare "get at the leader of 3, 1000 clients" get --clients 1000 --conns 18
-compare "get at the leader of 3, 64 clients" get --clients 64 --conns 9
-compare "get at the leader of 3, 1 client" get --clients 1 --conns 1
+compare_at 1 "get at the leader of 3, 1000 clients" get --clients 1000 --conns 18
+compare_at 1 "get at the leader of 3, 64 clients" get --clients 64 --conns 9
+compare_at 1 "get at the leader of 3, 1 client" get --clients 1 --conns 1
+compare_at 2 "get at a follower of 3, 1 client" get --clients 1 --conns 1
 stop_all
 rm -rf "$work"/*-3-*
 

@@ -6,7 +6,6 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Terminal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -149,7 +148,7 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "host:port,...",
       description =
           "another store, under load for 30 s first: this client is warm then, the measured stores"
-              + " are not")
+              + " are not, and are measured one after the other")
   private String warmClientOn;
 
   @Option(
@@ -249,10 +248,15 @@ public final class BenchCommand implements Callable<Integer> {
       if (fill) {
         targets.forEach(loads::fill);
       }
-      Map<String, List<Window>> results =
-          runner.run(targets, workload(loads), warmUpSeconds, windows, limit());
+      // A store that has just started would go on compiling itself while it waits for its turn.
+      List<List<Target>> rounds =
+          warmClientOn == null ? List.of(targets) : targets.stream().map(List::of).toList();
       List<Summary> summaries = new ArrayList<>();
-      results.forEach((target, measured) -> summaries.add(Summary.of(target, measured)));
+      for (List<Target> inTurns : rounds) {
+        runner
+            .run(inTurns, workload(loads), warmUpSeconds, windows, limit())
+            .forEach((target, measured) -> summaries.add(Summary.of(target, measured)));
+      }
       Report.print(System.out, title(), summaries, json);
       return 0;
     } catch (BenchFailure e) {
