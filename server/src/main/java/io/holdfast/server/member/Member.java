@@ -3,6 +3,7 @@ package io.holdfast.server.member;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
+import io.holdfast.server.member.config.Heap;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.MemberEnvironment;
@@ -95,6 +96,8 @@ public final class Member implements AutoCloseable {
               .auth()
               .issuer()
               .map(options -> OpenIdTokens.open(options, environment.clock()::nanoTime));
+      // While the heap is nearly empty, and its collection short.
+      environment.heap().ifPresent(Heap::widen);
       OpenedStorage storage = OpenedStorage.open(config, environment, resources);
       Replica replica = new Replica(storage, resources);
       UseCases useCases = new UseCases(replica, tokens, outside, resources);

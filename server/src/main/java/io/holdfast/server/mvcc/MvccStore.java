@@ -121,6 +121,11 @@ public final class MvccStore {
     return cache.bytes();
   }
 
+  /** Keeps no more bytes of values in memory for now; the others are read again. Any thread. */
+  public void forgetValuesBeyond(long bytesKept) {
+    cache.shrinkTo(bytesKept);
+  }
+
   /**
    * Answers at the revision asked for, or at the one published when the call began. Any thread,
    * without locks.

@@ -42,7 +42,7 @@ final class ValueCache {
     if (bytes.addAndGet(size) <= bytesMax) {
       return true;
     }
-    sweep();
+    sweep(bytesMax - bytesMax / 64, KEYS_PER_SWEEP_MAX);
     if (bytes.get() <= bytesMax) {
       return true;
     }
@@ -66,13 +66,19 @@ final class ValueCache {
     return value;
   }
 
-  private void sweep() {
+  /** Drops values until no more bytes are left; not while another thread sweeps. */
+  void shrinkTo(long target) {
+    if (bytes.get() > target) {
+      sweep(target, Integer.MAX_VALUE);
+    }
+  }
+
+  private void sweep(long target, int keysMax) {
     if (!sweeping.compareAndSet(false, true)) {
       return;
     }
     try {
-      long target = bytesMax - bytesMax / 64;
-      Sweep sweep = new Sweep(target);
+      Sweep sweep = new Sweep(target, keysMax);
       tree.walk(hand, null, sweep);
       if (!sweep.stopped) {
         tree.walk(BEGINNING, null, sweep);
@@ -85,12 +91,13 @@ final class ValueCache {
 
   private final class Sweep implements KeyTree.Visitor {
     private final long target;
-    private int left = KEYS_PER_SWEEP_MAX;
+    private int left;
     private byte[] last = BEGINNING;
     private boolean stopped;
 
-    Sweep(long target) {
+    Sweep(long target, int keysMax) {
       this.target = target;
+      this.left = keysMax;
     }
 
     /** Where nobody has looked, no values are cached. */

@@ -369,6 +369,26 @@ class MvccStoreTest {
   }
 
   @Test
+  void forgottenValuesAreReadAgain() {
+    int keys = 10_000;
+    for (int i = 0; i < keys; i++) {
+      put("k" + i, "value " + i);
+    }
+    long all = store.cachedValueBytes();
+
+    store.forgetValuesBeyond(all);
+    assertEquals(all, store.cachedValueBytes());
+    store.forgetValuesBeyond(1_000);
+    assertEquals(1_000, store.cachedValueBytes(), 40);
+
+    for (int i = 0; i < keys; i++) {
+      String found = new String(get("k" + i, 0).orElseThrow().value(), StandardCharsets.UTF_8);
+      assertEquals("value " + i, found);
+    }
+    assertEquals(all, store.cachedValueBytes());
+  }
+
+  @Test
   void theValueCacheStaysWithinItsBytes() {
     backend.close();
     backend = Backend.open(directory.resolve("small"), BackendOptions.defaults());

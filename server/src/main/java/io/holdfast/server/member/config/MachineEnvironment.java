@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,6 +33,7 @@ public class MachineEnvironment implements MemberEnvironment {
 
   private final Disk disk = new RealDisk();
   private final SecureRandom random = new SecureRandom();
+  private final Optional<Heap> heap = SerialHeap.ofProcess();
   private final PeerSecurity security;
 
   /**
@@ -44,6 +46,11 @@ public class MachineEnvironment implements MemberEnvironment {
   @Override
   public Disk disk() {
     return disk;
+  }
+
+  @Override
+  public Optional<Heap> heap() {
+    return heap;
   }
 
   @Override

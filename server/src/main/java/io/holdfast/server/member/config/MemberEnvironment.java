@@ -16,6 +16,7 @@ import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.random.RandomGenerator;
@@ -75,6 +76,11 @@ public interface MemberEnvironment {
    * @throws IOException when there is no answer in time, with the reason in a few words
    */
   MemberInquiry.Answer inquire(String peerUrl, long millisMax) throws IOException;
+
+  /** Empty where the heap's size is not the member's business. */
+  default Optional<Heap> heap() {
+    return Optional.empty();
+  }
 
   /** How the log lays out its files; on {@link #disk}. */
   default WalOptions walOptions() {
