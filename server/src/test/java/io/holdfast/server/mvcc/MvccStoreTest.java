@@ -379,7 +379,8 @@ class MvccStoreTest {
     store.forgetValuesBeyond(all);
     assertEquals(all, store.cachedValueBytes());
     store.forgetValuesBeyond(1_000);
-    assertEquals(1_000, store.cachedValueBytes(), 40);
+    long kept = store.cachedValueBytes();
+    assertTrue(kept > 960 && kept <= 1_000, kept + " bytes");
 
     for (int i = 0; i < keys; i++) {
       String found = new String(get("k" + i, 0).orElseThrow().value(), StandardCharsets.UTF_8);

@@ -35,6 +35,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -188,7 +189,9 @@ class ClientListenerTlsTest {
     InetSocketAddress address = (InetSocketAddress) open.addresses().get(0);
     try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
       socket.setSoTimeout(20_000);
-      socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
+      socket
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       assertEquals(-1, socket.getInputStream().read());
     }
   }
@@ -317,12 +320,14 @@ class ClientListenerTlsTest {
     socket.setSoTimeout(20_000);
     socket
         .getOutputStream()
-        .write("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".getBytes());
+        .write(
+            "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+                .getBytes(StandardCharsets.UTF_8));
     byte[] answer = socket.getInputStream().readAllBytes();
     if (answer.length == 0) {
       throw new IOException("closed without an answer");
     }
-    return new String(answer);
+    return new String(answer, StandardCharsets.UTF_8);
   }
 
   private static SSLSocket connect(ClientListener listener, Optional<KeyFiles> shown)
