@@ -3,7 +3,6 @@ package io.holdfast.server.grpc.listener;
 import io.holdfast.server.ops.SparseLog;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.SocketAddress;
-import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 
 /** Says in the log why clients are not served, once a second at most. Thread-safe. */
@@ -28,9 +27,7 @@ final class RefusedHandshakes {
       // The exception itself shows what was sent, which may be a password.
       return "it does not speak TLS; use https:// there";
     }
-    if (root instanceof ClosedChannelException) {
-      return "the connection was closed during the handshake";
-    }
+    // That of a connection which is closed during its handshake has no message.
     return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
   }
 

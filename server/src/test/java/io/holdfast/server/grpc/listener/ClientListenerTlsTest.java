@@ -29,7 +29,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,7 +39,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -270,15 +268,9 @@ class ClientListenerTlsTest {
 
   @Test
   void aRefusalWithoutAMessageHasAReasonToo() {
-    Map.of(
-            new ClosedChannelException(), ": the connection was closed during the handshake",
-            new EOFException(), ": EOFException")
-        .forEach(
-            (cause, ending) -> {
-              List<String> lines = new ArrayList<>();
-              new RefusedHandshakes(new SparseLog(lines::add)).refused(null, cause);
-              assertTrue(lines.get(0).endsWith(ending), lines::toString);
-            });
+    List<String> lines = new ArrayList<>();
+    new RefusedHandshakes(new SparseLog(lines::add)).refused(null, new ClosedChannelException());
+    assertTrue(lines.get(0).endsWith(": ClosedChannelException"), lines::toString);
   }
 
   private static Status.Code call(ClientListener listener, Optional<KeyFiles> shown) {
