@@ -32,6 +32,9 @@ class RestingMemberIT {
   /** The log keeps its last entries in memory, and the young generation follows the old one. */
   private static final long NARROW_EDEN_KIB_MAX = 24 * KIB_PER_MIB;
 
+  /** The young generation alone gives so much; the rest depends on when it was collected. */
+  private static final long RETURNED_KIB_MIN = 40 * KIB_PER_MIB;
+
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   @TempDir Path directory;
@@ -45,7 +48,7 @@ class RestingMemberIT {
       long workingKib = residentKib(member);
 
       Await.until(
-          () -> residentKib(member) < workingKib - 80 * KIB_PER_MIB,
+          () -> residentKib(member) < workingKib - RETURNED_KIB_MIN,
           PATIENCE,
           () -> workingKib + " KiB at work, " + residentKib(member) + " at rest");
       assertTrue(edenKib(member) <= NARROW_EDEN_KIB_MAX, "values or pages were kept");
