@@ -13,8 +13,11 @@ import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +66,10 @@ class SourceFilesTest {
   }
 
   @Test
-  void noPackageIsCrowded() {
+  void noPackageIsCrowdedNotEvenOneOfTests() throws IOException {
     Map<Path, Long> packages =
-        SOURCES.stream().collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
+        everyJavaFile().stream()
+            .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
     assertTrue(packages.size() > 50, "found only " + packages.size() + " below " + ROOT);
     packages.values().removeIf(count -> count <= FILES_MAX);
     assertEquals(Map.of(), packages, "split by what a reader looks for");
@@ -124,6 +128,30 @@ class SourceFilesTest {
       }
       return super.visitMethod(method, found);
     }
+  }
+
+  /** Of all modules, their tests too; nothing that a build has made. */
+  private static List<Path> everyJavaFile() throws IOException {
+    List<Path> found = new ArrayList<>();
+    Files.walkFileTree(
+        ROOT,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return folder.endsWith("target") || folder.endsWith(".git")
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (file.toString().endsWith(".java")) {
+              found.add(file);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found;
   }
 
   private static Stream<Path> sourcesBelow(Path directory) {

@@ -114,7 +114,7 @@ class MovingMetricsTest {
           Map.entry(
               "holdfast_member_repairing",
               new Shown(
-                  "integration-tests/scenarios/src/test/java/io/holdfast/scenarios/DamagedFilesIT.java",
+                  "integration-tests/scenarios/src/test/java/io/holdfast/scenarios/faults/DamagedFilesIT.java",
                   "holdfast_member_repairing")),
           Map.entry(
               "holdfast_connections_refused_total",

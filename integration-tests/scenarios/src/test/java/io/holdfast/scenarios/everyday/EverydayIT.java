@@ -1,0 +1,103 @@
+package io.holdfast.scenarios.everyday;
+
+import static io.holdfast.scenarios.everyday.EverydaySituations.FOLDER;
+import static io.holdfast.scenarios.everyday.EverydaySituations.situations;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.harness.fault.Needs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * The ordinary situations of {@code integration-tests/everyday}, as anyone can go through them with
+ * the script beside that folder. Those that a module's own tests cover are left to these. The first
+ * to run: it takes longest, and others fit beside it. The commands are in {@link
+ * EverydayCommandsIT}.
+ */
+@Tag("process")
+@Order(1)
+class EverydayIT {
+  /** A group each, so that only this one is gone through again when one of its rows fails. */
+  @TestFactory
+  Stream<DynamicTest> driver() {
+    return situations("driver");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> figures() {
+    return situations("figures");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> http() {
+    return situations("http");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> limits() {
+    return situations("limits");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> monitoring() {
+    assumeTrue(Needs.programs("promtool"));
+    return situations("monitoring");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> packages() {
+    assumeTrue(Needs.programs("dpkg-deb"));
+    return situations("packages");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> rights() {
+    return situations("rights");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> settings() {
+    return situations("settings");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> stops() {
+    return situations("stops");
+  }
+
+  /** Those of the other files are covered by the tests of modules. */
+  @Test
+  void noGroupIsLeftOut() throws IOException {
+    Set<String> groups = new TreeSet<>();
+    try (Stream<Path> files = Files.list(FOLDER.resolve("everyday"))) {
+      for (Path file : files.toList()) {
+        if (Files.readString(file).lines().anyMatch(line -> line.startsWith("row "))) {
+          groups.add(file.getFileName().toString().replace(".sh", ""));
+        }
+      }
+    }
+    assertEquals(
+        Set.of(
+            "command-line",
+            "driver",
+            "figures",
+            "http",
+            "limits",
+            "monitoring",
+            "packages",
+            "rights",
+            "settings",
+            "stops"),
+        groups);
+  }
+}

@@ -1,0 +1,77 @@
+package io.holdfast.scenarios.longcalls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.scenarios.longcalls.OpenCalls.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The table in docs/long-calls.md. */
+final class LongCallsPage {
+  private static final Path PAGE =
+      Path.of(System.getProperty("holdfast.root", "../.."), "docs/long-calls.md");
+  private static final String BEGIN =
+      "<!-- long calls: written by LongCallsIT, do not edit -->\n\n";
+  private static final String END = "\n<!-- long calls: end -->";
+
+  private record Column(String title, List<Kind> kinds) {}
+
+  private static final List<Column> COLUMNS =
+      List.of(
+          new Column("puts, other short calls", List.of(Kind.PUTS)),
+          new Column("watch", List.of(Kind.WATCH)),
+          new Column("watch that wants a leader", List.of(Kind.WATCH_WITH_LEADER)),
+          new Column("lease keep-alive", List.of(Kind.KEEP_ALIVE)),
+          new Column(
+              "waiting `Lock`, `Campaign`; `Observe`",
+              List.of(Kind.LOCK, Kind.CAMPAIGN, Kind.OBSERVE)),
+          new Column("snapshot", List.of(Kind.SNAPSHOT)),
+          new Column("event source", List.of(Kind.EVENT_SOURCE)),
+          new Column("WebSocket", List.of(Kind.WEB_SOCKET)));
+
+  private LongCallsPage() {}
+
+  /**
+   * The table.
+   *
+   * @param received what became of the calls, by the way in which their member went
+   */
+  static String table(Map<String, Map<Kind, String>> received) {
+    StringBuilder text = new StringBuilder("| the member |");
+    COLUMNS.forEach(column -> text.append(' ').append(column.title()).append(" |"));
+    text.append("\n|---|").append("---|".repeat(COLUMNS.size())).append('\n');
+    received.forEach(
+        (way, calls) -> {
+          text.append("| ").append(way).append(" |");
+          COLUMNS.forEach(column -> text.append(' ').append(cell(column, calls)).append(" |"));
+          text.append('\n');
+        });
+    return text.toString();
+  }
+
+  private static String cell(Column column, Map<Kind, String> calls) {
+    return column.kinds().stream().map(calls::get).distinct().collect(Collectors.joining(" / "));
+  }
+
+  /** Fails unless the page has this table, or writes it there with holdfast.docs.update. */
+  static void check(String table) {
+    try {
+      String page = Files.readString(PAGE);
+      int from = page.indexOf(BEGIN) + BEGIN.length();
+      if (Boolean.getBoolean("holdfast.docs.update")) {
+        page = page.substring(0, from) + table + page.substring(page.indexOf(END));
+        Files.writeString(PAGE, page);
+      }
+      assertEquals(
+          table,
+          page.substring(from, page.indexOf(END)),
+          "docs/long-calls.md is out of step; run this test with -Dholdfast.docs.update=true");
+    } catch (IOException e) {
+      throw new AssertionError("docs/long-calls.md cannot be read or written", e);
+    }
+  }
+}
