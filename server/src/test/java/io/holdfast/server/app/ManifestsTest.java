@@ -17,9 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -157,6 +161,27 @@ class ManifestsTest {
     assertEquals(
         DOCKERFILE.toString(),
         applicationProperties().getProperty("quarkus.docker.dockerfile-jvm-path"));
+  }
+
+  @Test
+  void theImageStartsJavaAsTheLauncherStartsAMember() throws IOException {
+    Set<String> ofLauncher =
+        javaOptions(
+            Files.readAllLines(ROOT.resolve("holdfast")).stream()
+                .filter(line -> line.matches(".*\\b(common|server)_options=.*"))
+                .collect(Collectors.joining("\n")));
+    assertTrue(ofLauncher.contains("-XX:+UseSerialGC"), ofLauncher.toString());
+    // The launcher gives it from Java 22 on; the image has 21.
+    ofLauncher.remove("-XX:TrimNativeHeapInterval=15000");
+    assertEquals(ofLauncher, javaOptions(Files.readString(DOCKERFILE)));
+  }
+
+  private static Set<String> javaOptions(String text) {
+    return Pattern.compile("-X(X:|m)[^\\s\"]+")
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static int defaultPort(Flag flag) {
