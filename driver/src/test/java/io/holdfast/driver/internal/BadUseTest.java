@@ -1,6 +1,7 @@
 package io.holdfast.driver.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -118,9 +119,18 @@ class BadUseTest {
       assertTrue(ended.outcomeUnknown());
       interrupting.join();
       assertTrue(connection.get("a").isEmpty());
+    }
+  }
+
+  /** The member never answers: an answer that is there before the wait begins would be returned. */
+  @Test
+  void aThreadThatIsInterruptedAlreadyDoesNotWait() {
+    one.onRange = (request, answer) -> {};
+    try (Connection connection = Drivers.connect("etcd://" + one.endpoint())) {
       Thread.currentThread().interrupt();
-      assertThrows(HoldfastException.class, () -> connection.get("a"));
-      assertTrue(Thread.interrupted());
+      HoldfastException ended = assertThrows(HoldfastException.class, () -> connection.get("a"));
+      assertTrue(Thread.interrupted(), "the thread still has to know");
+      assertInstanceOf(InterruptedException.class, ended.getCause());
     }
   }
 

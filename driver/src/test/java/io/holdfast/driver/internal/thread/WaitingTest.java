@@ -31,4 +31,18 @@ class WaitingTest {
       assertEquals(List.of("lease"), givenBack);
     }
   }
+
+  @Test
+  void anAnswerThatIsThereIsReturnedAndTheInterruptStays() {
+    try (DriverThreads threads = new DriverThreads(1)) {
+      Waiting waiting = new Waiting(threads, List.of("member:2379"));
+      List<String> givenBack = new ArrayList<>();
+      Thread.currentThread().interrupt();
+      String answer =
+          waiting.forAnswer(() -> CompletableFuture.completedFuture("lease"), true, givenBack::add);
+      assertTrue(Thread.interrupted());
+      assertEquals("lease", answer);
+      assertEquals(List.of(), givenBack);
+    }
+  }
 }
