@@ -51,7 +51,7 @@ class SourceFilesTest {
               "config-source",
               "testing",
               "quarkus/deployment")
-          .flatMap(module -> sourcesBelow(ROOT.resolve(module).resolve("src/main/java")))
+          .flatMap(module -> javaFilesBelow(ROOT.resolve(module).resolve("src/main/java")).stream())
           .toList();
 
   @Test
@@ -66,9 +66,9 @@ class SourceFilesTest {
   }
 
   @Test
-  void noPackageIsCrowdedNotEvenOneOfTests() throws IOException {
+  void noPackageIsCrowdedNotEvenOneOfTests() {
     Map<Path, Long> packages =
-        everyJavaFile().stream()
+        javaFilesBelow(ROOT).stream()
             .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
     assertTrue(packages.size() > 50, "found only " + packages.size() + " below " + ROOT);
     packages.values().removeIf(count -> count <= FILES_MAX);
@@ -130,11 +130,10 @@ class SourceFilesTest {
     }
   }
 
-  /** Of all modules, their tests too; nothing that a build has made. */
-  private static List<Path> everyJavaFile() throws IOException {
+  /** Nothing that a build has made. */
+  private static List<Path> javaFilesBelow(Path top) {
     List<Path> found = new ArrayList<>();
-    Files.walkFileTree(
-        ROOT,
+    SimpleFileVisitor<Path> collector =
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
@@ -150,16 +149,13 @@ class SourceFilesTest {
             }
             return FileVisitResult.CONTINUE;
           }
-        });
-    return found;
-  }
-
-  private static Stream<Path> sourcesBelow(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(file -> file.toString().endsWith(".java")).toList().stream();
+        };
+    try {
+      Files.walkFileTree(top, collector);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    return found;
   }
 
   private static long lines(Path file) {
