@@ -232,20 +232,21 @@ final class LiveStore implements AutoCloseable {
     Map<String, Optional<ConfigSnapshot.Property>> updates = keys.takeUpdates();
     ConfigSnapshot former;
     ConfigSnapshot next;
-    boolean first;
+    List<String> changed;
     synchronized (this) {
       former = snapshot;
       next = former.with(revision, updates);
+      changed = changedNames(former, updates);
+      // The saver first: whoever reads a new value may end the application at once.
+      boolean first = loaded.getCount() > 0;
+      if (first && former.revision() > 0 && changed.isEmpty()) {
+        // The saved values are still those of the store, and no longer old.
+        saver.ifPresent(file -> file.save(next));
+      } else if (first || !changed.isEmpty()) {
+        saver.ifPresent(file -> file.offer(next));
+      }
       snapshot = next;
-      first = loaded.getCount() > 0;
       loaded.countDown();
-    }
-    List<String> changed = changedNames(former, updates);
-    if (first && former.revision() > 0 && changed.isEmpty()) {
-      // The saved values are still those of the store, and no longer old.
-      saver.ifPresent(file -> file.save(next));
-    } else if (first || !changed.isEmpty()) {
-      saver.ifPresent(file -> file.offer(next));
     }
     // At the start there is nobody to tell, and every property is new.
     if (!changed.isEmpty() && !readers.isEmpty()) {

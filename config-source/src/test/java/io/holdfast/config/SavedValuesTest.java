@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,22 @@ class SavedValuesTest extends ApplicationWithStore {
     assertTrue(Files.readString(written, StandardCharsets.ISO_8859_1).contains("the last word"));
   }
 
+  /** Otherwise an application that ends at once would start again from an older value. */
+  @Test
+  void aValueIsNotInForceBeforeItWaitsToBeSaved() throws Exception {
+    set("holdfast.config.saved-values", directory.resolve("config.saved").toString());
+    connection.put("config/demo/greeting", "old");
+    SmallRyeConfig config = config();
+    await(() -> ConfigWatch.isQuiet(config));
+    ValueSaver saver = source(config).orElseThrow().store().saver().orElseThrow();
+    synchronized (saver) {
+      connection.put("config/demo/greeting", "new");
+      await(() -> isAnyThreadIn(frame -> frame.toString().contains("ValueSaver.offer")));
+      assertEquals("old", config.getValue("greeting", String.class));
+    }
+    awaitValue(config, "greeting", "new");
+  }
+
   /** The file is kept waiting by its seal, whose key is derived under a lock. */
   @Test
   void whoeverHasValuesSavedDoesNotWaitForTheFile() throws Exception {
@@ -161,8 +178,10 @@ class SavedValuesTest extends ApplicationWithStore {
   }
 
   private static boolean isWaitingForSeal() {
-    return Thread.getAllStackTraces().values().stream()
-        .flatMap(Arrays::stream)
-        .anyMatch(frame -> frame.getClassName().equals(Seal.class.getName()));
+    return isAnyThreadIn(frame -> frame.getClassName().equals(Seal.class.getName()));
+  }
+
+  private static boolean isAnyThreadIn(Predicate<StackTraceElement> place) {
+    return Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream).anyMatch(place);
   }
 }
