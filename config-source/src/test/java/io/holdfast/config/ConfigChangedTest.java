@@ -92,6 +92,9 @@ class ConfigChangedTest extends ApplicationWithStore {
     connection.delete("config/demo/a");
     connection.put("config/demo/c", "1");
     awaitValue(config, "c", "1");
+    // A value is in force before it is handed on. It has been once a later revision is in force.
+    long unchanged = connection.put("config/demo/c", "1").revision();
+    await(() -> ConfigStatus.of(config).get(0).revision() == unchanged);
     goOn.countDown();
     assertEquals(Set.of("a"), next().names());
     assertEquals(Set.of("a", "b", "c"), next().names());
