@@ -92,7 +92,7 @@ class ConfigChangedTest extends ApplicationWithStore {
     connection.delete("config/demo/a");
     connection.put("config/demo/c", "1");
     awaitValue(config, "c", "1");
-    // A value is in force before it is handed on. It has been once a later revision is in force.
+    // A change is queued for observers after it is in force, and before the next revision is.
     long unchanged = connection.put("config/demo/c", "1").revision();
     await(() -> ConfigStatus.of(config).get(0).revision() == unchanged);
     goOn.countDown();
