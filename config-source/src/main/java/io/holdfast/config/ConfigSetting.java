@@ -12,99 +12,106 @@ enum ConfigSetting {
   URL(
       "holdfast.config.url",
       "",
-      "Where the store is, for example `etcd://h1:2379,h2:2379`; see"
-          + " [the driver's properties](driver-properties.md). Without it the source is off."),
+      "Connection URL of the store, for example `etcd://h1:2379,h2:2379`; see"
+          + " [connection properties](driver-properties.md). The ConfigSource is disabled if"
+          + " it is not set."),
   /** Whether there is a source at all. */
-  ENABLED("holdfast.config.enabled", "true", "`false` switches the source off."),
+  ENABLED("holdfast.config.enabled", "true", "Set to `false` to disable the ConfigSource."),
   /** The application's name. */
   APPLICATION(
       "holdfast.config.application",
       "",
-      "The application's name, the second part of its keys. Default: `quarkus.application.name`"
-          + " if it is set;"
-          + " without either only the keys shared by all applications are read."),
+      "Application name, the key segment after the prefix. Defaults to"
+          + " `quarkus.application.name`. If neither is set, only the keys shared by all"
+          + " applications are read."),
   /** The profiles. */
   PROFILE(
       "holdfast.config.profile",
       "",
-      "The profile, or several separated by commas of which later ones win. Default: the"
+      "Comma-separated list of profiles; later ones take precedence. Defaults to the"
           + " runtime's active profiles."),
   /** The first part of every key. */
   PREFIX(
       "holdfast.config.prefix",
       "config/",
-      "What every key begins with; a `/` is added at its end if it has none. Empty: keys begin with"
-          + " the application's name, `shop/greeting`."),
+      "Key prefix. A trailing `/` is added if missing. If empty, keys start with the"
+          + " application name, as in `shop/greeting`."),
   /** Whether documents are taken apart. */
   DOCUMENTS(
       "holdfast.config.documents",
       "true",
-      "`false` leaves [a document](#documents) one property: its entries become none."),
+      "Whether [documents](#documents) are expanded into properties. If `false`, every"
+          + " key is a single property."),
   /** What to do without a store. */
   ON_ABSENT(
       "holdfast.config.on-absent",
       "fail",
-      "What to do when the store does not answer at the start: `fail` ends the start with a message"
-          + " that names the endpoints; `start-empty` starts without its values, which appear as"
-          + " soon as the store does."),
+      "Behavior when the store is unreachable at startup. `fail`: startup fails with a"
+          + " message that lists the endpoints. `start-empty`: the application starts without"
+          + " the store's values and loads them once it connects."),
   /** How long to wait at the start. */
   STARTUP_TIMEOUT(
       "holdfast.config.startup-timeout",
       "10s",
-      "How long to wait for the store at the start: a number with a unit, `500ms`, `10s`, `1m` or"
-          + " `1h`."),
+      "Maximum time to wait for the store at startup, with a unit: `500ms`, `10s`, `1m`"
+          + " or `1h`."),
   /** Where the last good values are kept. */
   SAVED_VALUES(
       "holdfast.config.saved-values",
       "",
-      "A file in which the last good values are kept, for example `/var/lib/shop/config.saved`."
-          + " With it the application starts also while the store is unavailable, with those"
-          + " values. Only the file's owner may read it."),
+      "Local cache file for the last known good values, for example"
+          + " `/var/lib/shop/config.saved`. The application starts from it when the store is"
+          + " unreachable. Only the file's owner can read it."),
   /** Hides them. */
   SAVED_VALUES_KEY(
       "holdfast.config.saved-values-key",
       "",
-      "A passphrase with which that file is encrypted. It belongs into the environment."),
+      "Passphrase that encrypts the cache file. Set it through an environment variable."),
   /** The rank among the sources. */
   ORDINAL(
       "holdfast.config.ordinal",
       "275",
-      "The rank among the sources. The default lies above the files of an application (100 to 265),"
-          + " and below `.env` (295), the environment (300) and system properties (400)."),
+      "Ordinal of the ConfigSource. The default overrides the application's files (100"
+          + " to 265) and is overridden by `.env` (295), environment variables (300) and"
+          + " system properties (400)."),
   /** How many keys are held. */
   KEYS_MAX(
       "holdfast.config.keys-max",
       "100000",
-      "How many keys the application may have. Beyond that the source keeps the values it had, and"
-          + " says so in the log."),
+      "Maximum number of keys for the application. Above this limit the ConfigSource"
+          + " keeps its previous values and logs the problem."),
   /** Whether beans follow. */
   FOLLOW(
       "holdfast.config.follow",
       "true",
-      "`false` leaves what is injected as it was when its bean was made. Lookups follow always."),
+      "Whether injected values are updated at run time. If `false`, a bean keeps the"
+          + " values it was created with. Programmatic lookups are always live."),
   /** Whether the store is told what runs here. */
   REPORT(
       "holdfast.config.report",
       "false",
-      "`true` [reports](live-config.md#instance-reports) which revision this instance runs."),
+      "Whether this instance [reports](live-config.md#instance-reports) the revision"
+          + " that it has applied."),
   /** Its name there. */
   INSTANCE(
       "holdfast.config.instance",
       "",
-      "The name of this instance in that report. Default: process id and host, `4711@shop-0`."),
+      "Instance name in the report. Defaults to the process ID and host name, as in"
+          + " `4711@shop-0`."),
   /** Further sources. */
   MORE(
       "holdfast.config.more",
       "",
-      "Names of further sources, separated by commas: other prefixes of the same store, or other"
-          + " stores. `holdfast.config.more.team.prefix` and the like are the settings of the one"
-          + " named `team`; what is not set there is as for the first source. Earlier ones win."),
+      "Comma-separated names of additional sources, for other prefixes or other stores;"
+          + " earlier ones take precedence. Configure a source named `team` with"
+          + " `holdfast.config.more.team.prefix` and so on. Unset settings are inherited from"
+          + " the main source."),
   /** Whatever the driver can be told. */
   DRIVER_PREFIX(
       "holdfast.config.driver.*",
       "",
-      "Any of [the driver's properties](driver-properties.md), for example"
-          + " `holdfast.config.driver.password`, which must not stand in the URL.");
+      "Any [connection property](driver-properties.md), for example"
+          + " `holdfast.config.driver.password`, which is not allowed in the URL.");
 
   private final String key;
   private final String defaultValue;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("unit")
 class SettingsPageTest {
   private static final Path PAGE = Path.of("..", "docs", "java/config-source.md");
-  private static final String HEAD = "| Setting | Default | Meaning |\n|---|---|---|\n";
+  private static final String HEAD = "| Setting | Default | Description |\n|---|---|---|\n";
 
   @Test
   void thePageTellsWhatTheCodeDoes() throws IOException {

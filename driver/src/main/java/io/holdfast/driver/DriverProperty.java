@@ -16,40 +16,42 @@ public enum DriverProperty {
       "user",
       Kind.TEXT,
       "",
-      "The user to authenticate as. Also `etcd://user@host`. Needs one of the next three."),
+      "User name for authentication; can also be given as `etcd://user@host`. Requires"
+          + " `password`, `passwordFile` or `credentialsProvider`."),
   /** {@code password}. */
   PASSWORD(
       "password",
       Kind.SECRET,
       "",
-      "The user's password. Only as a property, never in the URL, where it would be logged."),
+      "Password of the user. Not allowed in the URL, which may be logged."),
   /** {@code passwordFile}. */
   PASSWORD_FILE(
       "passwordFile",
       Kind.PATH,
       "",
-      "File with the password. Read again for each new token, so a changed one needs no restart."),
+      "File that contains the password. It is reread for each new token, so password"
+          + " rotation needs no restart."),
   /** {@code credentialsProvider}. */
   CREDENTIALS_PROVIDER(
       "credentialsProvider",
       Kind.TEXT,
       "",
-      "The name of a class that gives the password: an `io.holdfast.driver.CredentialsProvider` that"
-          + " `ServiceLoader` finds."),
+      "Class name of an `io.holdfast.driver.CredentialsProvider` that supplies the"
+          + " password. It is loaded with `ServiceLoader`."),
   /** {@code namespace}. */
   NAMESPACE(
       "namespace",
       Kind.TEXT,
       "",
-      "Put before every key sent and taken off every key received. Also the URL's path. A `/` is"
-          + " added at its end if it has none."),
+      "Key prefix that is added to every key sent and removed from every key received;"
+          + " can also be given as the URL path. A trailing `/` is added if missing."),
   /** {@code consistency}. */
   CONSISTENCY(
       "consistency",
       Kind.CHOICE,
       "linearizable",
-      "How fresh reads are: `linearizable` sees every acknowledged write; `serializable` is faster"
-          + " and may be stale.",
+      "Read consistency. `linearizable` reads see every acknowledged write;"
+          + " `serializable` reads are faster but may be stale.",
       "linearizable",
       "serializable"),
   /** {@code targetServerType}. */
@@ -57,10 +59,11 @@ public enum DriverProperty {
       "targetServerType",
       Kind.CHOICE,
       "any",
-      "Which members are asked. `any`: all alike. `leader`: the leader, which spares a step; while"
-          + " none is known, any. `preferFollower`: the others, to spare the leader; it is asked when"
-          + " no other can be. `follower`: never the leader; requests fail where there is no other."
-          + " A watch takes the leader rather than none, and stays where it is while parts change.",
+      "Which members receive requests. `any`: all members. `leader`: the leader, which"
+          + " saves a network hop, or any member while no leader is known. `preferFollower`:"
+          + " followers, falling back to the leader. `follower`: followers only; requests"
+          + " fail if none is reachable. Watches always fall back to the leader, and do not"
+          + " move when leadership changes.",
       "any",
       "leader",
       "follower",
@@ -70,108 +73,111 @@ public enum DriverProperty {
       "loadBalanceHosts",
       Kind.BOOLEAN,
       "true",
-      "Whether members take turns. `false`: the first one of the URL that works is asked."),
+      "Whether requests are balanced round-robin across members. If `false`, the first"
+          + " available endpoint in the URL is used."),
   /** {@code followMembers}. */
   FOLLOW_MEMBERS(
       "followMembers",
       Kind.BOOLEAN,
       "false",
-      "Whether members that join are used, and those that leave are not any more. Used are the"
-          + " addresses that the members advertise to clients, with or without TLS as `tls` says, as"
-          + " soon as one answers; those of the URL are asked when none of them works."),
+      "Whether the driver discovers members as they join and leave the cluster. It uses"
+          + " their advertised client URLs that match the `tls` mode, and falls back to the"
+          + " endpoints in the URL when none is reachable."),
   /** {@code requestTimeout}. */
   REQUEST_TIMEOUT(
       "requestTimeout",
       Kind.DURATION,
       "5s",
-      "How long a request may take in all, with every retry on every endpoint."),
+      "Total timeout of a request, including all retries on all endpoints."),
   /** {@code connectTimeout}. */
   CONNECT_TIMEOUT(
       "connectTimeout",
       Kind.DURATION,
       "2s",
-      "How long one endpoint may take to accept a connection before the next one is tried."),
+      "Timeout for connecting to one endpoint, after which the next is tried."),
   /** {@code attemptTimeout}. */
   ATTEMPT_TIMEOUT(
       "attemptTimeout",
       Kind.DURATION,
       "2s",
-      "How long one endpoint may take to answer a read before the next one is tried. Does not apply"
-          + " to writes, nor when there is only one endpoint."),
+      "Timeout of a read on one endpoint, after which the next is tried. Does not apply"
+          + " to writes, or if there is only one endpoint."),
   /** {@code backoffMin}. */
   BACKOFF_MIN(
       "backoffMin",
       Kind.DURATION,
       "50ms",
-      "The pause before an endpoint that failed is tried again. Doubles with each further"
-          + " failure."),
+      "Initial backoff before a failed endpoint is retried. It doubles with each"
+          + " further failure."),
   /** {@code backoffMax}. */
-  BACKOFF_MAX("backoffMax", Kind.DURATION, "1s", "The longest pause between two tries."),
+  BACKOFF_MAX("backoffMax", Kind.DURATION, "1s", "Maximum backoff between retries."),
   /** {@code watchReturn}. */
   WATCH_RETURN(
       "watchReturn",
       Kind.DURATION,
       "50ms",
-      "A watch whose connection is lost is opened again within this time, at a random moment: where"
-          + " thousands of clients watch, some seconds keep them from returning all at once."),
+      "Maximum random delay (jitter) before a disconnected watch reconnects. With"
+          + " thousands of clients, set it to a few seconds so that they do not all reconnect"
+          + " at once."),
   /** {@code keepAliveTime}. */
   KEEP_ALIVE_TIME(
       "keepAliveTime",
       Kind.DURATION,
       "30s",
-      "How long a connection with open requests or watches may be silent before it is pinged. At"
-          + " least 10s: servers hang up on clients that ping more often. Without any, it is closed"
-          + " after this time, before a firewall forgets it; the next request makes another one."),
+      "Inactivity period after which a connection with open requests or watches sends a"
+          + " keepalive ping. The minimum is 10s, because servers disconnect clients that"
+          + " ping more often. An idle connection is closed after this period, before a"
+          + " firewall can drop it, and reopened by the next request."),
   /** {@code keepAliveTimeout}. */
   KEEP_ALIVE_TIMEOUT(
       "keepAliveTimeout",
       Kind.DURATION,
       "10s",
-      "How long the answer to such a ping may take before the connection counts as broken."),
+      "Time to wait for a keepalive response before the connection is considered broken."),
   /** {@code requireLeader}. */
   REQUIRE_LEADER(
       "requireLeader",
       Kind.BOOLEAN,
       "true",
-      "Whether watches leave a member that has lost its leader, instead of waiting there in"
-          + " silence."),
+      "Whether watches fail over when their member loses its leader. If `false`, they"
+          + " stay on that member and receive no events meanwhile."),
   /** {@code pageSize}. */
   PAGE_SIZE(
-      "pageSize", Kind.NUMBER, "1000", "How many keys one page of a streamed range holds at most."),
+      "pageSize", Kind.NUMBER, "1000", "Maximum number of keys per page of a streamed range."),
   /** {@code messageBytesMax}. */
-  MESSAGE_BYTES_MAX(
-      "messageBytesMax", Kind.NUMBER, "67108864", "The largest answer that is accepted, in bytes."),
+  MESSAGE_BYTES_MAX("messageBytesMax", Kind.NUMBER, "67108864", "Maximum response size, in bytes."),
   /** {@code inFlightMax}. */
   IN_FLIGHT_MAX(
       "inFlightMax",
       Kind.NUMBER,
       "10000",
-      "How many requests may be in flight at once; further ones are refused."),
+      "Maximum number of concurrent requests. Further requests are rejected."),
   /** {@code callbackThreads}. */
   CALLBACK_THREADS(
       "callbackThreads",
       Kind.NUMBER,
       "4",
-      "How many threads run the application's callbacks. They end when idle."),
+      "Number of threads that run application callbacks. Idle threads exit."),
   /** {@code transactionAttempts}. */
   TRANSACTION_ATTEMPTS(
       "transactionAttempts",
       Kind.NUMBER,
       "16",
-      "How often `inTransaction` tries before it gives up on conflicts."),
+      "Maximum number of attempts that `inTransaction` makes on conflicts."),
   /** {@code applicationName}. */
   APPLICATION_NAME(
       "applicationName",
       Kind.TEXT,
       "",
-      "Sent to the server in the `user-agent` header, to tell clients apart."),
+      "Client name that is sent to the server in the `user-agent` header."),
   /** {@code tls}. */
   TLS(
       "tls",
       Kind.CHOICE,
       "disable",
-      "`disable`: plain text. `verify-ca`: encrypted, the server's certificate has to be signed by"
-          + " `rootcert`. `verify-full`: its name is checked too.",
+      "TLS mode. `disable`: plaintext. `verify-ca`: TLS, and the server certificate"
+          + " must be signed by a CA in `rootcert`. `verify-full`: also verifies the host"
+          + " name.",
       "disable",
       "verify-ca",
       "verify-full"),
@@ -180,34 +186,37 @@ public enum DriverProperty {
       "rootcert",
       Kind.PATH,
       "",
-      "File with the authorities to trust: PEM, PKCS#12 or JKS. Empty: those of the Java runtime."),
+      "File with the trusted CA certificates: PEM, PKCS#12 or JKS. Defaults to the"
+          + " JVM's trust store."),
   /** {@code cert}. */
   CERT(
       "cert",
       Kind.PATH,
       "",
-      "File with the client's certificate chain, for servers that ask for one: PEM, or a PKCS#12 or"
-          + " JKS store, which has the key, too."),
+      "Client certificate chain for mutual TLS (mTLS): a PEM file, or a PKCS#12 or JKS"
+          + " key store that also contains the private key."),
   /** {@code key}. */
   KEY(
       "key",
       Kind.PATH,
       "",
-      "File with the client's private key. Goes with `cert` unless that is a store. All these files"
-          + " are read again for each new connection, so renewed ones need no restart."),
+      "File with the client's private key. Required with `cert`, unless that is a key"
+          + " store. Certificate and key files are reread for each new connection, so"
+          + " rotation needs no restart."),
   /** {@code keyPassword}. */
   KEY_PASSWORD(
       "keyPassword",
       Kind.SECRET,
       "",
-      "The password of an encrypted key, and of the stores that `rootcert`, `cert` and `key` name."
-          + " Only as a property, never in the URL."),
+      "Password of an encrypted private key, and of any key store in `rootcert`, `cert`"
+          + " or `key`. Not allowed in the URL."),
   /** {@code keyPasswordFile}. */
   KEY_PASSWORD_FILE(
       "keyPasswordFile",
       Kind.PATH,
       "",
-      "File with that password, instead of `keyPassword`. Read again along with the others.");
+      "File that contains that password, as an alternative to `keyPassword`. It is"
+          + " reread with the certificates.");
 
   /** What a property's value looks like. */
   public enum Kind {

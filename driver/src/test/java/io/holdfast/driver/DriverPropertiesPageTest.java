@@ -41,42 +41,26 @@ class DriverPropertiesPageTest {
 
   private static String page() {
     return """
-    # Properties of a connection
+    # Driver properties
 
-    A connection is opened with `Drivers.connect(url)` or `Drivers.connect(url, properties)`:
+    Open a connection with `Drivers.connect(url)` or `Drivers.connect(url, properties)`. The URL has one of these forms:
 
-        etcd://[user@]host:port[,host:port...][/namespace][?property=value&...]
+    ```text
+    etcd://[user@]host:port[,host:port...][/namespace][?property=value&...]
+    etcd+srv://[user@]domain[/namespace][?property=value&...]
+    ```
 
-        etcd+srv://[user@]domain[/namespace][?property=value&...]
+    - The default port is 2379. Enclose IPv6 addresses in brackets.
+    - `etcd+srv` looks up the endpoints in the domain's [DNS SRV records](driver-connecting.md#dns-srv-records), as etcd's clients do.
+    - Set properties in the URL or in the `java.util.Properties`. The URL takes precedence.
+    - An unknown property is an error. If a property has a similar name, the message suggests it.
+    - A duration is a number with a unit: `ms`, `s`, `m` or `h`.
 
-    The port is 2379 when none is given; an IPv6 address stands in brackets. With `etcd+srv` the
-    addresses are those of the domain's SRV records, as etcd's own clients look for them:
-    `_etcd-client._tcp`, and with TLS `_etcd-client-ssl._tcp`. Properties may stand in
-    the URL or in the `java.util.Properties`; the URL wins. An unknown property is refused, and the
-    message names the nearest one. Durations are a number and a unit: `ms`, `s`, `m` or `h`.
-
-    | Property | Default | Meaning |
+    | Property | Default | Description |
     |---|---|---|
     """
         + Stream.of(DriverProperty.values())
             .map(DriverPropertiesPageTest::row)
-            .collect(Collectors.joining())
-        + """
-
-        # States of failures
-
-        Every failure is a `HoldfastException` with a state of five characters, as SQL has them. A
-        transient failure may well go away by itself; before repeating a write ask
-        `outcomeUnknown()`, which tells whether it may have been executed already.
-
-        | State | Name | Transient |
-        |---|---|---|
-        """
-        + Stream.of(ErrorState.values())
-            .map(
-                state ->
-                    "| `%s` | `%s` | %s |\n"
-                        .formatted(state.code(), state.name(), state.isTransient() ? "yes" : "no"))
             .collect(Collectors.joining());
   }
 

@@ -113,7 +113,7 @@ class RealExamplesTest {
     TxnResult claimed =
         store.txn(TxnRequest.when(Compare.missing(key)).then(PutRequest.of(key, Bytes.utf8("me"))));
     if (!claimed.succeeded()) {
-      System.out.println("somebody was quicker");
+      System.out.println("the key already exists");
     }
     // end
     assertTrue(claimed.succeeded());
@@ -158,7 +158,7 @@ class RealExamplesTest {
             (reason, deadline) ->
                 System.err.println("lost: " + reason + ", held until " + deadline))) {
       store.put(PutRequest.of("present/me", "here").withLease(lease.id()));
-    } // closing the lease deletes the key; so does the end of this process, 10 s later
+    } // the key is deleted when the lease is closed, or 10 s after this process exits
     // end
     assertEquals(Optional.empty(), store.get("present/me"));
   }
@@ -174,7 +174,7 @@ class RealExamplesTest {
                 store.range(RangeRequest.of(KeyRange.all()).atRevision(1_000_000));
               } catch (HoldfastException failed) {
                 if (failed.outcomeUnknown()) {
-                  System.err.println("look before you write again: " + failed.state());
+                  System.err.println("check before retrying: " + failed.state());
                 }
                 throw failed;
               }

@@ -66,7 +66,7 @@ class RealElectionExamplesTest {
       TxnRequest close =
           TxnRequest.when(term.guard()).then(PutRequest.of("invoices/closed-until", "2026-12-31"));
       if (!connection.txn(close).succeeded()) {
-        throw new IllegalStateException("somebody else leads by now");
+        throw new IllegalStateException("no longer the leader");
       }
     }
     // end

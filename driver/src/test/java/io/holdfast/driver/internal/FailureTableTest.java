@@ -197,32 +197,54 @@ class FailureTableTest {
 
   private static String page() {
     return """
-    # What the driver does when a request fails
+    # Driver errors
 
-    Requests that fail are sent again until `requestTimeout` is over, as long as that can help and does
-    no harm: reads always, writes only while it is certain that they were not executed. That is so when
+    ## Error states
 
-    - the request never left, because no connection stood: it goes to the next address;
-    - the server refused it in one of the ways below that leave a write unexecuted.
+    A failed request throws a `HoldfastException` with a five-character state, similar to a JDBC SQLState. `state()` returns the code, and
+    `errorState()` returns the enum constant. A transient error may succeed on a retry. Before you retry a write, check `outcomeUnknown()`,
+    which returns `true` if the write may already have been executed.
 
-    Otherwise a write fails with `outcomeUnknown()`: look whether it happened before you repeat it.
-    When the time is over, the message names every address with its last reason.
-
-    The table is for etcd 3.4 to 3.7 and Holdfast. The text decides, since codes differ between versions;
-    the rows without a text are for all others. [States](driver-properties.md#states-of-failures) are
-    what `errorState()` tells when the request is not sent again, or in vain.
-
-    | Text of the server | Code | Write executed | Sent again | State |
-    |---|---|---|---|---|
+    | State | Name | Transient | Description |
+    |---|---|---|---|
     """
+        + Stream.of(ErrorState.values()).map(FailureTableTest::row).collect(Collectors.joining())
+        + """
+
+        ## Automatic retries
+
+        The driver retries a request until `requestTimeout` expires, if a retry can succeed and is safe. Reads are always safe to retry. A write
+        is retried only if it was definitely not executed:
+
+        - It was never sent, because there was no connection. The driver tries the next endpoint.
+        - The server rejected it with an error that is marked "no" under *Write executed* below.
+
+        Any other write that may have been executed fails with `outcomeUnknown()`. Check whether it was applied before you repeat it. If a
+        request times out, the message lists each endpoint with its last error.
+
+        ## Server errors
+
+        This table applies to Holdfast and to etcd 3.4 to 3.7. The driver classifies errors by their message, because gRPC status codes differ
+        between versions, and uses the code only for unknown messages. *Failover* means that the driver tries the next endpoint and temporarily
+        avoids the one that failed. *State* is the error state if the request is not retried or all retries fail.
+
+        | Server message | gRPC code | Write executed | Retry | State |
+        |---|---|---|---|---|
+        """
         + Stream.of(Failure.values()).map(FailureTableTest::row).collect(Collectors.joining())
         + """
 
-        A request that is larger than `--max-request-bytes` of the server is refused as a whole, and one with
-        more than `--max-txn-ops` operations or comparisons (128 unless set) as well. What `inTransaction` reads
-        counts among the comparisons if it writes anything: one for each key, also those that a range shows, and
-        one for each range.
+        ## Request size limits
+
+        The server rejects a request that is larger than its `--max-request-bytes`, or that has more operations or comparisons than its
+        `--max-txn-ops` (128 by default). If `inTransaction` writes anything, it adds one comparison for each range and each key that it has
+        read, including the keys returned by a range.
         """;
+  }
+
+  private static String row(ErrorState state) {
+    return "| `%s` | `%s` | %s | %s |\n"
+        .formatted(state.code(), state.name(), state.isTransient() ? "yes" : "no", describe(state));
   }
 
   private static String row(Failure failure) {
@@ -231,16 +253,44 @@ class FailureTableTest {
         .formatted(
             failure.text().isEmpty() ? "any other" : "`" + failure.text() + "`",
             String.join(", ", codes),
-            failure.executed() == Executed.NO ? "no" : "perhaps",
+            failure.executed() == Executed.NO ? "no" : "possibly",
             switch (failure.next()) {
               case NEVER -> "no";
-              case ELSEWHERE -> "at the next address; this one is passed over for a while";
-              case LATER -> "after a pause";
-              case SIGNED_IN -> "after signing in again, if there is a user";
-              case WITHOUT_USER -> "without signing in, with one warning in the log";
+              case ELSEWHERE -> "failover";
+              case LATER -> "after a backoff";
+              case SIGNED_IN -> "after reauthenticating, if a user is set";
+              case WITHOUT_USER -> "without authentication; logs one warning";
             },
             toldOfWrites(failure) == failure.state()
                 ? failure.state().name()
-                : failure.state() + "`, of writes `" + toldOfWrites(failure));
+                : failure.state() + "`; for writes, `" + toldOfWrites(failure));
+  }
+
+  private static String describe(ErrorState state) {
+    return switch (state) {
+      case CONNECTION_FAILED -> "No endpoint accepted the request in time.";
+      case CONNECTION_CLOSED -> "The application has closed the connection.";
+      case CONNECTION_LOST -> "The connection to the endpoint was lost.";
+      case MESSAGE_TOO_LARGE -> "The request or response exceeds a size limit.";
+      case OUTCOME_UNKNOWN -> "A write was sent, but no response arrived.";
+      case PROTOCOL_VIOLATION -> "The server's response is invalid.";
+      case NOT_SUPPORTED -> "The server or driver does not support the request.";
+      case INVALID_ARGUMENT -> "An argument, URL or property is invalid.";
+      case INVALID_AUTHORISATION -> "The user name, password or token was rejected.";
+      case PERMISSION_DENIED -> "The user lacks the required permission.";
+      case TRANSACTION_CONFLICT -> "Every attempt conflicted with a concurrent write.";
+      case TOO_MANY_REQUESTS -> "A rate limit or concurrency limit was reached.";
+      case SPACE_EXCEEDED -> "A storage, memory or tenant quota is exhausted.";
+      case WRONG_STATE -> "A precondition of the request is not met.";
+      case TIMED_OUT -> "The request timed out, or the thread was interrupted.";
+      case SERVER_ERROR -> "The server reported an internal error.";
+      case DATA_CORRUPTED -> "Stored data is corrupt or cannot be decoded.";
+      case BLOCKING_IN_CALLBACK -> "A blocking call was made on a callback thread.";
+      case COMPACTED -> "The requested revision has been compacted.";
+      case FUTURE_REVISION -> "The requested revision does not exist yet.";
+      case STORE_REPLACED -> "A different store now responds at the same endpoints.";
+      case LEASE_LOST -> "The lease has expired, was revoked or never existed.";
+      case NO_LEADER -> "The cluster has no leader.";
+    };
   }
 }

@@ -79,7 +79,7 @@ class RealLockExamplesTest {
       TxnRequest write =
           TxnRequest.when(hold.guard()).then(PutRequest.of("reports/state", "written"));
       if (!connection.txn(write).succeeded()) {
-        throw new IllegalStateException("somebody else writes the report now");
+        throw new IllegalStateException("the lock was lost");
       }
     }
     // end

@@ -26,7 +26,7 @@ class QuarkusRecipesIT extends WithApplication {
 
   @Test
   void aRestClientCallsTheNewUrl() throws IOException {
-    String key = recipe("A REST client whose URL changes", "Prices").key();
+    String key = recipe("Change a REST client's URL", "Prices").key();
     try (PriceService first = new PriceService("10");
         PriceService second = new PriceService("20")) {
       put(key, first.url());
@@ -40,7 +40,7 @@ class QuarkusRecipesIT extends WithApplication {
 
   @Test
   void aJobRunsOnTheNewSchedule() throws IOException {
-    Put command = recipe("A schedule that changes", "Cleanup");
+    Put command = recipe("Change a schedule", "Cleanup");
     // With an interval of an hour it runs once, when it is scheduled.
     application.await("recipes", "cleanups", "1");
     long revision = put(command.key(), command.value());
@@ -53,7 +53,7 @@ class QuarkusRecipesIT extends WithApplication {
 
   @Test
   void newConnectionsUseTheRotatedPassword() throws IOException {
-    String key = recipe("A rotated database password", "DatabaseCredentials").key();
+    String key = recipe("Rotate a database password", "DatabaseCredentials").key();
     // The first connection creates the database and its user.
     put(key, "first");
     settle();
@@ -68,7 +68,7 @@ class QuarkusRecipesIT extends WithApplication {
 
   @Test
   void aFeatureIsSwitchedOnAndOff() throws IOException {
-    Put command = recipe("A feature flag", "Checkout");
+    Put command = recipe("Toggle a feature flag", "Checkout");
     assertEquals("classic", application.read("recipes", "checkout"));
     put(command.key(), command.value());
     application.await("recipes", "checkout", "express");
