@@ -116,7 +116,7 @@ tls_store() {
   ends 5 hold get greeting --cert other.pem --key other.key
   expect 'rejected the client certificate in --cert' "$said"
   ends 2 hold get greeting --cert other.pem
-  expect 'the key in client.key is not that of the certificate in other.pem' "$said"
+  expect 'the private key in client.key does not match the certificate in other.pem' "$said"
   unset HOLDFAST_CERT HOLDFAST_KEY
   ends 5 hold bench put
   expect 'requires a client certificate' "$said"

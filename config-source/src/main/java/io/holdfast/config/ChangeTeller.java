@@ -123,7 +123,7 @@ final class ChangeTeller {
       } catch (RuntimeException | Error ofAnObserver) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "the configuration has changed, but an observer of ConfigChanged failed",
+            "an observer of ConfigChanged threw an exception; the change was applied",
             ofAnObserver);
       }
     }

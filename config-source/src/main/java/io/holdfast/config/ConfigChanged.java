@@ -31,7 +31,7 @@ public record ConfigChanged(long revision, Set<String> names, Map<String, Proper
     names = names instanceof ChangedNames ? names : Set.copyOf(names);
     changes = Map.copyOf(changes);
     if (!changes.keySet().equals(names)) {
-      throw new IllegalArgumentException("each of the names needs a change, and no other");
+      throw new IllegalArgumentException("names must match the keys of changes");
     }
   }
 

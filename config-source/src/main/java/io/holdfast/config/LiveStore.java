@@ -107,11 +107,7 @@ final class LiveStore implements AutoCloseable {
     } catch (InvalidUrlException unusable) {
       String ofDriver = unusable.nearestProperty().map(ConfigSetting::driverKey).orElse("");
       throw new IllegalArgumentException(
-          "the configuration store cannot be reached as "
-              + ConfigSetting.URL.key()
-              + " says: "
-              + unusable.getMessage()
-              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
+          "invalid " + ConfigSetting.URL.key() + ": " + unusable.getMessage() + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
           unusable);
     }
   }
@@ -145,7 +141,7 @@ final class LiveStore implements AutoCloseable {
       Thread.currentThread().interrupt();
       store.close();
       throw new IllegalStateException(
-          "the thread was interrupted while it waited for the configuration store", interrupted);
+          "interrupted while waiting for the configuration store", interrupted);
     }
     synchronized (store) {
       if (RuntimeKind.hasCdi()) {
@@ -208,23 +204,18 @@ final class LiveStore implements AutoCloseable {
     contact.missingAtStart();
     LOG.log(
         System.Logger.Level.WARNING,
-        "the configuration store at {0} does not answer; starting with its values of revision {1},"
-            + " saved at {2}: {3}",
+        "the configuration store at {0} is unreachable; starting with the saved values of" + " revision {1}, written at {2}: {3}",
         endpoints,
         Long.toString(snapshot.revision()),
         saved.get().at(),
-        lastFailure.map(Throwable::getMessage).orElse("no answer in time"));
+        lastFailure.map(Throwable::getMessage).orElse("timed out"));
     return true;
   }
 
   private void absentAtStart(String within) {
     contact.missingAtStart();
     String reason =
-        "the configuration store at "
-            + endpoints
-            + " did not give its values"
-            + within
-            + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
+        "cannot load values from the configuration store at " + endpoints + within + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
     if (!settings.startEmpty()) {
       close();
       throw new IllegalStateException(
@@ -238,7 +229,7 @@ final class LiveStore implements AutoCloseable {
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "{0}; starting without it, its values will appear once it answers",
+        "{0}; starting without them, they will be loaded when the store is available",
         reason);
   }
 
@@ -370,8 +361,7 @@ final class LiveStore implements AutoCloseable {
       if (resync.storeReplaced()) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "another store than before answers at {0}, or one whose data was replaced: its {1} keys"
-                + " of revision {2} take the place of all former values",
+            "the store at {0} was replaced or restored; replacing all previous values with" + " its {1} keys of revision {2}",
             endpoints,
             Integer.toString(keys.size()),
             Long.toString(resync.revision()));
@@ -398,17 +388,7 @@ final class LiveStore implements AutoCloseable {
         return;
       }
       String tooMany =
-          "the application has "
-              + keys.size()
-              + " keys at revision "
-              + revision
-              + ", more than "
-              + ConfigSetting.KEYS_MAX.key()
-              + "="
-              + settings.keysMax()
-              + " allows; the values of revision "
-              + snapshot.revision()
-              + " stay in force";
+          "the application has " + keys.size() + " keys at revision " + revision + ", more than " + ConfigSetting.KEYS_MAX.key() + "=" + settings.keysMax() + " allows; keeping the values of revision " + snapshot.revision();
       LOG.log(System.Logger.Level.ERROR, tooMany);
       lastFailure = Optional.of(new IllegalStateException(tooMany));
       reject(
@@ -442,9 +422,7 @@ final class LiveStore implements AutoCloseable {
       contact.refused();
       LOG.log(
           System.Logger.Level.ERROR,
-          "the configuration store refuses to be watched; trying again every "
-              + REOPEN_SECONDS
-              + " s",
+          "the configuration store rejected the watch; retrying every " + REOPEN_SECONDS + " s",
           cause.get());
       loadedOrRefused.countDown();
       CompletableFuture.delayedExecutor(REOPEN_SECONDS, TimeUnit.SECONDS)
@@ -457,7 +435,7 @@ final class LiveStore implements AutoCloseable {
       try {
         watch();
       } catch (HoldfastException closedMeanwhile) {
-        LOG.log(System.Logger.Level.DEBUG, "the watch is not opened again", closedMeanwhile);
+        LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
       }
     }
   }

@@ -27,7 +27,7 @@ final class RememberedNames {
         }
       } catch (NoSuchMethodError olderRelease) {
         // As in Open Liberty: it remembers no names, and asks the sources each time.
-        LOG.log(System.Logger.Level.DEBUG, "the names of properties need no renewal");
+        LOG.log(System.Logger.Level.DEBUG, "no cached property names to refresh");
       } catch (ReflectiveOperationException | RuntimeException failure) {
         LOG.log(
             System.Logger.Level.WARNING,

@@ -82,15 +82,15 @@ final class SavedValues {
     try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
       byte[] mark = in.readNBytes(MARK.length);
       if (!Arrays.equals(mark, MARK)) {
-        throw new UnusableException("it is no file of this kind");
+        throw new UnusableException("not a saved values file");
       }
       int version = in.read();
       if (version != VERSION && version != VERSION_WITHOUT_VISIBILITY) {
-        throw new UnusableException("its format is " + version + ", known are 1 to " + VERSION);
+        throw new UnusableException("unsupported format version " + version + "; supported versions are 1 to " + VERSION);
       }
       int encrypted = in.read();
       if (encrypted != 0 && encrypted != 1) {
-        throw new UnusableException("it is damaged");
+        throw new UnusableException("the file is corrupt");
       }
       return Optional.of(parse(seal.open(in.readAllBytes(), encrypted == 1), version));
     }
@@ -100,7 +100,7 @@ final class SavedValues {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(content))) {
       String savedOwner = readText(in);
       if (!savedOwner.equals(owner)) {
-        throw new UnusableException("its values are those of " + savedOwner);
+        throw new UnusableException("the file belongs to " + savedOwner);
       }
       Instant at = Instant.ofEpochMilli(in.readLong());
       long revision = in.readLong();

@@ -58,7 +58,7 @@ final class Seal {
       cipher.init(Cipher.ENCRYPT_MODE, own.key(), new GCMParameterSpec(TAG_BITS, nonce));
       return joined(own.salt(), nonce, cipher.doFinal(content));
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java lacks a cipher that every Java has", missing);
+      throw new IllegalStateException("the JVM does not provide a required cipher", missing);
     }
   }
 
@@ -72,19 +72,19 @@ final class Seal {
     try {
       return encrypted ? decrypt(sealed) : checked(sealed);
     } catch (AEADBadTagException otherKey) {
-      throw new UnusableException("it is damaged, or encrypted with another key");
+      throw new UnusableException("the file is corrupt, or encrypted with a different key");
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java lacks a cipher that every Java has", missing);
+      throw new IllegalStateException("the JVM does not provide a required cipher", missing);
     }
   }
 
   private static byte[] checked(byte[] sealed) throws GeneralSecurityException, UnusableException {
     if (sealed.length < SUM_BYTES) {
-      throw new UnusableException("it is cut off");
+      throw new UnusableException("the file is truncated");
     }
     byte[] content = Arrays.copyOfRange(sealed, SUM_BYTES, sealed.length);
     if (!Arrays.equals(sum(content), Arrays.copyOf(sealed, SUM_BYTES))) {
-      throw new UnusableException("it is damaged");
+      throw new UnusableException("the file is corrupt");
     }
     return content;
   }
@@ -92,7 +92,7 @@ final class Seal {
   private byte[] decrypt(byte[] sealed) throws GeneralSecurityException, UnusableException {
     int begin = SALT_BYTES + NONCE_BYTES;
     if (sealed.length < begin) {
-      throw new UnusableException("it is cut off");
+      throw new UnusableException("the file is truncated");
     }
     Derived own = derive(Arrays.copyOf(sealed, SALT_BYTES));
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

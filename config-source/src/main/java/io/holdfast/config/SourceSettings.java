@@ -98,11 +98,7 @@ record SourceSettings(
   private static void check(String name, ConfigSetting setting) {
     if (name.indexOf('/') >= 0 || name.indexOf(',') >= 0) {
       throw new IllegalArgumentException(
-          "`"
-              + name
-              + "` cannot be a part of keys, because it holds a slash or a comma; set "
-              + setting.key()
-              + " to a name without them");
+          "invalid name `" + name + "`: it contains a slash or a comma; set " + setting.key() + " to a name without them");
     }
   }
 

@@ -63,7 +63,7 @@ final class StoreContact {
     if (away) {
       LOG.log(
           System.Logger.Level.INFO,
-          "the configuration store is back at {0}, values are live again",
+          "reconnected to the configuration store at {0}; values are live again",
           endpoint);
     } else if (!foundBefore) {
       LOG.log(
@@ -88,13 +88,13 @@ final class StoreContact {
       away = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "the configuration store is away, the values of revision {0} stay in force: {1}",
+          "the configuration store is unreachable; serving the last known values of" + " revision {0}: {1}",
           Long.toString(snapshot.revision()),
           cause.getMessage());
     } else if (missingAtStart) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the configuration store still does not give its values: {0}",
+          "still cannot load values from the configuration store: {0}",
           cause.getMessage());
     }
     turn(false);

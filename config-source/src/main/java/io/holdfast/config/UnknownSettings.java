@@ -46,10 +46,7 @@ final class UnknownSettings {
                   || meant.stream().map(UnknownSettings::variable).anyMatch(plain::equals);
       if (!known) {
         sentences.add(
-            "there is no setting "
-                + name
-                + ", it has no effect; there are "
-                + String.join(", ", KNOWN));
+            "unknown setting " + name + " is ignored; valid settings are " + String.join(", ", KNOWN));
       }
     }
     return sentences;

@@ -55,7 +55,7 @@ final class ValueSaver implements AutoCloseable {
     } catch (SavedValues.UnusableException | IOException unusable) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the values saved in {0} are of no use: {1}",
+          "ignoring the saved values in {0}: {1}",
           file,
           unusable.getMessage());
       return Optional.empty();
@@ -134,7 +134,7 @@ final class ValueSaver implements AutoCloseable {
         failing = true;
         LOG.log(
             System.Logger.Level.WARNING,
-            "the last good values cannot be saved in " + file + ", those of before stay there",
+            "cannot save the last known good values to " + file + "; the previous file is kept",
             unwritable);
       }
     }

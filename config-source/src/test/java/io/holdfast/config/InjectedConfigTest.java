@@ -423,7 +423,7 @@ class InjectedConfigTest extends ContainerWithStore {
     assertEquals(10, greeter.limit());
     List<ConfigRejected> rejected = bean(Observer.class).rejected();
     assertEquals(1, rejected.size(), rejected::toString);
-    assertTrue(logged(Level.WARNING).toString().contains("limit as int keeps its former value"));
+    assertTrue(logged(Level.WARNING).toString().contains("limit as int keeps its previous value"));
   }
 
   @Test

@@ -98,10 +98,10 @@ class SavedValuesFileTest {
   void anotherKeyOrOwnerIsToldInWords() throws IOException {
     file("demo", "one").write(SNAPSHOT);
     assertEquals("it is encrypted, and no key is set", refusal("demo", ""));
-    assertEquals("it is damaged, or encrypted with another key", refusal("demo", "two"));
+    assertEquals("the file is corrupt, or encrypted with a different key", refusal("demo", "two"));
     file("demo", "").write(SNAPSHOT);
     assertEquals("it is not encrypted, but a key is set", refusal("demo", "one"));
-    assertEquals("its values are those of demo", refusal("shop", ""));
+    assertEquals("the file belongs to demo", refusal("shop", ""));
   }
 
   private String refusal(String owner, String key) {

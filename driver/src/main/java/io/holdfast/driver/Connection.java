@@ -125,7 +125,7 @@ public interface Connection extends AutoCloseable {
       return type.cast(this);
     }
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this connection cannot be used as a " + type.getName());
+        ErrorState.NOT_SUPPORTED, "cannot unwrap this connection to " + type.getName());
   }
 
   /**

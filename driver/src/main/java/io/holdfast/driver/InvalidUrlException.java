@@ -19,7 +19,7 @@ public class InvalidUrlException extends HoldfastException {
     this.nearest = nearest;
   }
 
-  /** The property at fault, or the one whose name is nearest to an unknown one. */
+  /** The property at fault, or the one with a name similar to an unknown one, if there is any. */
   public Optional<DriverProperty> nearestProperty() {
     return Optional.ofNullable(nearest);
   }

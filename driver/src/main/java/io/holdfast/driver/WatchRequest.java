@@ -28,10 +28,10 @@ public record WatchRequest(
     }
     if (listFirst && fromRevision > 0) {
       throw HoldfastException.invalidArgument(
-          "a watch begins either with a listing or from a revision, not with both");
+          "a watch cannot combine listingFirst with fromRevision");
     }
     if (ignorePuts && ignoreDeletes) {
-      throw HoldfastException.invalidArgument("a watch that ignores everything shows nothing");
+      throw HoldfastException.invalidArgument("a watch cannot ignore both puts and deletes");
     }
   }
 

@@ -69,7 +69,7 @@ public final class HoldfastDriver implements Driver {
         if (DriverProperty.named(name).isPresent()) {
           known.setProperty(name, properties.getProperty(name));
         } else {
-          SQLWarning unused = new SQLWarning("there is no property `" + name + "`", "01000");
+          SQLWarning unused = new SQLWarning("unknown property `" + name + "`", "01000");
           unused.setNextWarning(warnings);
           warnings = unused;
         }

@@ -28,8 +28,7 @@ final class ConfigExtension
             .orElseThrow(
                 () ->
                     new ExtensionConfigurationException(
-                        "@WithConfig needs a store for tests: add @HoldfastTest to the class, or"
-                            + " holdfast-quarkus to an application on Quarkus"));
+                        "@WithConfig needs a test store: add @HoldfastTest to the class, or" + " holdfast-quarkus to a Quarkus application"));
     Map<String, String> properties = of(context.getTestClass());
     properties.putAll(of(context.getTestMethod()));
     ConfigInForce.await(put(store, properties), properties);

@@ -27,14 +27,13 @@ final class ConfigInForce {
     while (!has(config, revision)) {
       if (System.nanoTime() > deadline) {
         throw new ExtensionConfigurationException(
-            "the application does not follow the store for tests; its configuration has "
-                + ConfigStatus.of(config));
+            "the application is not receiving updates from the test store; its configuration" + " status is " + ConfigStatus.of(config));
       }
       try {
         TimeUnit.MILLISECONDS.sleep(1);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while the configuration changed", interrupted);
+        throw new IllegalStateException("interrupted while waiting for the configuration change", interrupted);
       }
     }
     properties.forEach((name, value) -> check(config, name, value));
@@ -54,8 +53,8 @@ final class ConfigInForce {
               + name
               + " in the store, but the application "
               + (found.getSourceName() == null
-                  ? "does not find it: holdfast.config.prefix has to be config/ in tests"
-                  : "has it from " + found.getSourceName() + ", which is stronger"));
+                  ? "does not find it: holdfast.config.prefix must be config/ in tests"
+                  : "reads it from " + found.getSourceName() + ", which has a higher ordinal"));
     }
   }
 }

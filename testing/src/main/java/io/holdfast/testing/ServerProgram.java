@@ -27,13 +27,13 @@ final class ServerProgram {
     try (InputStream archive = ServerProgram.class.getResourceAsStream(ARCHIVE)) {
       if (archive == null) {
         throw new IllegalStateException(
-            "the server is not in this library: build it with `./mvnw package`");
+            "the server is not bundled in this library; build it with `./mvnw package`");
       }
       ZipInputStream zip = new ZipInputStream(archive);
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = folder.resolve(entry.getName()).normalize();
         if (!file.startsWith(folder)) {
-          throw new IOException("the archive names a file outside of it: " + entry.getName());
+          throw new IOException("the archive entry is outside the target directory: " + entry.getName());
         }
         if (!entry.isDirectory()) {
           Files.createDirectories(file.getParent());

@@ -51,13 +51,13 @@ public final class StoreServer implements AutoCloseable {
         server.process.destroyForcibly();
         if (attempt == ATTEMPTS || !failure.contains("in use")) {
           server.close();
-          throw new IllegalStateException("the store for tests does not start:\n" + failure);
+          throw new IllegalStateException("the test store failed to start:\n" + failure);
         }
         Runtime.getRuntime().removeShutdownHook(server.atExit);
         ServerProgram.delete(folder.resolve("data"));
       }
     } catch (IOException unusable) {
-      throw new UncheckedIOException("the store for tests cannot be started", unusable);
+      throw new UncheckedIOException("cannot start the test store", unusable);
     }
   }
 
@@ -109,7 +109,7 @@ public final class StoreServer implements AutoCloseable {
         return "interrupted";
       }
     }
-    return "it wrote: " + Files.readString(log(folder), StandardCharsets.UTF_8);
+    return "server output: " + Files.readString(log(folder), StandardCharsets.UTF_8);
   }
 
   /** To put and delete its keys. */

@@ -60,15 +60,15 @@ public record TestStore(String endpoint) {
       Matcher revision = REVISION.matcher(answer.body());
       if (answer.statusCode() != 200 || !revision.find()) {
         throw new IllegalStateException(
-            "the store for tests refuses " + method + ": " + answer.body());
+            "the test store rejected " + method + ": " + answer.body());
       }
       return Long.parseLong(revision.group(1));
     } catch (IOException unreachable) {
       throw new UncheckedIOException(
-          "the store for tests does not answer at " + endpoint, unreachable);
+          "the test store is unreachable at " + endpoint, unreachable);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while the store was asked", interrupted);
+      throw new IllegalStateException("interrupted while waiting for the test store", interrupted);
     }
   }
 

@@ -26,8 +26,7 @@ public final class TestStoreResolver implements ParameterResolver {
             .orElseThrow(
                 () ->
                     new ParameterResolutionException(
-                        "a TestStore parameter needs a store for tests: add @HoldfastTest to the"
-                            + " class, or holdfast-quarkus to an application on Quarkus"))
+                        "a TestStore parameter needs a test store: add @HoldfastTest to the class, or" + " holdfast-quarkus to a Quarkus application"))
             .endpoint();
     try {
       return parameter.getParameter().getType().getConstructor(String.class).newInstance(endpoint);

@@ -160,8 +160,7 @@ final class BeanCatalog {
     if (!warnings.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "these read configuration once, so a change needs a restart: {0}. To follow changes of an injected value, inject"
-              + " a field that is not final, a Provider or a Live, or make the bean @RefreshScoped",
+          "these read configuration once, so a change needs a restart: {0}. For live" + " updates, inject a non-final field, a Provider or a Live, or make the bean" + " @RefreshScoped",
           String.join(", ", warnings));
     }
   }

@@ -39,7 +39,7 @@ final class ClassRules {
     } catch (NoProviderFoundException onlyItsInterfaces) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the rules of {0} are not checked: there is no implementation of Bean Validation",
+          "constraints of {0} are not validated: no Bean Validation provider was found",
           filled.getClass().getSimpleName());
     }
   }

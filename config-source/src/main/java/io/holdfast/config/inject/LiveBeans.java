@@ -102,7 +102,7 @@ final class LiveBeans {
                   failure ->
                       LOG.log(
                           System.Logger.Level.WARNING,
-                          "a new value cannot be put into {0}: {1}",
+                          "cannot inject a new value into {0}: {1}",
                           member,
                           failure.getClass().getName()));
         }

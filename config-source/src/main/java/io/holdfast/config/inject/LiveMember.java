@@ -58,7 +58,7 @@ sealed interface LiveMember {
             .asFixedArity()
             .invokeWithArguments(arguments);
       } catch (Throwable failure) {
-        throw new IllegalStateException(this + " has failed", failure);
+        throw new IllegalStateException(this + " threw an exception", failure);
       }
     }
 

@@ -50,7 +50,7 @@ final class LiveValue implements Live<Object> {
       try {
         observer.accept(value);
       } catch (RuntimeException ofObserver) {
-        LOG.log(System.Logger.Level.WARNING, "an observer of a live value has failed", ofObserver);
+        LOG.log(System.Logger.Level.WARNING, "a listener of a Live value threw an exception", ofObserver);
       }
     }
   }

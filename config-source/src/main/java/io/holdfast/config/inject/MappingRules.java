@@ -27,7 +27,7 @@ final class MappingRules implements BeanValidationConfigValidator {
       if (unchecked.add(type)) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "constraints of {0} are not checked at a change; make its interfaces public",
+            "constraints of {0} are not validated on changes; make its interfaces public",
             type.getSimpleName());
       }
     }

@@ -24,7 +24,7 @@ final class Notices {
         telling.run();
       } catch (RuntimeException | Error ofObserver) {
         LOG.log(
-            System.Logger.Level.WARNING, "an observer of the configuration has failed", ofObserver);
+            System.Logger.Level.WARNING, "a configuration observer threw an exception", ofObserver);
       }
     }
   }

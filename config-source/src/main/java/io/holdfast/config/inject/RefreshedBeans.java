@@ -63,7 +63,7 @@ final class RefreshedBeans {
       } catch (RuntimeException ofBean) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "the former instance of " + bean + " could not be destroyed",
+            "cannot destroy the previous instance of " + bean,
             ofBean);
       }
     }

@@ -56,7 +56,7 @@ final class Rejections {
       Object subject, String target, Set<String> madeFrom, Optional<? extends Throwable> failure) {
     if (failure.isEmpty()) {
       if (standing.remove(subject) != null) {
-        LOG.log(System.Logger.Level.INFO, "{0} can be used again, and is up to date", target);
+        LOG.log(System.Logger.Level.INFO, "{0} is valid again and up to date", target);
       }
       return;
     }
@@ -64,7 +64,7 @@ final class Rejections {
     if (!rejection.equals(standing.put(subject, rejection))) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "{0} keeps its former value, as revision {1} brought none that it can use: {2}",
+          "{0} keeps its previous value; the value of revision {1} is rejected: {2}",
           target,
           Long.toString(revision),
           rejection.reason());

@@ -140,7 +140,7 @@ final class SpecifiedValues implements ValueReader {
       }
       return filled;
     } catch (ReflectiveOperationException unusable) {
-      throw new IllegalStateException(group.type().getName() + " cannot be filled", unusable);
+      throw new IllegalStateException("cannot populate " + group.type().getName(), unusable);
     }
   }
 

@@ -19,38 +19,37 @@ final class StoreMetrics {
         List.of(
             gauge(
                 "holdfast.config.away",
-                "For how long the configuration store has been away; 0 while it is there",
+                "Time for which the configuration store has been unreachable; 0 while connected",
                 "seconds",
                 config,
                 StoreMetrics::secondsAway),
             gauge(
                 "holdfast.config.age",
-                "How long ago the values in force were last known to be the store's",
+                "Time since the current values were last known to be up to date",
                 "seconds",
                 following,
                 from -> from.age().toMillis() / 1000.0),
             gauge(
                 "holdfast.config.lag",
-                "For how long a change that has arrived has been on its way into the beans",
+                "Time for which a received change has been waiting to be applied to beans",
                 "seconds",
                 following,
                 from -> from.lag().toMillis() / 1000.0),
             gauge(
                 "holdfast.config.revision",
-                "The store's revision that the configuration in force is of",
+                "Store revision of the current configuration",
                 "",
                 config,
                 StoreMetrics::revision),
             gauge(
                 "holdfast.config.rejected",
-                "How many fields, mappings and beans keep a former value, as the new one does not"
-                    + " fit",
+                "Number of fields, mappings and beans whose new value was rejected",
                 "",
                 following,
                 from -> from.rejections().size()),
             gauge(
                 "holdfast.config.restart.required",
-                "How many changed properties take full effect only after a restart",
+                "Number of changed properties that require a restart",
                 "",
                 following,
                 from -> from.outcome().restartRequired().size()));

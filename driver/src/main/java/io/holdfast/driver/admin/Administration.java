@@ -55,7 +55,7 @@ public interface Administration {
    */
   default Tenants tenants() {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " knows no tenants");
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support tenants");
   }
 
   /**
@@ -65,6 +65,6 @@ public interface Administration {
    */
   default Encryption encryption() {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " knows no encryption");
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support encryption at rest");
   }
 }

@@ -37,6 +37,6 @@ public interface Leases {
    */
   default Optional<Duration> renew(long id) {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " renews no leases of others");
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support renewing a lease by ID");
   }
 }

@@ -77,6 +77,6 @@ public interface Maintenance {
    */
   default void compact(long revision) {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " waits for no compactions");
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support waiting for a compaction");
   }
 }

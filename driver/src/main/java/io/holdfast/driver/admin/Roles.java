@@ -45,6 +45,6 @@ public interface Roles {
    */
   default RoleExtensions extensions() {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " knows the roles of etcd only");
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " supports only etcd's role operations");
   }
 }

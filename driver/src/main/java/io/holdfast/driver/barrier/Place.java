@@ -74,17 +74,11 @@ final class Place implements Stay {
             .orElseThrow(
                 () ->
                     new TimeoutException(
-                        "only "
-                            + others(Long.MAX_VALUE).size()
-                            + " others of "
-                            + participants
-                            + " participants came to "
-                            + name
-                            + " in time"));
+                        "timed out at the barrier " + name + ": only " + others(Long.MAX_VALUE).size() + " others of " + participants + " participants arrived"));
     if (door == Door.FULL) {
       throw new HoldfastException(
           ErrorState.WRONG_STATE,
-          "all " + participants + " places of " + name + " are taken: its last round is not over");
+          "the barrier " + name + " is full (" + participants + " participants): its previous round has not finished");
     }
     if (door == Door.LAST_TO_COME) {
       TxnResult opened =
@@ -146,7 +140,7 @@ final class Place implements Stay {
   private HoldfastException lost() {
     return new HoldfastException(
         ErrorState.LEASE_LOST,
-        "the place in " + name + " was lost with its lease: the others take this one for dead");
+        "the lease for the barrier " + name + " was lost; the other participants consider this one failed");
   }
 
   @Override
@@ -208,12 +202,7 @@ final class Place implements Stay {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the store could not be told that a participant left "
-              + name
-              + ": its place is free within "
-              + lease.ttl().toSeconds()
-              + " s: "
-              + untold.getMessage());
+          "cannot leave the barrier " + name + " now; this participant is removed when its lease expires, within " + lease.ttl().toSeconds() + " s: " + untold.getMessage());
     }
   }
 }

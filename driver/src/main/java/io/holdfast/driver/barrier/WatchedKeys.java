@@ -129,7 +129,7 @@ final class WatchedKeys implements WatchListener, AutoCloseable {
                     () ->
                         new HoldfastException(
                             ErrorState.CONNECTION_CLOSED,
-                            "the connection was closed while somebody waited at a barrier")));
+                            "the connection was closed while waiting at a barrier")));
     notifyAll();
   }
 

@@ -31,10 +31,10 @@ final class Calls {
 
   /** The failure of whoever waits for a watch that has ended. */
   static HoldfastException ended(String owner, Optional<Throwable> cause) {
-    String message = owner + " does not follow the store any more: ";
+    String message = owner + " is no longer updated: ";
     if (cause.isEmpty()) {
       return new HoldfastException(
-          ErrorState.CONNECTION_CLOSED, message + "it was closed, or its connection");
+          ErrorState.CONNECTION_CLOSED, message + "it or its connection was closed");
     }
     return cause.get() instanceof HoldfastException known
         ? Failures.with(known, message + known.getMessage(), false)
@@ -57,11 +57,7 @@ final class Calls {
     if (attempt + 1 >= ATTEMPTS_MAX) {
       throw new HoldfastException(
           ErrorState.TRANSACTION_CONFLICT,
-          "others changed "
-              + key
-              + " in each of "
-              + ATTEMPTS_MAX
-              + " attempts; nothing was written");
+          key + " was modified concurrently in each of " + ATTEMPTS_MAX + " attempts; nothing was written");
     }
     long longest = PAUSE_MIN_NANOS << Math.min(attempt, PAUSE_DOUBLINGS);
     try {
@@ -69,7 +65,7 @@ final class Calls {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new HoldfastException(
-          ErrorState.TIMED_OUT, "the thread was interrupted between two attempts; nothing written");
+          ErrorState.TIMED_OUT, "interrupted between attempts; nothing was written");
     }
   }
 }

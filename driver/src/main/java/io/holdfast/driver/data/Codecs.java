@@ -68,9 +68,7 @@ public final class Codecs {
   static HoldfastException noJson() {
     return new HoldfastException(
         ErrorState.NOT_SUPPORTED,
-        "there is no library for JSON beside the driver; add"
-            + " com.fasterxml.jackson.core:jackson-databind, or an implementation of"
-            + " jakarta.json.bind such as org.eclipse:yasson, to the class path");
+        "no JSON library found; add com.fasterxml.jackson.core:jackson-databind, or an" + " implementation of jakarta.json.bind such as org.eclipse:yasson, to the class" + " path");
   }
 
   /** A stored value that is not what the codec reads; the reason must not repeat the content. */
@@ -108,7 +106,7 @@ public final class Codecs {
       encoded.get(content);
       return Bytes.of(content);
     } catch (CharacterCodingException unpaired) {
-      throw HoldfastException.invalidArgument("the text holds half a character, a lone surrogate");
+      throw HoldfastException.invalidArgument("the text contains an unpaired surrogate");
     }
   }
 
@@ -119,7 +117,7 @@ public final class Codecs {
           .decode(ByteBuffer.wrap(stored.toByteArray()))
           .toString();
     } catch (CharacterCodingException malformed) {
-      throw unreadable("it is not text in UTF-8");
+      throw unreadable("not valid UTF-8");
     }
   }
 
@@ -127,7 +125,7 @@ public final class Codecs {
     try {
       return Long.valueOf(stored.asUtf8().strip());
     } catch (NumberFormatException notDecimal) {
-      throw unreadable("it is not a whole number of 64 bits in decimal digits");
+      throw unreadable("not a 64-bit decimal integer");
     }
   }
 
@@ -142,6 +140,6 @@ public final class Codecs {
                     .filter(constant -> constant.name().equalsIgnoreCase(name))
                     .findFirst())
         .orElseThrow(
-            () -> unreadable("it is none of " + constants.stream().map(Enum::name).toList()));
+            () -> unreadable("expected one of " + constants.stream().map(Enum::name).toList()));
   }
 }

@@ -90,7 +90,7 @@ public final class Counter {
     long sum = value + delta;
     if (((value ^ sum) & (delta ^ sum)) < 0) {
       throw HoldfastException.invalidArgument(
-          "the counter " + key + " cannot take " + delta + " more: the sum does not fit 64 bits");
+          "adding " + delta + " to the counter " + key + " would overflow 64 bits");
     }
     return sum;
   }

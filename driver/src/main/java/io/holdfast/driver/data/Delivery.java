@@ -56,10 +56,7 @@ public final class Delivery<T> {
     if (!removed) {
       throw new HoldfastException(
           ErrorState.LEASE_LOST,
-          "the element "
-              + element
-              + " is not reserved any more: the lease has ended, or it was acknowledged or released"
-              + " before");
+          "the element " + element + " is no longer reserved: its lease has ended, or it was already acknowledged or" + " released");
     }
   }
 

@@ -101,7 +101,7 @@ final class Freshness {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new HoldfastException(
-          ErrorState.TIMED_OUT, "the thread was interrupted before " + owner + " was complete");
+          ErrorState.TIMED_OUT, "interrupted while loading " + owner);
     } finally {
       lock.unlock();
     }

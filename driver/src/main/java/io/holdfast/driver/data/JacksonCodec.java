@@ -56,12 +56,12 @@ final class JacksonCodec<T> implements Codec<T> {
     try {
       value = reader.readValue(stored.toByteArray());
     } catch (JsonProcessingException malformed) {
-      throw Codecs.unreadable("it is no JSON of a " + type.getName() + place(malformed));
+      throw Codecs.unreadable("invalid JSON for " + type.getName() + place(malformed));
     } catch (IOException impossible) {
-      throw Codecs.unreadable("it is no JSON of a " + type.getName());
+      throw Codecs.unreadable("invalid JSON for " + type.getName());
     }
     if (value == null) {
-      throw Codecs.unreadable("it is JSON's null, not a " + type.getName());
+      throw Codecs.unreadable("expected " + type.getName() + ", but found JSON null");
     }
     return value;
   }
@@ -71,10 +71,10 @@ final class JacksonCodec<T> implements Codec<T> {
     JsonLocation place = problem.getLocation();
     String hint =
         problem instanceof InvalidDefinitionException
-            ? "; Jackson cannot make one, see its constructors and the types of its properties"
+            ? "; Jackson cannot instantiate it, check its constructors and property types"
             : "";
     return place == null
         ? hint
-        : ", see line " + place.getLineNr() + ", column " + place.getColumnNr() + hint;
+        : " at line " + place.getLineNr() + ", column " + place.getColumnNr() + hint;
   }
 }

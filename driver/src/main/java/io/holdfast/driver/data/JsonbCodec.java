@@ -46,10 +46,10 @@ final class JsonbCodec<T> implements Codec<T> {
       value = jsonb.fromJson(json.startsWith(BYTE_ORDER_MARK) ? json.substring(1) : json, type);
     } catch (RuntimeException malformed) {
       // A JsonbException, or one of the parser below; what they say repeats the content.
-      throw Codecs.unreadable("it is no JSON of a " + type.getName());
+      throw Codecs.unreadable("invalid JSON for " + type.getName());
     }
     if (value == null) {
-      throw Codecs.unreadable("it is JSON's null, not a " + type.getName());
+      throw Codecs.unreadable("expected " + type.getName() + ", but found JSON null");
     }
     return value;
   }

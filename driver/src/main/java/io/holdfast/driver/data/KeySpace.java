@@ -36,7 +36,7 @@ record KeySpace<K, V>(Bytes prefix, Codec<K> keys, Codec<V> values) {
       if (keys.encode(key).equals(own)) {
         return key;
       }
-      throw Codecs.unreadable("the same key is written otherwise");
+      throw Codecs.unreadable("the key is not in its canonical encoding");
     } catch (RuntimeException unreadable) {
       throw unreadable("the key " + stored.key(), stored, unreadable);
     }

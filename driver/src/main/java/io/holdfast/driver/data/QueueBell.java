@@ -38,7 +38,7 @@ final class QueueBell implements WatchListener, AutoCloseable {
     }
     rings.drainPermits();
     if (ended) {
-      throw Calls.ended("a taker of the queue " + keys.prefix(), failure);
+      throw Calls.ended("a consumer of the queue " + keys.prefix(), failure);
     }
     return true;
   }

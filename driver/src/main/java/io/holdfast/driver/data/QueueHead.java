@@ -130,7 +130,7 @@ final class QueueHead<T> {
               .revision();
       if (moved.isPresent()) {
         throw Failures.with(
-            unreadable, unreadable.getMessage() + "; it is kept in the key " + aside, false);
+            unreadable, unreadable.getMessage() + "; it was moved to the key " + aside, false);
       }
       return Optional.empty();
     }

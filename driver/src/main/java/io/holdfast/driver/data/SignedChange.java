@@ -125,10 +125,7 @@ final class SignedChange {
           throw doubtful
               ? Failures.with(
                   failed,
-                  "an answer was lost, and asking again what became of the write of "
-                      + seen.key()
-                      + " failed: "
-                      + failed.getMessage(),
+                  "the response to a write of " + seen.key() + " was lost, and checking its outcome failed: " + failed.getMessage(),
                   true)
               : failed;
         }

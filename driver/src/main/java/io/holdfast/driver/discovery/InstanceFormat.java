@@ -55,12 +55,12 @@ final class InstanceFormat {
       String id = unescape(stored.key().dropFirst(prefix.length()).asUtf8());
       if (!instance.id().equals(id)) {
         throw HoldfastException.invalidArgument(
-            "its id is " + Json.quote(instance.id()) + ", which belongs under another key");
+            "its id " + Json.quote(instance.id()) + " does not match its key");
       }
       return instance;
     } catch (HoldfastException unusable) {
       throw HoldfastException.invalidArgument(
-          "the service instance at " + stored.key() + " is not usable: " + unusable.getMessage());
+          "invalid service instance at " + stored.key() + ": " + unusable.getMessage());
     }
   }
 
@@ -68,7 +68,7 @@ final class InstanceFormat {
     try {
       return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw HoldfastException.invalidArgument("its key is not escaped as in URLs");
+      throw HoldfastException.invalidArgument("its key is not URL-encoded");
     }
   }
 
@@ -106,13 +106,13 @@ final class InstanceFormat {
     if (value instanceof String text) {
       return text;
     }
-    throw HoldfastException.invalidArgument("its " + name + " is missing or not a text");
+    throw HoldfastException.invalidArgument("its " + name + " is missing or not a string");
   }
 
   private static int port(Object value) {
     if (value instanceof Json.Word word && word.text().matches("[0-9]{1,9}")) {
       return Integer.parseInt(word.text());
     }
-    throw HoldfastException.invalidArgument("its port is missing or not a whole number");
+    throw HoldfastException.invalidArgument("its port is missing or not an integer");
   }
 }

@@ -46,7 +46,7 @@ final class Json {
     Object value = json.value();
     json.skipSpace();
     if (json.position < text.length()) {
-      throw json.wrong("the end");
+      throw json.wrong("the end of the text");
     }
     return value;
   }
@@ -91,12 +91,12 @@ final class Json {
     while (more) {
       skipSpace();
       if (position == text.length() || text.charAt(position) != '"') {
-        throw wrong("a name in quotation marks");
+        throw wrong("a quoted name");
       }
       String name = string();
       need(':');
       if (members.putIfAbsent(name, value()) != null) {
-        throw HoldfastException.invalidArgument("it has " + quote(name) + " twice");
+        throw HoldfastException.invalidArgument("duplicate field " + quote(name));
       }
       more = take(',');
       if (!more) {
@@ -147,7 +147,7 @@ final class Json {
         return (char) Integer.parseInt(digits, HEX);
       }
     }
-    throw wrong("an escape that JSON knows");
+    throw wrong("a valid escape sequence");
   }
 
   private Word word() {
@@ -184,10 +184,6 @@ final class Json {
     Optional<Character> found =
         position < text.length() ? Optional.of(text.charAt(position)) : Optional.empty();
     return HoldfastException.invalidArgument(
-        "it is no JSON: "
-            + expected
-            + " is missing at character "
-            + (position + 1)
-            + found.map(one -> ", before " + quote(one.toString())).orElse(""));
+        "invalid JSON: expected " + expected + " at character " + (position + 1) + found.map(one -> ", before " + quote(one.toString())).orElse(""));
   }
 }

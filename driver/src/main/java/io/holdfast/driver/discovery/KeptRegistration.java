@@ -220,7 +220,7 @@ final class KeptRegistration implements Registration {
               ErrorState.LEASE_LOST,
               reason == LeaseListener.Reason.EXPIRED
                   ? "its lease could not be renewed in time"
-                  : "its lease was revoked, or the store has lost it"));
+                  : "its lease was revoked or no longer exists"));
     }
     calls.deliver();
     step();
@@ -240,7 +240,7 @@ final class KeptRegistration implements Registration {
         if (!first) {
           calls.notListed(
               new HoldfastException(
-                  ErrorState.WRONG_STATE, "somebody else has registered the id " + instance.id()));
+                  ErrorState.WRONG_STATE, "another client registered the id " + instance.id()));
         }
       }
     }
@@ -262,7 +262,7 @@ final class KeptRegistration implements Registration {
     synchronized (this) {
       if (isWritten() && revision > ownRevision) {
         calls.notListed(
-            new HoldfastException(ErrorState.WRONG_STATE, "somebody has deleted its key"));
+            new HoldfastException(ErrorState.WRONG_STATE, "another client deleted its key"));
       }
       if (revision > othersRevision) {
         othersRevision = revision;
@@ -286,11 +286,7 @@ final class KeptRegistration implements Registration {
         why ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "the key "
-                    + key
-                    + " of a service instance cannot be watched: if somebody deletes it, that"
-                    + " will not be noticed: "
-                    + why.getMessage()));
+                "cannot watch the service instance key " + key + ", so its deletion will not be detected: " + why.getMessage()));
   }
 
   private static ErrorState stateOf(Throwable failure) {
@@ -314,12 +310,7 @@ final class KeptRegistration implements Registration {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the store could not be told that the service instance "
-              + instance.id()
-              + " is gone: it vanishes within "
-              + ttl.toSeconds()
-              + " s: "
-              + untold.getMessage());
+          "cannot deregister the service instance " + instance.id() + " now; it expires within " + ttl.toSeconds() + " s: " + untold.getMessage());
     }
   }
 }

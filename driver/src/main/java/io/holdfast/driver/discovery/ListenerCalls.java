@@ -71,7 +71,7 @@ final class ListenerCalls {
     } catch (RuntimeException thrown) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "a listener of a service registration has failed; the registration goes on",
+          "a service registration listener threw an exception; the registration stays active",
           thrown);
     }
   }

@@ -23,11 +23,11 @@ public record ServiceInstance(String id, String address, int port, Map<String, S
     }
     if (port < 1 || port > PORT_MAX) {
       throw HoldfastException.invalidArgument(
-          "a port is a number from 1 to " + PORT_MAX + ", not " + port);
+          "the port must be between 1 and " + PORT_MAX + ", but is " + port);
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(id + address + metadata)) {
       throw HoldfastException.invalidArgument(
-          "the service instance has half a character (an unpaired surrogate) in its texts");
+          "the service instance contains an unpaired surrogate");
     }
   }
 

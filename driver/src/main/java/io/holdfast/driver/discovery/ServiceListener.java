@@ -35,7 +35,6 @@ public interface ServiceListener {
             System.getLogger(ServiceListener.class.getName())
                 .log(
                     System.Logger.Level.WARNING,
-                    "a list of service instances is not kept up to date any more: "
-                        + why.getMessage()));
+                    "a list of service instances is no longer updated: " + why.getMessage()));
   }
 }

@@ -42,7 +42,7 @@ public final class Services {
   public static Services of(Connection connection, String root) {
     Objects.requireNonNull(connection, "connection");
     if (root.isEmpty()) {
-      throw HoldfastException.invalidArgument("services need a root");
+      throw HoldfastException.invalidArgument("the root prefix for services must not be empty");
     }
     return new Services(connection, root, Lease.DEFAULT_TTL);
   }

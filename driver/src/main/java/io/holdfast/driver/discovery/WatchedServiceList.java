@@ -179,7 +179,7 @@ final class WatchedServiceList implements ServiceList {
       } catch (RuntimeException thrown) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "a listener of the services at " + prefix + " has failed; the list goes on",
+            "a listener of the services at " + prefix + " threw an exception; the list is still updated",
             thrown);
       }
     }

@@ -182,7 +182,7 @@ final class Campaign {
           won.completeExceptionally(
               new HoldfastException(
                   ErrorState.WRONG_STATE,
-                  "the key " + key + " of this candidate was written by somebody else"));
+                  "the candidate key " + key + " was written by another client"));
           return;
         }
         createRevision = found.createRevision();

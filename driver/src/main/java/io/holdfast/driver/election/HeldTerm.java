@@ -128,12 +128,7 @@ final class HeldTerm implements Term {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the store could not be told that this process no longer leads "
-              + name
-              + ": the next leader follows when the lease has run out, within "
-              + lease.ttl().toSeconds()
-              + " s: "
-              + untold.getMessage());
+          "cannot resign from the election " + name + " now; the next leader is elected when the lease expires, within " + lease.ttl().toSeconds() + " s: " + untold.getMessage());
     }
   }
 }

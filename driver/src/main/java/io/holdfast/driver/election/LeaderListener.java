@@ -27,6 +27,6 @@ public interface LeaderListener {
             System.getLogger(LeaderListener.class.getName())
                 .log(
                     System.Logger.Level.WARNING,
-                    "an election is not observed any more: " + why.getMessage()));
+                    "an election is no longer observed: " + why.getMessage()));
   }
 }

@@ -80,7 +80,7 @@ final class StandingCandidate implements Candidacy {
           && known.errorState() == ErrorState.CONNECTION_CLOSED) {
         throw known;
       }
-      log(System.Logger.Level.WARNING, "cannot stand for election now and will try again", failed);
+      log(System.Logger.Level.WARNING, "failed to campaign and will retry", failed);
       return false;
     }
     formerKey = Optional.of(term.key());
@@ -95,7 +95,7 @@ final class StandingCandidate implements Candidacy {
       // What a task throws when it is interrupted, because its term is over, is no failure.
       log(
           leading ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
-          leading ? "gives leadership up, as its task has failed" : "has ended its task",
+          leading ? "resigns because its task failed" : "has ended its task",
           failed);
       return !leading;
     } finally {

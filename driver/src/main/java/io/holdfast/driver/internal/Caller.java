@@ -80,8 +80,7 @@ final class Caller {
       return CompletableFuture.failedFuture(
           new HoldfastException(
               ErrorState.TOO_MANY_REQUESTS,
-              settings.inFlightMax()
-                  + " requests are in flight already; send fewer at once or raise inFlightMax"));
+              settings.inFlightMax() + " requests are already in flight; reduce concurrency or raise inFlightMax"));
     }
     CompletableFuture<A> answer =
         start(new UnaryCall<>(this, method, request, kind, timeout, settings.user().isPresent()));
@@ -183,10 +182,7 @@ final class Caller {
     if (warned.compareAndSet(false, true)) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the store at "
-              + String.join(", ", endpoints.names())
-              + " has its users switched off: going on without signing in as "
-              + settings.user().orElseThrow());
+          "authentication is disabled at " + String.join(", ", endpoints.names()) + "; continuing without authenticating as " + settings.user().orElseThrow());
     }
     return CompletableFuture.completedFuture(Optional.empty());
   }
@@ -200,7 +196,7 @@ final class Caller {
 
   static HoldfastException connectionClosed() {
     return new HoldfastException(
-        ErrorState.CONNECTION_CLOSED, "the connection was closed by its owner");
+        ErrorState.CONNECTION_CLOSED, "the connection is closed");
   }
 
   /** The failure of a stream or request at one endpoint. */

@@ -30,7 +30,7 @@ final class Errors {
   /** A status in words, with the reason that the transport hides in its causes. */
   static String describe(Status status) {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      return "no answer in time";
+      return "timed out";
     }
     Throwable deepest = status.getCause();
     while (deepest != null && deepest.getCause() != null) {

@@ -75,7 +75,7 @@ enum Failure {
       ErrorState.INVALID_AUTHORISATION,
       Executed.NO,
       Next.SIGNED_IN,
-      "the store has users: connect with the properties user and password",
+      "authentication is enabled: connect with the properties user and password",
       Code.INVALID_ARGUMENT),
   USERS_OFF(
       "etcdserver: authentication is not enabled",
@@ -126,8 +126,7 @@ enum Failure {
       ErrorState.MESSAGE_TOO_LARGE,
       Executed.NO,
       Next.NEVER,
-      "the limit is --max-request-bytes of the server for requests, messageBytesMax of the driver"
-          + " for answers",
+      "the limit is the server's --max-request-bytes for requests, and the driver's" + " messageBytesMax for responses",
       Code.RESOURCE_EXHAUSTED),
   READS_TOO_MUCH(
       "holdfast: a transaction or delete may read",

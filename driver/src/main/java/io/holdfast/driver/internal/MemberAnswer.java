@@ -75,7 +75,7 @@ final class MemberAnswer<A> extends ClientCall.Listener<A> {
 
   /** Ends the call if it has not ended. */
   void cancel() {
-    call.cancel("nobody waits for the answer any more", null);
+    call.cancel("cancelled by the client", null);
   }
 
   @Override

@@ -112,7 +112,7 @@ final class MemberConnection implements AutoCloseable {
     Optional<A> message = messages.next();
     if (message.isEmpty() || messages.next().isPresent()) {
       throw new HoldfastException(
-          ErrorState.PROTOCOL_VIOLATION, name + " did not answer with exactly one message");
+          ErrorState.PROTOCOL_VIOLATION, name + " did not return exactly one message");
     }
     return message.get();
   }

@@ -112,8 +112,8 @@ final class MemberSurvey {
         LOG.log(
             System.Logger.Level.WARNING,
             (unknown
-                    ? "no address of the store is known: "
-                    : "the addresses of before stay in use: ")
+                    ? "no endpoint of the store is known: "
+                    : "keeping the previous endpoints: ")
                 + reason);
       }
       return !unknown;

@@ -46,14 +46,14 @@ final class PagedRange {
   /** Refuses requests that cannot be read in pages. */
   static RangeRequest checked(RangeRequest request) {
     if (request.isCountOnly()) {
-      throw HoldfastException.invalidArgument("a count has no pages; use range");
+      throw HoldfastException.invalidArgument("a count cannot be paged; use range");
     }
     boolean keyOrder =
         request.sortTarget().map(target -> target == RangeRequest.SortTarget.KEY).orElse(true)
             && request.sortOrder() == RangeRequest.SortOrder.ASCENDING;
     if (!keyOrder) {
       throw HoldfastException.invalidArgument(
-          "pages come in the order of the keys; use range for another order");
+          "pages are returned in key order; use range for another sort order");
     }
     return request;
   }
@@ -83,7 +83,7 @@ final class PagedRange {
     if (clusterId != 0 && answer.clusterId() != clusterId) {
       throw new HoldfastException(
           ErrorState.STORE_REPLACED,
-          "another store answers at the same addresses since the first page was read; begin again");
+          "the store was replaced after the first page was read; restart the read");
     }
     clusterId = answer.clusterId();
     if (revision == 0) {

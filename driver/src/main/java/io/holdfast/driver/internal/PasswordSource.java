@@ -63,12 +63,7 @@ final class PasswordSource {
             () ->
                 PropertyValues.unusable(
                     DriverProperty.CREDENTIALS_PROVIDER,
-                    "names `"
-                        + name
-                        + "`, which ServiceLoader does not find among "
-                        + installed.stream().map(each -> each.type().getName()).distinct().toList()
-                        + "; list it in META-INF/services/"
-                        + CredentialsProvider.class.getName()))
+                    "refers to `" + name + "`, which ServiceLoader did not find among " + installed.stream().map(each -> each.type().getName()).distinct().toList() + "; list it in META-INF/services/" + CredentialsProvider.class.getName()))
         .get();
   }
 
@@ -105,7 +100,7 @@ final class PasswordSource {
               ? SecretFile.read(settings.file(DriverProperty.PASSWORD_FILE).orElseThrow())
               : provider.password(settings.user().orElseThrow());
       if (password == null) {
-        throw refusal("gave no password", null);
+        throw refusal("returned no password", null);
       }
       answer.complete(password);
     } catch (HoldfastException known) {
@@ -125,7 +120,7 @@ final class PasswordSource {
     long patienceNanos = settings.requestTimeout().toNanos();
     Runnable giveUp =
         () -> {
-          if (answer.completeExceptionally(refusal("did not answer in time", null))) {
+          if (answer.completeExceptionally(refusal("timed out", null))) {
             thread.interrupt();
           }
         };
@@ -144,7 +139,7 @@ final class PasswordSource {
             : "the credentials provider " + provider.getClass().getName();
     return new HoldfastException(
         ErrorState.INVALID_AUTHORISATION,
-        "nobody can sign in: " + source + " " + reason,
+        "cannot authenticate: " + source + " " + reason,
         "",
         List.of(),
         0,

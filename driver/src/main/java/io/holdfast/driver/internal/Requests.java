@@ -154,7 +154,7 @@ final class Requests {
   CompletableFuture<Long> compact(long revision) {
     if (revision <= 0) {
       return CompletableFuture.failedFuture(
-          HoldfastException.invalidArgument("a revision is at least 1, but is " + revision));
+          HoldfastException.invalidArgument("the revision must be at least 1, but is " + revision));
     }
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
     return call(RequestName.COMPACT, KVGrpc.getCompactMethod(), request, Caller.Kind.ONCE)

@@ -25,7 +25,7 @@ final class SnapshotCopy {
     try {
       this.digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+      throw new IllegalStateException("the JVM does not provide SHA-256", impossible);
     }
   }
 

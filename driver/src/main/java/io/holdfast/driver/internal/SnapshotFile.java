@@ -23,7 +23,7 @@ final class SnapshotFile {
     Path target = file.toAbsolutePath();
     Path folder = target.getParent();
     if (folder == null || Files.isDirectory(target)) {
-      throw new IOException(file + " is a directory, not a file to write");
+      throw new IOException(file + " is a directory; expected a file");
     }
     // Readable by its owner only.
     Path part = Files.createTempFile(folder, target.getFileName() + ".", ".part");

@@ -136,7 +136,7 @@ final class SnapshotTransaction implements Transaction {
   private void checkOpen() {
     if (finished) {
       throw new HoldfastException(
-          ErrorState.WRONG_STATE, "a transaction is of no use after its function has returned");
+          ErrorState.WRONG_STATE, "a transaction cannot be used after its function has returned");
     }
   }
 }

@@ -89,7 +89,7 @@ final class StoreMaintenance implements Maintenance {
   public HistoryHash hash(String endpoint, long revision) {
     if (revision < 0) {
       throw HoldfastException.invalidArgument(
-          "a revision is at least 1, or 0 for the latest, but is " + revision);
+          "the revision must be at least 1, or 0 for the latest, but is " + revision);
     }
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     HashKVResponse found =
@@ -170,7 +170,7 @@ final class StoreMaintenance implements Maintenance {
           case CORRUPT -> AlarmType.CORRUPT;
           case OTHER ->
               throw HoldfastException.invalidArgument(
-                  "this driver does not know the alarm: take it back with a newer one");
+                  "unknown alarm type; disarm it with a newer driver");
         };
     calls.change(
         "maintenance.disarm",

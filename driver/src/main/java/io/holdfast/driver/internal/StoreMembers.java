@@ -103,8 +103,7 @@ final class StoreMembers implements Members {
       }
       throw new HoldfastException(
           ErrorState.WRONG_STATE,
-          Failure.UNHEALTHY.text()
-              + ": a member is not connected, or has not been for 5 seconds; nothing was changed",
+          Failure.UNHEALTHY.text() + ": a member is disconnected, or has been connected for less than 5 seconds;" + " nothing was changed",
           refused.status(),
           refused.endpoints(),
           0,
@@ -117,7 +116,7 @@ final class StoreMembers implements Members {
   private static List<String> checked(List<String> urls) {
     if (urls.isEmpty()) {
       throw HoldfastException.invalidArgument(
-          "a member needs a URL where the others reach it, such as http://10.0.0.4:2380");
+          "a member needs a peer URL, such as http://10.0.0.4:2380");
     }
     return urls;
   }

@@ -146,7 +146,7 @@ final class StoreRoles implements Roles {
       case UNRECOGNIZED ->
           throw new HoldfastException(
               ErrorState.PROTOCOL_VIOLATION,
-              "the store has a kind of permission that is not known");
+              "the server returned an unknown permission type");
     };
   }
 }

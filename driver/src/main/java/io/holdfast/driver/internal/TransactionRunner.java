@@ -42,9 +42,7 @@ final class TransactionRunner {
     }
     throw new HoldfastException(
         ErrorState.TRANSACTION_CONFLICT,
-        "what the transaction read was changed by others in each of "
-            + settings.transactionAttempts()
-            + " attempts; nothing was written");
+        "the transaction conflicted with concurrent writes in each of " + settings.transactionAttempts() + " attempts; nothing was written");
   }
 
   /** The revision that was read at is compacted, or another store took the place: read again. */
@@ -58,7 +56,7 @@ final class TransactionRunner {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new HoldfastException(
-          ErrorState.TIMED_OUT, "the thread was interrupted between two attempts; nothing written");
+          ErrorState.TIMED_OUT, "interrupted between attempts; nothing was written");
     }
   }
 }

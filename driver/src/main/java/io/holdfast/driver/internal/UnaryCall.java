@@ -126,7 +126,7 @@ final class UnaryCall<Q, A> {
     } else if (choice.waitNanos() > 0) {
       later(choice.waitNanos());
     } else if (caller.endpoints().isExcluded(choice.endpoint())) {
-      tried.put(choice.endpoint().name(), "it leads, and targetServerType=follower excludes it");
+      tried.put(choice.endpoint().name(), "it is the leader, which targetServerType=follower excludes");
       later(pauseNanos());
     } else if (withToken) {
       signIn(choice.endpoint());
@@ -145,9 +145,7 @@ final class UnaryCall<Q, A> {
                   result.completeExceptionally(
                       new HoldfastException(
                           ErrorState.TIMED_OUT,
-                          "signing in takes longer than the request may: "
-                              + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                              + " ms")),
+                          "authentication did not finish within the request timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms")),
               deadlineNanos - System.nanoTime() + SIGN_IN_GRACE_NANOS);
       token.whenComplete((done, failure) -> patience.cancel(false));
     }
@@ -338,7 +336,7 @@ final class UnaryCall<Q, A> {
 
     private void leaveUnconnected() {
       if (connecting.compareAndSet(true, false) && !result.isDone()) {
-        abandonedBecause = "no connection in time";
+        abandonedBecause = "connection timed out";
         failed(this, Status.CANCELLED.withDescription(abandonedBecause));
       }
     }
@@ -386,7 +384,7 @@ final class UnaryCall<Q, A> {
       if (kind == Caller.Kind.REPEATABLE
           && caller.endpoints().size() > 1
           && attemptNanos < remainingNanos) {
-        watchdog = schedule(() -> abandon("no answer in time"), attemptNanos);
+        watchdog = schedule(() -> abandon("timed out"), attemptNanos);
       }
     }
 
@@ -432,7 +430,7 @@ final class UnaryCall<Q, A> {
         result.complete(answer, endpoint.name());
       } else if (status.isOk()) {
         failed(
-            this, Status.INTERNAL.withDescription("the server ended the call without an answer"));
+            this, Status.INTERNAL.withDescription("the server ended the call without a response"));
       } else {
         failed(this, status);
       }

@@ -153,7 +153,7 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
       return Optional.of(watch.read(message));
     } catch (IOException cause) {
       // Ends this stream, so that the watch goes on with another one.
-      call.cancel("a message of the watch cannot be read", cause);
+      call.cancel("cannot decode a watch response", cause);
       return Optional.empty();
     }
   }

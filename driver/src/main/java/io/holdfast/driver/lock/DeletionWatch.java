@@ -56,6 +56,6 @@ final class DeletionWatch implements WatchListener {
         cause.orElseGet(
             () ->
                 new HoldfastException(
-                    ErrorState.CONNECTION_CLOSED, "the connection was closed by its owner")));
+                    ErrorState.CONNECTION_CLOSED, "the connection is closed")));
   }
 }

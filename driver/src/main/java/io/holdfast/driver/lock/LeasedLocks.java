@@ -24,7 +24,7 @@ final class LeasedLocks implements Locks {
   LeasedLocks(Connection connection, Duration ttl) {
     if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
       throw HoldfastException.invalidArgument(
-          "the time to live of a lock is from 1 second to 1 day, not " + ttl);
+          "the lock TTL must be between 1 second and 1 day, but is " + ttl);
     }
     this.connection = connection;
     this.ttl = ttl;
@@ -76,7 +76,7 @@ final class LeasedLocks implements Locks {
 
   private static HoldfastException locksClosed() {
     return new HoldfastException(
-        ErrorState.CONNECTION_CLOSED, "the locks were closed by their owner");
+        ErrorState.CONNECTION_CLOSED, "this Locks instance is closed");
   }
 
   @Override

@@ -91,7 +91,7 @@ record Line(String title, String keys, List<String> rivals, Optional<Seats> seat
   static Line semaphore(String name, int permits) {
     if (permits < 1) {
       throw HoldfastException.invalidArgument(
-          "a semaphore has at least 1 permit, not " + permits + ": \"" + name + "\"");
+          "the semaphore \"" + name + "\" needs at least 1 permit, but has " + permits);
     }
     Seats seats = new Seats(checked(name) + "/semaphore/", permits);
     String keys = seats.base() + permits + "/waiting/";
@@ -143,13 +143,7 @@ record Line(String title, String keys, List<String> rivals, Optional<Seats> seat
     String rest = key.substring(wanted.base().length());
     return new HoldfastException(
         ErrorState.WRONG_STATE,
-        title
-            + " is in use with "
-            + rest.substring(0, Math.max(0, rest.indexOf('/')))
-            + " permits, not "
-            + wanted.permits()
-            + ": all who use it have to name the same number, which can change while nobody holds"
-            + " or awaits it");
+        title + " is in use with " + rest.substring(0, Math.max(0, rest.indexOf('/'))) + " permits, not " + wanted.permits() + ": all clients must use the same number, which can change only while it has no" + " holders or waiters");
   }
 
   /**

@@ -63,7 +63,7 @@ abstract class LineAcquirable implements Acquirable {
       Thread.currentThread().interrupt();
       throw new HoldfastException(
           ErrorState.TIMED_OUT,
-          "the thread was interrupted while it tried to acquire the " + line.title());
+          "interrupted while acquiring the " + line.title());
     }
   }
 

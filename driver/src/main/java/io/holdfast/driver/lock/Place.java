@@ -236,7 +236,7 @@ final class Place {
 
   private HoldfastException lost() {
     return new HoldfastException(
-        ErrorState.LEASE_LOST, "the place in the line for the " + line.title() + " was lost");
+        ErrorState.LEASE_LOST, "the position in the wait queue of the " + line.title() + " was lost");
   }
 
   /**
@@ -264,7 +264,7 @@ final class Place {
     if (failure != null && key != null) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the {0} could not be given up at once; it is free in {1} s at the latest: {2}",
+          "cannot release the {0} now; it expires within {1} s: {2}",
           line.title(),
           lease.ttl().toSeconds(),
           Failures.known(failure).getMessage());

@@ -81,7 +81,7 @@ final class ThreadLock implements Lock {
   /** There are none: a thread of another process cannot be woken. */
   @Override
   public Condition newCondition() {
-    throw new UnsupportedOperationException("a lock in a store has no conditions");
+    throw new UnsupportedOperationException("distributed locks do not support conditions");
   }
 
   /** Whether this thread holds the lock already, and now once more. */
@@ -105,11 +105,7 @@ final class ThreadLock implements Lock {
           && lock.line().rivals().contains(owner.line().keys())) {
         throw new HoldfastException(
             ErrorState.WRONG_STATE,
-            "this thread would wait for itself to get the "
-                + lock.line().title()
-                + ": it has to unlock the "
-                + owner.line().title()
-                + " first");
+            "acquiring the " + lock.line().title() + " would deadlock this thread; unlock the " + owner.line().title() + " first");
       }
     }
   }

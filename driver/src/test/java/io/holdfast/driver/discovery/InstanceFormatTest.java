@@ -92,9 +92,9 @@ class InstanceFormatTest {
     assertRefused("{\"id\":\"a1\",\"address\":\"h\",\"port\":70000}", "port");
     assertRefused("{\"id\":\"a1\",\"address\":\"h\",\"port\":8e1}", "port");
     assertRefused("{\"id\":\"a1\",\"address\":\"\",\"port\":80}", "address");
-    assertRefused("{\"id\":\"b2\",\"address\":\"h\",\"port\":80}", "another key");
-    assertRefused("{\"id\":\"a1\",\"id\":\"a1\"}", "twice");
-    assertRefused("{\"id\":\"a1\",}", "name in quotation marks");
+    assertRefused("{\"id\":\"b2\",\"address\":\"h\",\"port\":80}", "does not match its key");
+    assertRefused("{\"id\":\"a1\",\"id\":\"a1\"}", "duplicate field");
+    assertRefused("{\"id\":\"a1\",}", "a quoted name");
     assertRefused("{\"id\":\"a1\"} x", "the end");
     assertRefused("{\"id\":\"a1", "closing quotation mark");
     assertRefused("{\"id\":\"a\n1\"}", "closing quotation mark");

@@ -101,7 +101,7 @@ class CredentialsTest {
           };
       assertRefused(connection, "TestCredentials failed");
       TestCredentials.source = () -> null;
-      assertRefused(connection, "gave no password");
+      assertRefused(connection, "returned no password");
       TestCredentials.source = () -> "first";
       assertTrue(connection.get("a").isEmpty());
     }
@@ -131,7 +131,7 @@ class CredentialsTest {
         };
     Connection connection = connect(PROVIDER + "&requestTimeout=300ms");
     HoldfastException late = assertThrows(HoldfastException.class, () -> connection.get("a"));
-    assertTrue(late.getMessage().matches(".*(in time|takes longer).*"), late.getMessage());
+    assertTrue(late.getMessage().matches(".*(timed out|did not finish).*"), late.getMessage());
     assertTrue(interrupted.tryAcquire(30, TimeUnit.SECONDS), "the first thread still waits");
     connection.async().get("a");
     assertTrue(asked.tryAcquire(2, 30, TimeUnit.SECONDS), "nobody is asked again");

@@ -109,7 +109,7 @@ class SrvUrlTest {
       HoldfastException failed = assertThrows(HoldfastException.class, () -> connection.get("a"));
       assertEquals("08001", failed.state());
       assertTrue(failed.getMessage().contains(PLAIN + ": "), failed.getMessage());
-      assertTrue(failed.getMessage().contains("does not know"), failed.getMessage());
+      assertTrue(failed.getMessage().contains("not found in DNS"), failed.getMessage());
       assertTrue(names.questions.get() < 10, "asked " + names.questions);
     }
   }
@@ -121,7 +121,7 @@ class SrvUrlTest {
     names.records.put(SECURE, List.of("0 0 2379 forged.example", "0 0 2379 m1.EXAMPLE.com"));
     IOException refused =
         assertThrows(IOException.class, () -> names.lookup().find(SECURE, settings.provenDomain()));
-    assertTrue(refused.getMessage().contains("outside of example.com"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("outside the domain example.com"), refused.getMessage());
     names.records.put(SECURE, List.of("3 7 2379 m1.EXAMPLE.com"));
     assertEquals(
         List.of(new SrvRecord(new HostAndPort("m1.EXAMPLE.com", 2379), 3, 7)),
@@ -133,6 +133,6 @@ class SrvUrlTest {
   void wantsOneDomain(String domain) {
     InvalidUrlException refused =
         assertThrows(InvalidUrlException.class, () -> settings("etcd+srv://" + domain));
-    assertTrue(refused.getMessage().contains("is not a domain"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("invalid domain"), refused.getMessage());
   }
 }

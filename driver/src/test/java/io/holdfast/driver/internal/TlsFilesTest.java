@@ -126,9 +126,9 @@ class TlsFilesTest {
       delimiter = '|',
       textBlock =
           """
-          expired   | rootcert=authority.pem  | CN=expired has expired on 20
-          elsewhere | rootcert=elsewhere.pem | is not for 127.0.0.1 but for m1.example, m2.example
-          server    | rootcert=client.pem    | CN=server is signed by CN=server, which is not among
+          expired   | rootcert=authority.pem  | CN=expired expired on 20
+          elsewhere | rootcert=elsewhere.pem | is not valid for 127.0.0.1; it is issued for m1.example, m2.example
+          server    | rootcert=client.pem    | CN=server is signed by CN=server, which is not a trusted CA
           """)
   void saysWhatIsWrongWithTheServers(String server, String files, String words) throws Exception {
     try (FakeMember told =
@@ -147,10 +147,10 @@ class TlsFilesTest {
       delimiter = '|',
       textBlock =
           """
-          wr0ng    | cert=client.p12                 | another password than keyPassword
-          wr0ng    | cert=client.jks                 | another password than keyPassword
+          wr0ng    | cert=client.p12                 | keyPassword is incorrect
+          wr0ng    | cert=client.jks                 | keyPassword is incorrect
           ''       | cert=client.p12                 | without keyPassword
-          changeit | cert=client.pem&key=server.p12  | is not that of the certificate
+          changeit | cert=client.pem&key=server.p12  | does not match the certificate
           changeit | cert=client.pem                 | is missing
           changeit | keyPasswordFile=server.pem      | one of them
           ''       | rootcert=server.p12             | without keyPassword

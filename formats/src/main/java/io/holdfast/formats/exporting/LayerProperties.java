@@ -119,9 +119,7 @@ final class LayerProperties {
     layers.forEach((profile, keys) -> keys.forEach(key -> conditions(key, Optional.of(profile))));
     if (profiles.size() > PROFILES_MAX || !profiles.stream().allMatch(ProfileExpression::isName)) {
       throw Export.unfit(
-          "there are more than "
-              + PROFILES_MAX
-              + " profiles, or one whose name has a dot or blank");
+          "there are more than " + PROFILES_MAX + " profiles, or a profile name contains a dot or a space");
     }
   }
 

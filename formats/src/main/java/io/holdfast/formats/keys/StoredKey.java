@@ -120,12 +120,12 @@ public final class StoredKey {
       return stored.value().length() == 0
           ? Reading.of(List.of())
           : Reading.rejected(
-              List.of(), "it ends with a slash, as folders do; put its value without that");
+              List.of(), "it ends with a slash, which marks a folder; store the value under a key without it");
     }
     Optional<String> value = text();
     if (value.isEmpty()) {
       return Reading.rejected(
-          former.get(), "its value is not text in UTF-8; put it again in that encoding");
+          former.get(), "its value is not valid UTF-8; store it again as UTF-8");
     }
     Claims claims = new Claims(profiles.names());
     Rank rank = Rank.ofKey(layer);

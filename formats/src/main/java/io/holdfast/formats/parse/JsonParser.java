@@ -48,7 +48,7 @@ public final class JsonParser {
     try {
       Tree document = parser.tree(0);
       if (parser.json.peek() != JsonToken.END_DOCUMENT) {
-        throw new IOException("text follows the document");
+        throw new IOException("unexpected text after the document");
       }
       parser.duplicates.forEach(position -> Duplicates.report(position, asWritten, warnings));
       return List.of(document);

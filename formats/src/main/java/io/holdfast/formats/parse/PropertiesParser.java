@@ -73,7 +73,7 @@ public final class PropertiesParser {
     for (String name : one.stringPropertyNames()) {
       String value = one.getProperty(name);
       if (value.endsWith(" ") || value.endsWith("\t")) {
-        warnings.add(position, "trailing blanks are part of the value in a properties file");
+        warnings.add(position, "trailing whitespace is part of the value in a properties file");
       }
       if (entries.put(name, new Entry(name, Octets.utf8(value), position)) != null) {
         Duplicates.report(position, false, warnings);

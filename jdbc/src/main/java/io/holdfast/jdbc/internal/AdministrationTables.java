@@ -38,11 +38,11 @@ final class AdministrationTables {
   private static StoreTable members(Database database, StoreSession store) {
     List<Column> columns =
         List.of(
-            KeyTable.column("ID", TEXT, "The member's id, in hexadecimal"),
-            KeyTable.column("NAME", TEXT, "Its name; empty until it has started"),
-            KeyTable.column("PEER_URLS", TEXT, "Where the other members reach it"),
-            KeyTable.column("CLIENT_URLS", TEXT, "Where clients reach it"),
-            KeyTable.column("LEARNER", TypeInfo.TYPE_BOOLEAN, "Whether it has no vote"));
+            KeyTable.column("ID", TEXT, "Member ID, in hexadecimal"),
+            KeyTable.column("NAME", TEXT, "Member name; empty until the member has started"),
+            KeyTable.column("PEER_URLS", TEXT, "Peer URLs"),
+            KeyTable.column("CLIENT_URLS", TEXT, "Client URLs"),
+            KeyTable.column("LEARNER", TypeInfo.TYPE_BOOLEAN, "Whether the member is a learner (non-voting)"));
     return new ListTable(
         database,
         store,
@@ -68,14 +68,14 @@ final class AdministrationTables {
   private static StoreTable leases(Database database, StoreSession store) {
     List<Column> columns =
         List.of(
-            KeyTable.column("ID", TypeInfo.TYPE_BIGINT, "The lease's id, as in KV.LEASE"),
-            KeyTable.column("TTL", TypeInfo.TYPE_BIGINT, "The seconds it was granted for"),
-            KeyTable.column("REMAINING", TypeInfo.TYPE_BIGINT, "The seconds until it ends"));
+            KeyTable.column("ID", TypeInfo.TYPE_BIGINT, "Lease ID, as in KV.LEASE"),
+            KeyTable.column("TTL", TypeInfo.TYPE_BIGINT, "Granted TTL, in seconds"),
+            KeyTable.column("REMAINING", TypeInfo.TYPE_BIGINT, "Remaining TTL, in seconds"));
     return new ListTable(
         database,
         store,
         "LEASES",
-        "The leases that have not ended",
+        "Active leases",
         columns,
         AdministrationTables::leaseRows);
   }
@@ -107,7 +107,7 @@ final class AdministrationTables {
         database,
         store,
         "USERS",
-        "Who may sign in, with one row for each role",
+        "Users, with one row per role",
         columns,
         connection -> {
           Administration administration = Administration.of(connection);
@@ -130,13 +130,13 @@ final class AdministrationTables {
         List.of(
             KeyTable.column("NAME", TEXT, "The role's name"),
             KeyTable.column("PERMISSION", TEXT, "READ, WRITE or READ_WRITE; null if none"),
-            KeyTable.column("KEY_FROM", TEXT, "The first key that it applies to"),
-            KeyTable.column("KEY_BEFORE", TEXT, "The first key after those; null if to the last"));
+            KeyTable.column("KEY_FROM", TEXT, "Start of the key range (inclusive)"),
+            KeyTable.column("KEY_BEFORE", TEXT, "End of the key range (exclusive); null if unbounded"));
     return new ListTable(
         database,
         store,
         "ROLES",
-        "What roles allow, with one row for each permission",
+        "Roles, with one row per permission",
         columns,
         connection -> {
           Administration administration = Administration.of(connection);

@@ -57,7 +57,7 @@ public final class ConnectionCalls extends Facade.Own {
   void before(Method method) throws SQLException {
     store.checkOpen(method);
     if (method.getName().equals("prepareCall")) {
-      throw SqlFailures.notSupported("there are no procedures; use prepareStatement");
+      throw SqlFailures.notSupported("stored procedures are not supported; use prepareStatement");
     }
   }
 
@@ -143,7 +143,7 @@ public final class ConnectionCalls extends Facade.Own {
 
   public void setTransactionIsolation(int level) throws SQLException {
     if (!MetaDataCalls.supports(level)) {
-      throw SqlFailures.notSupported("there is no transaction isolation " + level);
+      throw SqlFailures.notSupported("invalid transaction isolation level: " + level);
     }
     isolation = level;
     newTransaction();

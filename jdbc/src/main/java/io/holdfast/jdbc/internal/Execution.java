@@ -99,13 +99,13 @@ final class Execution {
     } catch (TimeoutException late) {
       throw SqlFailures.through(
           new SQLTimeoutException(
-              "the store did not answer within the " + limitNanos / 1_000_000 + " ms that were set",
+              "the store did not respond within the timeout of " + limitNanos / 1_000_000 + " ms",
               ErrorState.TIMED_OUT.code(),
               late));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new HoldfastException(
-          ErrorState.TIMED_OUT, "the thread was interrupted while it waited for the store");
+          ErrorState.TIMED_OUT, "interrupted while waiting for the store");
     } finally {
       end();
     }

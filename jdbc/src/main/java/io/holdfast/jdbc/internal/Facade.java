@@ -93,7 +93,7 @@ final class Facade implements InvocationHandler {
       return view.isPresent();
     }
     return view.orElseThrow(
-        () -> SqlFailures.notSupported("this cannot be used as a " + type.getName()));
+        () -> SqlFailures.notSupported("cannot unwrap to " + type.getName()));
   }
 
   private Optional<Method> find(Key key) {

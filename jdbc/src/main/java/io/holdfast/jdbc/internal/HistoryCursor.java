@@ -75,7 +75,7 @@ final class HistoryCursor implements Cursor {
       if (refused.errorState() != ErrorState.COMPACTED) {
         throw SqlFailures.through(SqlFailures.of(refused));
       }
-      execution.warn("what this key held before revision " + (revision + 1) + " is compacted away");
+      execution.warn("the history of this key before revision " + (revision + 1) + " has been compacted");
       revision = 0;
       return false;
     }

@@ -30,7 +30,7 @@ final class HistoryTable extends StoreTable {
   HistoryTable(Database database, StoreSession store) {
     super(describe(database, "KV_HISTORY", columns()));
     this.store = store;
-    setComment("What a key held before, newest first; needs a condition: WHERE key = '...'");
+    setComment("History of one key, newest first; requires WHERE key = '...'");
     add(new NoKey(this));
     add(new HistoryIndex(this, KeyRow.KEY));
     add(new HistoryIndex(this, KeyRow.KEY_BYTES));
@@ -38,21 +38,21 @@ final class HistoryTable extends StoreTable {
   }
 
   private static List<Column> columns() {
-    Column keyBytes = KeyTable.column("KEY_BYTES", TypeInfo.TYPE_VARBINARY, "The key as it is");
+    Column keyBytes = KeyTable.column("KEY_BYTES", TypeInfo.TYPE_VARBINARY, "The key as bytes");
     keyBytes.setNullable(false);
     Column modRevision =
-        KeyTable.column("MOD_REVISION", TypeInfo.TYPE_BIGINT, "When it was written or deleted");
+        KeyTable.column("MOD_REVISION", TypeInfo.TYPE_BIGINT, "Revision of the write or deletion");
     modRevision.setNullable(false);
     return List.of(
         KeyTable.column("KEY", TypeInfo.TYPE_VARCHAR, "The key as text; null if it is not UTF-8"),
         KeyTable.column("VALUE", TypeInfo.TYPE_VARCHAR, "The value as text, or null"),
-        KeyTable.column("CREATE_REVISION", TypeInfo.TYPE_BIGINT, "When the key was created"),
+        KeyTable.column("CREATE_REVISION", TypeInfo.TYPE_BIGINT, "Revision at which the key was created"),
         modRevision,
-        KeyTable.column("VERSION", TypeInfo.TYPE_BIGINT, "How often it had been written"),
-        KeyTable.column("LEASE", TypeInfo.TYPE_BIGINT, "The lease it had; null if none"),
+        KeyTable.column("VERSION", TypeInfo.TYPE_BIGINT, "Number of writes since the key was created"),
+        KeyTable.column("LEASE", TypeInfo.TYPE_BIGINT, "Attached lease; null if none"),
         keyBytes,
-        KeyTable.column("VALUE_BYTES", TypeInfo.TYPE_VARBINARY, "The value as it was"),
-        KeyTable.column("DELETED", TypeInfo.TYPE_BOOLEAN, "Whether the key was deleted here"));
+        KeyTable.column("VALUE_BYTES", TypeInfo.TYPE_VARBINARY, "The value as bytes"),
+        KeyTable.column("DELETED", TypeInfo.TYPE_BOOLEAN, "Whether this revision deleted the key"));
   }
 
   private static DbException keyNeeded() {

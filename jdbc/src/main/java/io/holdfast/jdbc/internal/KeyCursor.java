@@ -85,7 +85,7 @@ final class KeyCursor implements Cursor {
       if (!KeyPages.isBecauseOf(refused, ErrorState.PERMISSION_DENIED)) {
         throw refused;
       }
-      execution.warn("the key " + last + " is left out: the user may not read it");
+      execution.warn("the key " + last + " is skipped: the user has no permission to read it");
     }
     if (descending && !apart.isEmpty()) {
       List<KeyValue> together = new ArrayList<>(apart);

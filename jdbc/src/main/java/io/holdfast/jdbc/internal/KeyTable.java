@@ -28,17 +28,17 @@ final class KeyTable extends StoreTable {
   }
 
   private static List<Column> columns() {
-    Column keyBytes = column("KEY_BYTES", TypeInfo.TYPE_VARBINARY, "The key as it is");
+    Column keyBytes = column("KEY_BYTES", TypeInfo.TYPE_VARBINARY, "The key as bytes");
     keyBytes.setNullable(false);
     return List.of(
         column("KEY", TypeInfo.TYPE_VARCHAR, "The key as text; null if it is not UTF-8"),
         column("VALUE", TypeInfo.TYPE_VARCHAR, "The value as text; null if it is not UTF-8"),
-        column("CREATE_REVISION", TypeInfo.TYPE_BIGINT, "When the key was created"),
-        column("MOD_REVISION", TypeInfo.TYPE_BIGINT, "When the key was last changed"),
-        column("VERSION", TypeInfo.TYPE_BIGINT, "How often it was written since its creation"),
-        column("LEASE", TypeInfo.TYPE_BIGINT, "The lease it ends with; null if it has none"),
+        column("CREATE_REVISION", TypeInfo.TYPE_BIGINT, "Revision at which the key was created"),
+        column("MOD_REVISION", TypeInfo.TYPE_BIGINT, "Revision of the last modification"),
+        column("VERSION", TypeInfo.TYPE_BIGINT, "Number of writes since the key was created"),
+        column("LEASE", TypeInfo.TYPE_BIGINT, "Attached lease; null if none"),
         keyBytes,
-        column("VALUE_BYTES", TypeInfo.TYPE_VARBINARY, "The value as it is"));
+        column("VALUE_BYTES", TypeInfo.TYPE_VARBINARY, "The value as bytes"));
   }
 
   static Column column(String name, TypeInfo type, String comment) {

@@ -10,11 +10,11 @@ public final class NoJavaObjects implements JavaObjectSerializer {
 
   @Override
   public byte[] serialize(Object object) throws SQLException {
-    throw SqlFailures.notSupported("Java objects cannot be values here");
+    throw SqlFailures.notSupported("serialized Java objects are not supported");
   }
 
   @Override
   public Object deserialize(byte[] bytes) throws SQLException {
-    throw SqlFailures.notSupported("Java objects cannot be values here");
+    throw SqlFailures.notSupported("serialized Java objects are not supported");
   }
 }

@@ -47,7 +47,7 @@ public final class SqlFailures {
   /** What every attempt to change something gets. */
   static SQLException readOnly() {
     return new SQLNonTransientException(
-        "read-only: queries are possible here, one at a time; write with the Java driver",
+        "read-only: only single queries are supported; use the Java driver to write",
         READ_ONLY);
   }
 
@@ -71,7 +71,7 @@ public final class SqlFailures {
       case ErrorCode.NOT_ENOUGH_RIGHTS_FOR_1 -> readOnly();
       case ErrorCode.ADMIN_RIGHTS_REQUIRED ->
           new SQLNonTransientException(
-              "only the store's tables can be reached from here", NOT_PERMITTED);
+              "only the store's tables are accessible", NOT_PERMITTED);
       default -> failure;
     };
   }

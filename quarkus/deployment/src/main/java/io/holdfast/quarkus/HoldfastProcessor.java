@@ -28,7 +28,7 @@ final class HoldfastProcessor {
       services.produce(
           DevServicesResultBuildItem.<DevStore>owned()
               .feature(FEATURE)
-              .description("a store for the configuration")
+              .description("Holdfast configuration store")
               .serviceConfig(FEATURE)
               .startable(DevStore::new)
               .configProvider(Map.of(URL, DevStore::getConnectionInfo))

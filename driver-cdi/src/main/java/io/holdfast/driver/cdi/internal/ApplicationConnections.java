@@ -44,7 +44,7 @@ public class ApplicationConnections {
               for (String unknown : settings.unknown()) {
                 LOG.log(
                     System.Logger.Level.WARNING,
-                    "the property " + unknown + " has no effect: the driver has none of that name");
+                    "unknown driver property " + unknown + " is ignored");
               }
               try {
                 settings.connect().close();

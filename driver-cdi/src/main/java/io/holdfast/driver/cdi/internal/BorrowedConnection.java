@@ -56,7 +56,7 @@ final class BorrowedConnection implements InvocationHandler {
     }
     if (returned.get()) {
       throw new HoldfastException(
-          ErrorState.CONNECTION_CLOSED, "the connection was closed by its owner");
+          ErrorState.CONNECTION_CLOSED, "the connection is closed");
     }
     try {
       return method.invoke(connection, arguments);

@@ -67,7 +67,7 @@ public class ConnectionHealth implements HealthCheck {
       answer.get(nanos, TimeUnit.NANOSECONDS);
       return "";
     } catch (TimeoutException late) {
-      return "no answer within " + PATIENCE_MILLIS + " ms";
+      return "no response within " + PATIENCE_MILLIS + " ms";
     } catch (ExecutionException failed) {
       return failed.getCause() instanceof HoldfastException known
               && known.errorState() == ErrorState.PERMISSION_DENIED

@@ -90,8 +90,7 @@ final class TlsSocketFactory extends SSLSocketFactory {
         complaint = reason;
         LOG.log(
             System.Logger.Level.WARNING,
-            "a renewed certificate or key cannot be used, the one of before stays in force: "
-                + reason);
+            "cannot load the renewed certificate or key; keeping the previous one: " + reason);
       }
     }
     return factory;
@@ -119,7 +118,7 @@ final class TlsSocketFactory extends SSLSocketFactory {
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     // Without a store they are those of the Java runtime.
     trust.init(authorities);
-    String source = rootcert == null ? "the Java runtime" : rootcert.toString();
+    String source = rootcert == null ? "the JVM trust store" : rootcert.toString();
     return Stream.of(trust.getTrustManagers())
         .map(
             manager ->
@@ -140,14 +139,14 @@ final class TlsSocketFactory extends SSLSocketFactory {
     List<Certificate> chain = (cert == null ? key : cert).chain(files.password);
     PrivateKey privateKey = key.privateKey(files.password);
     if (!PemFile.belongTogether(privateKey, chain.get(0).getPublicKey())) {
-      throw new IOException("the key in " + key + " is not that of the certificate in " + cert);
+      throw new IOException("the private key in " + key + " does not match the certificate in " + cert);
     }
     Certificates.expiry(chain)
         .ifPresent(
             reason ->
                 LOG.log(
                     System.Logger.Level.WARNING,
-                    "servers will refuse this client: " + reason + " (" + key + ")"));
+                    "servers will reject the client certificate: " + reason + " (" + key + ")"));
     KeyStore own = emptyStore();
     own.setKeyEntry("client", privateKey, NO_PASSWORD, chain.toArray(new Certificate[0]));
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -33,8 +33,8 @@ public final class Certificates {
               "the certificate of "
                   + shown(certificate.getSubjectX500Principal())
                   + (now.isAfter(until)
-                      ? " has expired on " + until + "; it has to be renewed"
-                      : " is valid only from " + from + "; is the clock right? Here it is " + now));
+                      ? " expired on " + until + "; renew it"
+                      : " is not valid before " + from + "; check the system clock, which shows " + now));
         }
       }
     }
@@ -53,7 +53,7 @@ public final class Certificates {
     }
     throw new UncheckedIOException(
         new SSLPeerUnverifiedException(
-            "the server's certificate is not for " + host + " but for " + names(session)));
+            "the server's certificate is not valid for " + host + "; it is issued for " + names(session)));
   }
 
   private static String names(SSLSession session) {
@@ -61,14 +61,14 @@ public final class Certificates {
       X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();
       return names == null
-          ? shown(certificate.getSubjectX500Principal()) + ", without any name of a host"
+          ? shown(certificate.getSubjectX500Principal()) + ", without subject alternative names"
           : printable(
               names.stream()
                   .limit(NAMES_MAX)
                   .map(name -> String.valueOf(name.get(1)))
                   .collect(Collectors.joining(", ")));
     } catch (SSLPeerUnverifiedException | CertificateParsingException unreadable) {
-      return "nobody that can be read: " + unreadable.getMessage();
+      return "names that cannot be read: " + unreadable.getMessage();
     }
   }
 

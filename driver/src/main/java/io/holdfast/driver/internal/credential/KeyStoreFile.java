@@ -77,7 +77,7 @@ public record KeyStoreFile(Path path, ByteBuffer content) implements Certificate
   }
 
   private IOException noCertificate(String password) {
-    return new IOException("the key store " + path + " holds no certificate" + advice(password));
+    return new IOException("the key store " + path + " contains no certificate" + advice(password));
   }
 
   @Override
@@ -87,7 +87,7 @@ public record KeyStoreFile(Path path, ByteBuffer content) implements Certificate
       return (PrivateKey) store.getKey(keyAlias(store, password), password.toCharArray());
     } catch (UnrecoverableKeyException wrong) {
       throw new IOException(
-          "the key in " + path + " has another password than its store; give it the same one",
+          "the key in " + path + " and its key store have different passwords; use the same for both",
           wrong);
     }
   }
@@ -99,7 +99,7 @@ public record KeyStoreFile(Path path, ByteBuffer content) implements Certificate
         return alias;
       }
     }
-    throw new IOException("the key store " + path + " holds no key" + advice(password));
+    throw new IOException("the key store " + path + " contains no private key" + advice(password));
   }
 
   /** Without a password some stores can be read in part. */
@@ -119,7 +119,7 @@ public record KeyStoreFile(Path path, ByteBuffer content) implements Certificate
       throw new IOException(
           "the key store "
               + path
-              + (wrong ? " has another password than keyPassword" : " is damaged"),
+              + (wrong ? " cannot be opened: keyPassword is incorrect" : " is corrupt"),
           unreadable);
     }
     return store;

@@ -88,12 +88,12 @@ public record PemFile(Path path, String text) implements CertificateFile {
           found.add(factory.generateCertificate(new ByteArrayInputStream(block.content())));
         } catch (CertificateException damaged) {
           throw new IOException(
-              "certificate " + (found.size() + 1) + " in " + path + " is damaged", damaged);
+              "certificate " + (found.size() + 1) + " in " + path + " is malformed", damaged);
         }
       }
     }
     if (found.isEmpty()) {
-      throw new IOException(path + " holds no certificate in PEM form");
+      throw new IOException(path + " contains no PEM certificate");
     }
     return found;
   }
@@ -108,11 +108,7 @@ public record PemFile(Path path, String text) implements CertificateFile {
   public PrivateKey privateKey(String password) throws GeneralSecurityException, IOException {
     if (text.contains("Proc-Type: 4,ENCRYPTED")) {
       throw new IOException(
-          "the key in "
-              + path
-              + " is encrypted in an old, weak way; write it anew with `openssl pkcs8 -topk8 -in "
-              + path
-              + "`");
+          "the key in " + path + " uses weak legacy encryption; convert it with `openssl pkcs8 -topk8 -in " + path + "`");
     }
     for (Block block : blocks()) {
       byte[] content = block.content();
@@ -134,25 +130,20 @@ public record PemFile(Path path, String text) implements CertificateFile {
         }
       }
     }
-    throw new IOException(path + " holds no key in PEM form (PKCS #8, PKCS #1 or SEC 1)");
+    throw new IOException(path + " contains no PEM private key (PKCS #8, PKCS #1 or SEC 1)");
   }
 
   private byte[] decrypted(byte[] encrypted, String password) throws IOException {
     if (password.isEmpty()) {
-      throw new IOException("the key in " + path + " is encrypted; give keyPassword");
+      throw new IOException("the key in " + path + " is encrypted; set keyPassword");
     }
     try {
       return Pkcs8.decrypt(encrypted, password);
     } catch (BadPaddingException | InvalidKeyException wrong) {
-      throw new IOException("the key in " + path + " has another password than keyPassword", wrong);
+      throw new IOException("the key in " + path + " cannot be decrypted: keyPassword is incorrect", wrong);
     } catch (GeneralSecurityException | IOException unknown) {
       throw new IOException(
-          "the key in "
-              + path
-              + " is encrypted in a way that the Java runtime does not know; write it anew with"
-              + " `openssl pkcs8 -topk8 -v2 aes-256-cbc -in "
-              + path
-              + "`",
+          "the key in " + path + " uses an encryption algorithm that the JVM does not support; convert it with" + " `openssl pkcs8 -topk8 -v2 aes-256-cbc -in " + path + "`",
           unknown);
     }
   }
@@ -166,7 +157,7 @@ public record PemFile(Path path, String text) implements CertificateFile {
         // A key does not say what it is for; the next algorithm may understand it.
       }
     }
-    throw new IOException(path + " holds a key that is neither RSA, EC nor EdDSA");
+    throw new IOException(path + " contains a key that is neither RSA, EC nor EdDSA");
   }
 
   private List<Block> blocks() throws IOException {
@@ -176,7 +167,7 @@ public record PemFile(Path path, String text) implements CertificateFile {
       try {
         blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
       } catch (IllegalArgumentException cut) {
-        throw new IOException("the " + matcher.group(1) + " in " + path + " is damaged", cut);
+        throw new IOException("the " + matcher.group(1) + " in " + path + " is malformed", cut);
       }
     }
     return blocks;

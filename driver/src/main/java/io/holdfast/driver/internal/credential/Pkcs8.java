@@ -89,7 +89,7 @@ final class Pkcs8 {
         at = to;
       }
     } catch (ArrayIndexOutOfBoundsException cut) {
-      throw new IOException("an EC key is damaged", cut);
+      throw new IOException("malformed EC key", cut);
     }
     throw new IOException("an EC key does not name its curve; convert it with `openssl pkey`");
   }

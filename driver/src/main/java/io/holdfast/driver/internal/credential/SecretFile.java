@@ -23,7 +23,7 @@ public final class SecretFile {
     String text = new String(bytes, encoding(bytes));
     String secret = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+$", "");
     if (secret.isEmpty()) {
-      throw new IOException(path + " is empty: it should hold a password");
+      throw new IOException(path + " is empty; expected a password");
     }
     return secret;
   }

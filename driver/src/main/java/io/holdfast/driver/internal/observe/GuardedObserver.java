@@ -30,7 +30,7 @@ final class GuardedObserver implements Observer {
     if (told.compareAndSet(false, true)) {
       LOG.log(
           System.Logger.Level.WARNING,
-          library + " failed; it is told nothing more of what Holdfast's connections do",
+          library + " failed; Holdfast driver telemetry for it is disabled",
           broken);
     }
   }

@@ -22,7 +22,7 @@ final class MicrometerMetrics implements Observer {
       long nanos = System.nanoTime() - startNanos;
       active.stop();
       Timer.builder("holdfast.driver.requests")
-          .description("Requests with all their attempts")
+          .description("Request duration, including retries")
           .tag("method", name.toString())
           .tag("outcome", outcome.text())
           .register(Metrics.globalRegistry)
@@ -33,7 +33,7 @@ final class MicrometerMetrics implements Observer {
   @Override
   public void watchInterrupted(String endpoint, String reason) {
     Counter.builder("holdfast.driver.watch.interruptions")
-        .description("How often watches lost their connection")
+        .description("Number of watch disconnections")
         .tag("reason", reason)
         .register(Metrics.globalRegistry)
         .increment();
@@ -47,7 +47,7 @@ final class MicrometerMetrics implements Observer {
   @Override
   public void leaseLost(long id, String reason) {
     Counter.builder("holdfast.driver.leases.lost")
-        .description("Leases that ended although they were kept alive")
+        .description("Leases lost while being kept alive")
         .tag("reason", reason)
         .register(Metrics.globalRegistry)
         .increment();

@@ -62,14 +62,14 @@ final class RecordedEvents implements Observer {
   @Name("holdfast.driver.Request")
   @Label("Holdfast Request")
   @Category("Holdfast")
-  @Description("A request with all its attempts")
+  @Description("A request, including retries")
   @StackTrace(false)
   static final class RequestEvent extends Event {
     @Label("Method")
     String method;
 
     @Label("Endpoint")
-    @Description("The endpoint that answered or was asked last; empty if it is not known")
+    @Description("The endpoint that responded or was tried last; empty if unknown")
     String endpoint;
 
     @Label("Outcome")
@@ -107,7 +107,7 @@ final class RecordedEvents implements Observer {
   @StackTrace(false)
   static final class LeaseLostEvent extends Event {
     @Label("Lease")
-    @Description("The lease's id as etcdctl writes it")
+    @Description("The lease ID in hexadecimal")
     String lease;
 
     @Label("Reason")

@@ -41,7 +41,7 @@ public final class ConnectionUrl {
     }
     if (url.length() > URL_LENGTH_MAX) {
       throw new InvalidUrlException(
-          "a URL may have " + URL_LENGTH_MAX + " characters, not " + url.length(), null);
+          "the URL must not be longer than " + URL_LENGTH_MAX + " characters, but has " + url.length(), null);
     }
     Map<DriverProperty, String> values = new EnumMap<>(DriverProperty.class);
     for (String name : properties.stringPropertyNames()) {
@@ -81,7 +81,7 @@ public final class ConnectionUrl {
           if (!(value instanceof String)) {
             throw PropertyValues.unusable(
                 PropertyValues.named(String.valueOf(name)),
-                "must be given as text, with setProperty");
+                "must be a string; use setProperty");
           }
         });
   }
@@ -107,11 +107,7 @@ public final class ConnectionUrl {
     if (text.length() > DOMAIN_LENGTH_MAX
         || !text.matches("[A-Za-z0-9_-]+([.][A-Za-z0-9_-]+)*[.]?")) {
       throw new InvalidUrlException(
-          "`"
-              + text
-              + "` is not a domain; after "
-              + SRV_SCHEME
-              + " stands one domain without a port: its SRV records have the ports",
+          "invalid domain `" + text + "`: " + SRV_SCHEME + " takes one domain without a port; the SRV records provide the ports",
           null);
     }
     return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
@@ -155,7 +151,7 @@ public final class ConnectionUrl {
 
   private static InvalidUrlException secretInUrl(DriverProperty secret) {
     return PropertyValues.unusable(
-        secret, "must not stand in the URL, where it would be logged; give it in the Properties");
+        secret, "is not allowed in the URL, which may be logged; pass it in the Properties");
   }
 
   private static List<HostAndPort> readEndpoints(String text) {
@@ -169,7 +165,7 @@ public final class ConnectionUrl {
     }
     if (endpoints.size() > ENDPOINTS_MAX) {
       throw new InvalidUrlException(
-          "a URL may name " + ENDPOINTS_MAX + " endpoints, not " + endpoints.size(), null);
+          "the URL must not have more than " + ENDPOINTS_MAX + " endpoints, but has " + endpoints.size(), null);
     }
     return endpoints;
   }
@@ -219,10 +215,7 @@ public final class ConnectionUrl {
 
   private static InvalidUrlException badEndpoint(String endpoint) {
     return new InvalidUrlException(
-        "`"
-            + endpoint
-            + "` is not an endpoint; write host:port with a port from 1 to 65535, several"
-            + " separated by commas",
+        "invalid endpoint `" + endpoint + "`; expected host:port with a port from 1 to 65535, or several separated by commas",
         null);
   }
 
@@ -232,8 +225,7 @@ public final class ConnectionUrl {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
       throw new InvalidUrlException(
-          "the URL holds a % that is not followed by two hexadecimal digits; write %25 for a"
-              + " percent sign",
+          "the URL contains a % that is not followed by two hexadecimal digits; write %25" + " for a percent sign",
           null);
     }
   }

@@ -24,7 +24,7 @@ public final class MemberAddress {
     }
     if (text.isEmpty() || FOREIGN.matcher(text).find()) {
       throw HoldfastException.invalidArgument(
-          "an endpoint is host:port, or a member's client URL such as http://10.0.0.1:2379");
+          "an endpoint must be host:port, or a member's client URL such as http://10.0.0.1:2379");
     }
     return ConnectionUrl.parse(ConnectionUrl.SCHEME + text, new Properties()).endpoints().get(0);
   }
@@ -32,16 +32,13 @@ public final class MemberAddress {
   private static void checkScheme(String scheme, boolean tls) {
     if (!scheme.equals("http") && !scheme.equals("https")) {
       throw HoldfastException.invalidArgument(
-          "only endpoints with http:// or https:// can be reached, not with "
-              + scheme
-              + SCHEME_END);
+          "unsupported endpoint scheme " + scheme + SCHEME_END + "; use http:// or https://");
     }
     if (scheme.equals("https") != tls) {
       throw HoldfastException.invalidArgument(
           tls
-              ? "an http:// endpoint speaks plain text, and this connection speaks TLS"
-              : "an https:// endpoint speaks TLS, and this connection does not: set"
-                  + " tls=verify-full");
+              ? "an http:// endpoint is plaintext, but this connection uses TLS"
+              : "an https:// endpoint requires TLS, but this connection is plaintext; set" + " tls=verify-full");
     }
   }
 }

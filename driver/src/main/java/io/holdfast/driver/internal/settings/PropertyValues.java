@@ -7,11 +7,15 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the values of properties, and refuses what cannot be used in words that help. */
 public final class PropertyValues {
+  private static final int TYPOS_MAX = 3;
+  private static final int CHARACTERS_PER_TYPO = 3;
+  private static final int PREFIX_LENGTH_MIN = 4;
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
 
   private PropertyValues() {}
@@ -87,26 +91,28 @@ public final class PropertyValues {
         "the property `" + property.propertyName() + "` " + reason, property);
   }
 
-  /** Finds the property of this name, or refuses it and names the nearest one. */
+  /** Finds the property of this name, or rejects it and suggests a similar one if there is any. */
   static DriverProperty named(String name) {
-    return DriverProperty.named(name)
-        .orElseThrow(
-            () -> {
-              DriverProperty nearest = nearest(name);
-              return new InvalidUrlException(
-                  "there is no property `"
-                      + name
-                      + "`; the nearest is `"
-                      + nearest.propertyName()
-                      + "`",
-                  nearest);
-            });
+    return DriverProperty.named(name).orElseThrow(() -> unknown(name));
   }
 
-  private static DriverProperty nearest(String name) {
-    return Arrays.stream(DriverProperty.values())
-        .min(Comparator.comparingInt(property -> distance(name, property.propertyName())))
-        .orElseThrow();
+  private static InvalidUrlException unknown(String name) {
+    Optional<DriverProperty> nearest =
+        Arrays.stream(DriverProperty.values())
+            .filter(property -> isSimilar(name, property.propertyName()))
+            .min(Comparator.comparingInt(property -> distance(name, property.propertyName())));
+    String advice =
+        nearest
+            .map(property -> "did you mean `" + property.propertyName() + "`?")
+            .orElse("see docs/java/driver-properties.md for the valid names");
+    return new InvalidUrlException("unknown property `" + name + "`; " + advice, nearest.orElse(null));
+  }
+
+  /** Whether the name is a typo of the known one, or one of them starts with the other. */
+  private static boolean isSimilar(String name, String known) {
+    int shorter = Math.min(name.length(), known.length());
+    return distance(name, known) <= Math.min(TYPOS_MAX, shorter / CHARACTERS_PER_TYPO)
+        || (shorter >= PREFIX_LENGTH_MIN && name.regionMatches(true, 0, known, 0, shorter));
   }
 
   /** How many characters have to be inserted, removed or replaced; upper case is lower case. */

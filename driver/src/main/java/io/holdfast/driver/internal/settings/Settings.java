@@ -64,7 +64,7 @@ public final class Settings {
   private void checkTogether() {
     if (keepAliveTime().compareTo(KEEP_ALIVE_MIN) < 0) {
       throw PropertyValues.unusable(
-          DriverProperty.KEEP_ALIVE_TIME, "must be at least 10s, or servers hang up");
+          DriverProperty.KEEP_ALIVE_TIME, "must be at least 10s; servers disconnect clients that ping more often");
     }
     if (backoffMax().compareTo(backoffMin()) < 0) {
       throw PropertyValues.unusable(DriverProperty.BACKOFF_MAX, "must not be less than backoffMin");
@@ -76,7 +76,7 @@ public final class Settings {
     if (user().isPresent() != signsIn) {
       throw PropertyValues.unusable(
           user().isPresent() ? DriverProperty.PASSWORD : DriverProperty.USER,
-          "is missing: user and password go together, the password as a property");
+          "is missing: user and password must be set together, the password as a property");
     }
     checkOne(DriverProperty.PASSWORD, DriverProperty.PASSWORD_FILE);
     checkOne(DriverProperty.PASSWORD, DriverProperty.CREDENTIALS_PROVIDER);
@@ -101,7 +101,7 @@ public final class Settings {
     if (cert.isPresent() != key.isPresent() && !isKeyStore(cert.or(() -> key).orElseThrow())) {
       throw PropertyValues.unusable(
           cert.isPresent() ? DriverProperty.KEY : DriverProperty.CERT,
-          "is missing: cert and key go together");
+          "is missing: cert and key must be set together");
     }
   }
 
@@ -116,16 +116,14 @@ public final class Settings {
   private void checkOne(DriverProperty first, DriverProperty second) {
     if (text(first).isPresent() && text(second).isPresent()) {
       throw PropertyValues.unusable(
-          second, "is given along with " + first.propertyName() + "; give one of them");
+          second, "cannot be combined with " + first.propertyName() + "; set only one of them");
     }
   }
 
   private void checkFile(DriverProperty property) {
     if (file(property).isPresent() && !isTls()) {
       throw new InvalidUrlException(
-          "the property `"
-              + property.propertyName()
-              + "` is given but tls is off; set tls=verify-full",
+          "the property `" + property.propertyName() + "` is set, but TLS is disabled; set tls=verify-full",
           DriverProperty.TLS);
     }
     checkReadable(property);
@@ -135,7 +133,7 @@ public final class Settings {
     Optional<Path> unreadable = file(property).filter(file -> !Files.isReadable(file));
     if (unreadable.isPresent()) {
       throw PropertyValues.unusable(
-          property, "names a file that cannot be read: " + unreadable.get());
+          property, "refers to a file that cannot be read: " + unreadable.get());
     }
   }
 
@@ -277,7 +275,7 @@ public final class Settings {
       return text(property).map(Path::of);
     } catch (InvalidPathException impossible) {
       throw PropertyValues.unusable(
-          property, "is not the name of a file: " + impossible.getReason());
+          property, "is not a valid path: " + impossible.getReason());
     }
   }
 

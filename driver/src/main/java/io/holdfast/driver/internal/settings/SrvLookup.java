@@ -45,17 +45,12 @@ public final class SrvLookup {
     for (String text : ask(service)) {
       String[] fields = text.split(" ", -1);
       if (fields.length != FIELDS) {
-        throw new IOException(service + ": the name service answers `" + text + "`");
+        throw new IOException(service + ": invalid SRV record `" + text + "`");
       }
       String host = fields[3].replaceFirst("[.]$", "");
       if (domain.isPresent() && !isWithin(host, domain.get())) {
         throw new IOException(
-            service
-                + ": its record names "
-                + host
-                + ", which is outside of "
-                + domain.get()
-                + ", so its certificate would prove nothing; name it in an etcd:// URL instead");
+            service + ": the SRV target " + host + " is outside the domain " + domain.get() + ", so its certificate cannot be trusted; list it in an etcd:// URL instead");
       }
       // A dot alone says that there is no such service.
       if (!host.isEmpty()) {
@@ -63,7 +58,7 @@ public final class SrvLookup {
       }
     }
     if (found.isEmpty()) {
-      throw new IOException(service + ": the name service says that there is none");
+      throw new IOException(service + ": DNS reports that the service is not available");
     }
     return found;
   }
@@ -76,7 +71,7 @@ public final class SrvLookup {
           Integer.parseInt(fields[1]));
     } catch (InvalidUrlException | NumberFormatException unusable) {
       throw new IOException(
-          service + ": its record is unusable: " + unusable.getMessage(), unusable);
+          service + ": invalid SRV record: " + unusable.getMessage(), unusable);
     }
   }
 
@@ -107,10 +102,10 @@ public final class SrvLookup {
         names.close();
       }
     } catch (NameNotFoundException unknown) {
-      throw new IOException(service + ": the name service does not know this name", unknown);
+      throw new IOException(service + ": name not found in DNS", unknown);
     } catch (NamingException failed) {
       throw new IOException(
-          service + ": the name service does not answer: " + failed.getMessage(), failed);
+          service + ": DNS lookup failed: " + failed.getMessage(), failed);
     }
     return found;
   }

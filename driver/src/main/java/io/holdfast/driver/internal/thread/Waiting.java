@@ -46,8 +46,7 @@ public final class Waiting {
       answer.thenAccept(unwanted);
       throw new HoldfastException(
           ErrorState.TIMED_OUT,
-          "the thread was interrupted while it waited for an answer; the request may or may not"
-              + " have been executed",
+          "interrupted while waiting for a response; the request may or may not have been" + " executed",
           "",
           endpoints,
           0,

@@ -108,7 +108,7 @@ final class FieldReader {
     }
     int field = (int) number();
     if (field >>> TYPE_BITS == 0) {
-      throw new IOException("a field has no number");
+      throw new IOException("invalid field number");
     }
     return field;
   }
@@ -125,7 +125,7 @@ final class FieldReader {
         return number;
       }
     }
-    throw new IOException("a number does not end");
+    throw new IOException("malformed varint");
   }
 
   /** Goes into a field of the message that was gone into; {@link #leave} wants back the answer. */
@@ -163,7 +163,7 @@ final class FieldReader {
       case EIGHT_BYTES -> skipBytes(Long.BYTES);
       case FOUR_BYTES -> skipBytes(Integer.BYTES);
       case WITH_LENGTH -> bytes();
-      default -> throw new IOException("a field has an unknown type");
+      default -> throw new IOException("unknown wire type");
     }
   }
 
@@ -197,6 +197,6 @@ final class FieldReader {
   }
 
   private static IOException cut() {
-    return new IOException("a message is shorter than it says");
+    return new IOException("truncated message");
   }
 }

@@ -42,7 +42,7 @@ public final class RangeAnswer {
   private static final class Undecoded implements MethodDescriptor.Marshaller<RangeAnswer> {
     @Override
     public InputStream stream(RangeAnswer answer) {
-      throw new UnsupportedOperationException("only servers answer");
+      throw new UnsupportedOperationException("clients do not serialize responses");
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class RangeAnswer {
     } catch (IOException unreadable) {
       throw new HoldfastException(
           ErrorState.PROTOCOL_VIOLATION,
-          "the server answered a read with something else: " + unreadable.getMessage());
+          "cannot decode a range response: " + unreadable.getMessage());
     }
   }
 

@@ -217,7 +217,7 @@ public final class Wire {
 
   static HoldfastException outsideNamespace() {
     return new HoldfastException(
-        ErrorState.PROTOCOL_VIOLATION, "the server answered a key outside the namespace");
+        ErrorState.PROTOCOL_VIOLATION, "the server returned a key outside the namespace");
   }
 
   KeyValue keyValue(io.holdfast.api.mvccpb.KeyValue message) {
@@ -300,7 +300,7 @@ public final class Wire {
       case RESPONSE_NOT_SET ->
           throw new HoldfastException(
               ErrorState.PROTOCOL_VIOLATION,
-              "the server answered an operation of a transaction with nothing");
+              "the server returned an empty response for a transaction operation");
     };
   }
 

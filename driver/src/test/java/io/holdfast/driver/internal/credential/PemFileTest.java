@@ -98,7 +98,7 @@ class PemFileTest {
     PemFile key = PemFile.read(samples.resolve(name));
     assertEquals(PemFile.read(samples.resolve("ec.pkcs8")).privateKey(), key.privateKey("secret"));
     IOException refused = assertThrows(IOException.class, () -> key.privateKey("s3cret"));
-    assertTrue(refused.getMessage().contains("another password"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("keyPassword is incorrect"), refused.getMessage());
     assertTrue(!refused.getMessage().contains("s3cret"), refused.getMessage());
   }
 
@@ -118,7 +118,7 @@ class PemFileTest {
     for (List<String> each :
         List.of(
             List.of(damaged.toString(), "certificate 2"),
-            List.of(samples.resolve("rsa.pkcs8").toString(), "no certificate"))) {
+            List.of(samples.resolve("rsa.pkcs8").toString(), "no PEM certificate"))) {
       IOException refused =
           assertThrows(IOException.class, () -> PemFile.read(Path.of(each.get(0))).certificates());
       assertTrue(refused.getMessage().contains(each.get(1)), refused.getMessage());

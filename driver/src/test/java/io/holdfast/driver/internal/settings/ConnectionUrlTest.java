@@ -62,9 +62,9 @@ class ConnectionUrlTest {
       delimiter = '|',
       textBlock =
           """
-          etcd://h?requesttimeout=5s           | requestTimeout | nearest is `requestTimeout`
-          etcd://h?timeout=5s                  | -              | there is no property `timeout`
-          etcd://h?consistancy=serializable    | consistency    | nearest is `consistency`
+          etcd://h?requesttimeout=5s           | requestTimeout | did you mean `requestTimeout`
+          etcd://h?timeout=5s                  | -              | unknown property `timeout`
+          etcd://h?consistancy=serializable    | consistency    | did you mean `consistency`
           etcd://h?requestTimeout=5            | requestTimeout | with a unit
           etcd://h?requestTimeout=0s           | requestTimeout | above 0
           etcd://h?consistency=eventual        | consistency    | one of linearizable, serializable
@@ -74,30 +74,30 @@ class ConnectionUrlTest {
           etcd://h?pageSize                    | pageSize       | needs a value
           etcd://h?keepAliveTime=1s            | keepAliveTime  | at least 10s
           etcd://h?backoffMin=2s&backoffMax=1s | backoffMax     | not be less than backoffMin
-          etcd://h?password=x                  | password       | must not stand in the URL
-          etcd://me:x@h                        | password       | must not stand in the URL
+          etcd://h?password=x                  | password       | is not allowed in the URL
+          etcd://me:x@h                        | password       | is not allowed in the URL
           etcd://me@h                          | password       | is missing
           etcd://@h                            | user           | is empty
-          etcd://h?rootcert=/etc/ca.pem        | tls            | tls is off
+          etcd://h?rootcert=/etc/ca.pem        | tls            | TLS is disabled
           etcd://h?tls=verify-full&cert=/c.pem | key            | is missing
           etcd://h?tls=verify-full&rootcert=/a | rootcert       | cannot be read
           etcd://h/a%zz                        | -              | two hexadecimal digits
-          etcd://                              | -              | is not an endpoint
-          etcd://h:0                           | -              | is not an endpoint
-          etcd://h:65536                       | -              | is not an endpoint
-          etcd://h:                            | -              | is not an endpoint
-          etcd://h:x                           | -              | is not an endpoint
-          etcd://h,                            | -              | is not an endpoint
-          etcd://h h                           | -              | is not an endpoint
-          etcd://[::1                          | -              | is not an endpoint
+          etcd://                              | -              | invalid endpoint
+          etcd://h:0                           | -              | invalid endpoint
+          etcd://h:65536                       | -              | invalid endpoint
+          etcd://h:                            | -              | invalid endpoint
+          etcd://h:x                           | -              | invalid endpoint
+          etcd://h,                            | -              | invalid endpoint
+          etcd://h h                           | -              | invalid endpoint
+          etcd://[::1                          | -              | invalid endpoint
           etcd://h,h:2379                      | -              | given twice
           etcd://h?targetServerType=primary    | targetServerType | any, leader, follower
-          etcd://h?targetServertype=leader     | targetServerType | nearest is `targetServerType`
-          etcd://h?followMember=true           | followMembers  | nearest is `followMembers`
-          etcd://h?loadBalance=false           | loadBalanceHosts | nearest is `loadBalanceHosts`
-          etcd://h?keyPassword=x               | keyPassword    | must not stand in the URL
-          etcd://h?tls=verify-full&rootcert=%00 | rootcert      | not the name of a file
-          etcd://h?keyPasswordFile=/etc/secret | tls            | tls is off
+          etcd://h?targetServertype=leader     | targetServerType | did you mean `targetServerType`
+          etcd://h?followMember=true           | followMembers  | did you mean `followMembers`
+          etcd://h?loadBalance=false           | loadBalanceHosts | did you mean `loadBalanceHosts`
+          etcd://h?keyPassword=x               | keyPassword    | is not allowed in the URL
+          etcd://h?tls=verify-full&rootcert=%00 | rootcert      | not a valid path
+          etcd://h?keyPasswordFile=/etc/secret | tls            | TLS is disabled
           http://h:2379                        | -              | must begin with etcd://
           """)
   void refusesInWordsThatHelp(String url, String property, String words) {
@@ -109,6 +109,26 @@ class ConnectionUrlTest {
       assertEquals(
           Optional.of(property), refused.nearestProperty().map(DriverProperty::propertyName));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"username, user", "pasword, password", "rootCerts, rootcert", "TLS, tls"})
+  void suggestsASimilarProperty(String name, String meant) {
+    InvalidUrlException refused =
+        assertThrows(InvalidUrlException.class, () -> parse("etcd://h?" + name + "=1"));
+    assertEquals(
+        "unknown property `" + name + "`; did you mean `" + meant + "`?", refused.getMessage());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"x", "port", "timeout", "autoReconnect", "socketTimeout"})
+  void suggestsNoDistantProperty(String name) {
+    InvalidUrlException refused =
+        assertThrows(InvalidUrlException.class, () -> parse("etcd://h?" + name + "=1"));
+    assertEquals(
+        "unknown property `" + name + "`; see docs/java/driver-properties.md for the valid names",
+        refused.getMessage());
+    assertEquals(Optional.empty(), refused.nearestProperty());
   }
 
   @Test
