@@ -107,7 +107,11 @@ final class LiveStore implements AutoCloseable {
     } catch (InvalidUrlException unusable) {
       String ofDriver = unusable.nearestProperty().map(ConfigSetting::driverKey).orElse("");
       throw new IllegalArgumentException(
-          "invalid " + ConfigSetting.URL.key() + ": " + unusable.getMessage() + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
+          "invalid "
+              + ConfigSetting.URL.key()
+              + ": "
+              + unusable.getMessage()
+              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
           unusable);
     }
   }
@@ -204,7 +208,8 @@ final class LiveStore implements AutoCloseable {
     contact.missingAtStart();
     LOG.log(
         System.Logger.Level.WARNING,
-        "the configuration store at {0} is unreachable; starting with the saved values of" + " revision {1}, written at {2}: {3}",
+        "the configuration store at {0} is unreachable; starting with the saved values of"
+            + " revision {1}, written at {2}: {3}",
         endpoints,
         Long.toString(snapshot.revision()),
         saved.get().at(),
@@ -215,7 +220,10 @@ final class LiveStore implements AutoCloseable {
   private void absentAtStart(String within) {
     contact.missingAtStart();
     String reason =
-        "cannot load values from the configuration store at " + endpoints + within + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
+        "cannot load values from the configuration store at "
+            + endpoints
+            + within
+            + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
     if (!settings.startEmpty()) {
       close();
       throw new IllegalStateException(
@@ -361,7 +369,8 @@ final class LiveStore implements AutoCloseable {
       if (resync.storeReplaced()) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "the store at {0} was replaced or restored; replacing all previous values with" + " its {1} keys of revision {2}",
+            "the store at {0} was replaced or restored; replacing all previous values with"
+                + " its {1} keys of revision {2}",
             endpoints,
             Integer.toString(keys.size()),
             Long.toString(resync.revision()));
@@ -388,7 +397,16 @@ final class LiveStore implements AutoCloseable {
         return;
       }
       String tooMany =
-          "the application has " + keys.size() + " keys at revision " + revision + ", more than " + ConfigSetting.KEYS_MAX.key() + "=" + settings.keysMax() + " allows; keeping the values of revision " + snapshot.revision();
+          "the application has "
+              + keys.size()
+              + " keys at revision "
+              + revision
+              + ", more than "
+              + ConfigSetting.KEYS_MAX.key()
+              + "="
+              + settings.keysMax()
+              + " allows; keeping the values of revision "
+              + snapshot.revision();
       LOG.log(System.Logger.Level.ERROR, tooMany);
       lastFailure = Optional.of(new IllegalStateException(tooMany));
       reject(

@@ -86,7 +86,8 @@ final class SavedValues {
       }
       int version = in.read();
       if (version != VERSION && version != VERSION_WITHOUT_VISIBILITY) {
-        throw new UnusableException("unsupported format version " + version + "; supported versions are 1 to " + VERSION);
+        throw new UnusableException(
+            "unsupported format version " + version + "; supported versions are 1 to " + VERSION);
       }
       int encrypted = in.read();
       if (encrypted != 0 && encrypted != 1) {

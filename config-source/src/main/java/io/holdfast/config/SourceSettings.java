@@ -98,7 +98,11 @@ record SourceSettings(
   private static void check(String name, ConfigSetting setting) {
     if (name.indexOf('/') >= 0 || name.indexOf(',') >= 0) {
       throw new IllegalArgumentException(
-          "invalid name `" + name + "`: it contains a slash or a comma; set " + setting.key() + " to a name without them");
+          "invalid name `"
+              + name
+              + "`: it contains a slash or a comma; set "
+              + setting.key()
+              + " to a name without them");
     }
   }
 

@@ -88,7 +88,8 @@ final class StoreContact {
       away = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "the configuration store is unreachable; serving the last known values of" + " revision {0}: {1}",
+          "the configuration store is unreachable; serving the last known values of"
+              + " revision {0}: {1}",
           Long.toString(snapshot.revision()),
           cause.getMessage());
     } else if (missingAtStart) {

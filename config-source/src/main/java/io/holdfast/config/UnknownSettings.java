@@ -46,7 +46,10 @@ final class UnknownSettings {
                   || meant.stream().map(UnknownSettings::variable).anyMatch(plain::equals);
       if (!known) {
         sentences.add(
-            "unknown setting " + name + " is ignored; valid settings are " + String.join(", ", KNOWN));
+            "unknown setting "
+                + name
+                + " is ignored; valid settings are "
+                + String.join(", ", KNOWN));
       }
     }
     return sentences;

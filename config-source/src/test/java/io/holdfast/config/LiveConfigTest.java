@@ -116,7 +116,9 @@ class LiveConfigTest extends ApplicationWithStore {
     set("holdfast.config.more.team.prefx", "x");
     config();
     assertTrue(
-        logged(Level.WARNING).toString().contains("unknown setting holdfast.config.more.team.prefx"));
+        logged(Level.WARNING)
+            .toString()
+            .contains("unknown setting holdfast.config.more.team.prefx"));
   }
 
   @Test
@@ -191,7 +193,10 @@ class LiveConfigTest extends ApplicationWithStore {
     awaitValue(config, "greeting", "after");
     await(() -> logged(Level.INFO).size() == 3);
     assertEquals(1, logged(Level.WARNING).size(), logged(Level.WARNING)::toString);
-    assertTrue(logged(Level.INFO).get(2).contains("reconnected to the configuration store at " + store.endpoint()));
+    assertTrue(
+        logged(Level.INFO)
+            .get(2)
+            .contains("reconnected to the configuration store at " + store.endpoint()));
   }
 
   /** SmallRye finds their parts by names that it remembers. */

@@ -33,7 +33,8 @@ public final class Drivers {
       }
     }
     throw new InvalidUrlException(
-        "no driver accepts this URL: it must begin with etcd:// or etcd+srv://, for" + " example etcd://127.0.0.1:2379",
+        "no driver accepts this URL: it must begin with etcd:// or etcd+srv://, for"
+            + " example etcd://127.0.0.1:2379",
         null);
   }
 

@@ -63,7 +63,7 @@ class SavedFilesTest {
   void trailingBlanksInPropertiesAreKeptAndReported() {
     Keys keys = new Keys().importing("a.properties", "a=1\nb=2 \n");
     assertEquals(Keys.fromFile("a.properties", "a=1\nb=2 \n"), keys.seen());
-    assertTrue(keys.notes().contains("line 2: trailing blanks"), keys.notes());
+    assertTrue(keys.notes().contains("line 2: trailing whitespace"), keys.notes());
   }
 
   @Test

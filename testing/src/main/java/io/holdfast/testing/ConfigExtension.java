@@ -28,7 +28,8 @@ final class ConfigExtension
             .orElseThrow(
                 () ->
                     new ExtensionConfigurationException(
-                        "@WithConfig needs a test store: add @HoldfastTest to the class, or" + " holdfast-quarkus to a Quarkus application"));
+                        "@WithConfig needs a test store: add @HoldfastTest to the class, or"
+                            + " holdfast-quarkus to a Quarkus application"));
     Map<String, String> properties = of(context.getTestClass());
     properties.putAll(of(context.getTestMethod()));
     ConfigInForce.await(put(store, properties), properties);

@@ -27,13 +27,16 @@ final class ConfigInForce {
     while (!has(config, revision)) {
       if (System.nanoTime() > deadline) {
         throw new ExtensionConfigurationException(
-            "the application is not receiving updates from the test store; its configuration" + " status is " + ConfigStatus.of(config));
+            "the application is not receiving updates from the test store; its configuration"
+                + " status is "
+                + ConfigStatus.of(config));
       }
       try {
         TimeUnit.MILLISECONDS.sleep(1);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while waiting for the configuration change", interrupted);
+        throw new IllegalStateException(
+            "interrupted while waiting for the configuration change", interrupted);
       }
     }
     properties.forEach((name, value) -> check(config, name, value));

@@ -33,7 +33,8 @@ final class ServerProgram {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = folder.resolve(entry.getName()).normalize();
         if (!file.startsWith(folder)) {
-          throw new IOException("the archive entry is outside the target directory: " + entry.getName());
+          throw new IOException(
+              "the archive entry is outside the target directory: " + entry.getName());
         }
         if (!entry.isDirectory()) {
           Files.createDirectories(file.getParent());

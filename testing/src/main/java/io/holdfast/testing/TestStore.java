@@ -59,13 +59,11 @@ public record TestStore(String endpoint) {
       HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
       Matcher revision = REVISION.matcher(answer.body());
       if (answer.statusCode() != 200 || !revision.find()) {
-        throw new IllegalStateException(
-            "the test store rejected " + method + ": " + answer.body());
+        throw new IllegalStateException("the test store rejected " + method + ": " + answer.body());
       }
       return Long.parseLong(revision.group(1));
     } catch (IOException unreachable) {
-      throw new UncheckedIOException(
-          "the test store is unreachable at " + endpoint, unreachable);
+      throw new UncheckedIOException("the test store is unreachable at " + endpoint, unreachable);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for the test store", interrupted);

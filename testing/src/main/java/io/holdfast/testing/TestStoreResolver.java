@@ -26,7 +26,8 @@ public final class TestStoreResolver implements ParameterResolver {
             .orElseThrow(
                 () ->
                     new ParameterResolutionException(
-                        "a TestStore parameter needs a test store: add @HoldfastTest to the class, or" + " holdfast-quarkus to a Quarkus application"))
+                        "a TestStore parameter needs a test store: add @HoldfastTest to the class, or"
+                            + " holdfast-quarkus to a Quarkus application"))
             .endpoint();
     try {
       return parameter.getParameter().getType().getConstructor(String.class).newInstance(endpoint);

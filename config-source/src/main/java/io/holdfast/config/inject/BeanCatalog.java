@@ -160,7 +160,9 @@ final class BeanCatalog {
     if (!warnings.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "these read configuration once, so a change needs a restart: {0}. For live" + " updates, inject a non-final field, a Provider or a Live, or make the bean" + " @RefreshScoped",
+          "these read configuration once, so a change needs a restart: {0}. For live"
+              + " updates, inject a non-final field, a Provider or a Live, or make the bean"
+              + " @RefreshScoped",
           String.join(", ", warnings));
     }
   }

@@ -42,7 +42,8 @@ public final class HealthData {
   private static String state(ConfigStatus status, Outcome outcome, boolean settled) {
     List<String> parts = new ArrayList<>();
     if (!status.current()) {
-      parts.add("unreachable for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s");
+      parts.add(
+          "unreachable for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s");
       parts.add("values of revision " + status.revision());
     } else {
       parts.add((settled ? "revision " : "applying revision ") + status.revision());

@@ -50,7 +50,10 @@ final class LiveValue implements Live<Object> {
       try {
         observer.accept(value);
       } catch (RuntimeException ofObserver) {
-        LOG.log(System.Logger.Level.WARNING, "a listener of a Live value threw an exception", ofObserver);
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "a listener of a Live value threw an exception",
+            ofObserver);
       }
     }
   }

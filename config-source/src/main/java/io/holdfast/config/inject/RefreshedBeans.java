@@ -62,9 +62,7 @@ final class RefreshedBeans {
         bean.destroy(instance, context);
       } catch (RuntimeException ofBean) {
         LOG.log(
-            System.Logger.Level.WARNING,
-            "cannot destroy the previous instance of " + bean,
-            ofBean);
+            System.Logger.Level.WARNING, "cannot destroy the previous instance of " + bean, ofBean);
       }
     }
   }

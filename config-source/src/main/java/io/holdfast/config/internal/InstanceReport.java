@@ -170,7 +170,8 @@ public final class InstanceReport implements AutoCloseable {
     if (failures == 0 && !writer.isShutdown()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "this instance cannot report its revision under {0}; retrying, its configuration" + " is not affected: {1}",
+          "this instance cannot report its revision under {0}; retrying, its configuration"
+              + " is not affected: {1}",
           folder(),
           failure.getMessage());
     }

@@ -37,6 +37,7 @@ public interface Leases {
    */
   default Optional<Duration> renew(long id) {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support renewing a lease by ID");
+        ErrorState.NOT_SUPPORTED,
+        getClass().getName() + " does not support renewing a lease by ID");
   }
 }

@@ -77,6 +77,7 @@ public interface Maintenance {
    */
   default void compact(long revision) {
     throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support waiting for a compaction");
+        ErrorState.NOT_SUPPORTED,
+        getClass().getName() + " does not support waiting for a compaction");
   }
 }

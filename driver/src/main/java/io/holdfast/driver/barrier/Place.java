@@ -74,11 +74,21 @@ final class Place implements Stay {
             .orElseThrow(
                 () ->
                     new TimeoutException(
-                        "timed out at the barrier " + name + ": only " + others(Long.MAX_VALUE).size() + " others of " + participants + " participants arrived"));
+                        "timed out at the barrier "
+                            + name
+                            + ": only "
+                            + others(Long.MAX_VALUE).size()
+                            + " others of "
+                            + participants
+                            + " participants arrived"));
     if (door == Door.FULL) {
       throw new HoldfastException(
           ErrorState.WRONG_STATE,
-          "the barrier " + name + " is full (" + participants + " participants): its previous round has not finished");
+          "the barrier "
+              + name
+              + " is full ("
+              + participants
+              + " participants): its previous round has not finished");
     }
     if (door == Door.LAST_TO_COME) {
       TxnResult opened =
@@ -140,7 +150,9 @@ final class Place implements Stay {
   private HoldfastException lost() {
     return new HoldfastException(
         ErrorState.LEASE_LOST,
-        "the lease for the barrier " + name + " was lost; the other participants consider this one failed");
+        "the lease for the barrier "
+            + name
+            + " was lost; the other participants consider this one failed");
   }
 
   @Override
@@ -202,7 +214,12 @@ final class Place implements Stay {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "cannot leave the barrier " + name + " now; this participant is removed when its lease expires, within " + lease.ttl().toSeconds() + " s: " + untold.getMessage());
+          "cannot leave the barrier "
+              + name
+              + " now; this participant is removed when its lease expires, within "
+              + lease.ttl().toSeconds()
+              + " s: "
+              + untold.getMessage());
     }
   }
 }

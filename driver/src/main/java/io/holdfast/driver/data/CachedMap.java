@@ -221,7 +221,9 @@ public final class CachedMap<K, V> implements AutoCloseable {
       } catch (RuntimeException mistake) {
         LOG.log(
             System.Logger.Level.ERROR,
-            "a listener of the cached map of " + space.prefix() + " threw an exception; the map is still updated",
+            "a listener of the cached map of "
+                + space.prefix()
+                + " threw an exception; the map is still updated",
             mistake);
       }
     }

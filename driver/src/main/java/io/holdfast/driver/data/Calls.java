@@ -57,7 +57,10 @@ final class Calls {
     if (attempt + 1 >= ATTEMPTS_MAX) {
       throw new HoldfastException(
           ErrorState.TRANSACTION_CONFLICT,
-          key + " was modified concurrently in each of " + ATTEMPTS_MAX + " attempts; nothing was written");
+          key
+              + " was modified concurrently in each of "
+              + ATTEMPTS_MAX
+              + " attempts; nothing was written");
     }
     long longest = PAUSE_MIN_NANOS << Math.min(attempt, PAUSE_DOUBLINGS);
     try {

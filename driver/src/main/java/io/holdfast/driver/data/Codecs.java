@@ -68,7 +68,9 @@ public final class Codecs {
   static HoldfastException noJson() {
     return new HoldfastException(
         ErrorState.NOT_SUPPORTED,
-        "no JSON library found; add com.fasterxml.jackson.core:jackson-databind, or an" + " implementation of jakarta.json.bind such as org.eclipse:yasson, to the class" + " path");
+        "no JSON library found; add com.fasterxml.jackson.core:jackson-databind, or an"
+            + " implementation of jakarta.json.bind such as org.eclipse:yasson, to the class"
+            + " path");
   }
 
   /** A stored value that is not what the codec reads; the reason must not repeat the content. */

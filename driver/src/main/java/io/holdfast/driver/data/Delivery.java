@@ -56,7 +56,10 @@ public final class Delivery<T> {
     if (!removed) {
       throw new HoldfastException(
           ErrorState.LEASE_LOST,
-          "the element " + element + " is no longer reserved: its lease has ended, or it was already acknowledged or" + " released");
+          "the element "
+              + element
+              + " is no longer reserved: its lease has ended, or it was already acknowledged or"
+              + " released");
     }
   }
 

@@ -147,7 +147,9 @@ abstract class Emission<T> implements Flow.Subscription {
       call.run();
     } catch (RuntimeException | Error forbidden) {
       LOG.log(
-          System.Logger.Level.ERROR, "a subscriber threw an exception; its subscription is cancelled", forbidden);
+          System.Logger.Level.ERROR,
+          "a subscriber threw an exception; its subscription is cancelled",
+          forbidden);
       cancelled = true;
       stop();
     }

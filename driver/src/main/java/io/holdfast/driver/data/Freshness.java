@@ -100,8 +100,7 @@ final class Freshness {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new HoldfastException(
-          ErrorState.TIMED_OUT, "interrupted while loading " + owner);
+      throw new HoldfastException(ErrorState.TIMED_OUT, "interrupted while loading " + owner);
     } finally {
       lock.unlock();
     }

@@ -39,7 +39,8 @@ public final class IdSequence {
    */
   public static IdSequence of(Connection connection, String key, int blockSize) {
     if (blockSize < 1) {
-      throw HoldfastException.invalidArgument("the block size must be at least 1, but is " + blockSize);
+      throw HoldfastException.invalidArgument(
+          "the block size must be at least 1, but is " + blockSize);
     }
     return new IdSequence(connection, Counter.of(connection, key), blockSize);
   }

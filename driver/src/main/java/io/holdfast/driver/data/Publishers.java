@@ -53,7 +53,8 @@ public final class Publishers {
             && request.sortOrder() == SortOrder.ASCENDING;
     if (request.isCountOnly() || !inKeyOrder) {
       throw HoldfastException.invalidArgument(
-          "only ranges in key order can be published; use Connection.range for a count or" + " another sort order");
+          "only ranges in key order can be published; use Connection.range for a count or"
+              + " another sort order");
     }
     return subscriber -> new RangeEmission(subscriber, connection, request).begin();
   }

@@ -125,7 +125,10 @@ final class SignedChange {
           throw doubtful
               ? Failures.with(
                   failed,
-                  "the response to a write of " + seen.key() + " was lost, and checking its outcome failed: " + failed.getMessage(),
+                  "the response to a write of "
+                      + seen.key()
+                      + " was lost, and checking its outcome failed: "
+                      + failed.getMessage(),
                   true)
               : failed;
         }

@@ -184,6 +184,10 @@ final class Json {
     Optional<Character> found =
         position < text.length() ? Optional.of(text.charAt(position)) : Optional.empty();
     return HoldfastException.invalidArgument(
-        "invalid JSON: expected " + expected + " at character " + (position + 1) + found.map(one -> ", before " + quote(one.toString())).orElse(""));
+        "invalid JSON: expected "
+            + expected
+            + " at character "
+            + (position + 1)
+            + found.map(one -> ", before " + quote(one.toString())).orElse(""));
   }
 }

@@ -286,7 +286,10 @@ final class KeptRegistration implements Registration {
         why ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "cannot watch the service instance key " + key + ", so its deletion will not be detected: " + why.getMessage()));
+                "cannot watch the service instance key "
+                    + key
+                    + ", so its deletion will not be detected: "
+                    + why.getMessage()));
   }
 
   private static ErrorState stateOf(Throwable failure) {
@@ -310,7 +313,12 @@ final class KeptRegistration implements Registration {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "cannot deregister the service instance " + instance.id() + " now; it expires within " + ttl.toSeconds() + " s: " + untold.getMessage());
+          "cannot deregister the service instance "
+              + instance.id()
+              + " now; it expires within "
+              + ttl.toSeconds()
+              + " s: "
+              + untold.getMessage());
     }
   }
 }

@@ -179,7 +179,9 @@ final class WatchedServiceList implements ServiceList {
       } catch (RuntimeException thrown) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "a listener of the services at " + prefix + " threw an exception; the list is still updated",
+            "a listener of the services at "
+                + prefix
+                + " threw an exception; the list is still updated",
             thrown);
       }
     }

@@ -128,7 +128,12 @@ final class HeldTerm implements Term {
     } catch (HoldfastException untold) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "cannot resign from the election " + name + " now; the next leader is elected when the lease expires, within " + lease.ttl().toSeconds() + " s: " + untold.getMessage());
+          "cannot resign from the election "
+              + name
+              + " now; the next leader is elected when the lease expires, within "
+              + lease.ttl().toSeconds()
+              + " s: "
+              + untold.getMessage());
     }
   }
 }

@@ -80,7 +80,8 @@ final class Caller {
       return CompletableFuture.failedFuture(
           new HoldfastException(
               ErrorState.TOO_MANY_REQUESTS,
-              settings.inFlightMax() + " requests are already in flight; reduce concurrency or raise inFlightMax"));
+              settings.inFlightMax()
+                  + " requests are already in flight; reduce concurrency or raise inFlightMax"));
     }
     CompletableFuture<A> answer =
         start(new UnaryCall<>(this, method, request, kind, timeout, settings.user().isPresent()));
@@ -182,7 +183,10 @@ final class Caller {
     if (warned.compareAndSet(false, true)) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "authentication is disabled at " + String.join(", ", endpoints.names()) + "; continuing without authenticating as " + settings.user().orElseThrow());
+          "authentication is disabled at "
+              + String.join(", ", endpoints.names())
+              + "; continuing without authenticating as "
+              + settings.user().orElseThrow());
     }
     return CompletableFuture.completedFuture(Optional.empty());
   }
@@ -195,8 +199,7 @@ final class Caller {
   }
 
   static HoldfastException connectionClosed() {
-    return new HoldfastException(
-        ErrorState.CONNECTION_CLOSED, "the connection is closed");
+    return new HoldfastException(ErrorState.CONNECTION_CLOSED, "the connection is closed");
   }
 
   /** The failure of a stream or request at one endpoint. */

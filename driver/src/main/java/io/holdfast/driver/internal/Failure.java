@@ -126,7 +126,8 @@ enum Failure {
       ErrorState.MESSAGE_TOO_LARGE,
       Executed.NO,
       Next.NEVER,
-      "the limit is the server's --max-request-bytes for requests, and the driver's" + " messageBytesMax for responses",
+      "the limit is the server's --max-request-bytes for requests, and the driver's"
+          + " messageBytesMax for responses",
       Code.RESOURCE_EXHAUSTED),
   READS_TOO_MUCH(
       "holdfast: a transaction or delete may read",

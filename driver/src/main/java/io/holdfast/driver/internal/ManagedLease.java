@@ -71,7 +71,8 @@ final class ManagedLease implements Lease {
       Consumer<ManagedLease> onEnd) {
     if (ttl.compareTo(Duration.ofSeconds(1)) < 0) {
       return CompletableFuture.failedFuture(
-          HoldfastException.invalidArgument("the lease TTL must be at least 1 second, but is " + ttl));
+          HoldfastException.invalidArgument(
+              "the lease TTL must be at least 1 second, but is " + ttl));
     }
     long ttlSeconds = ttl.toSeconds() + (ttl.toNanosPart() > 0 ? 1 : 0);
     long sentNanos = System.nanoTime();

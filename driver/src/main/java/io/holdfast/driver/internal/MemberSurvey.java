@@ -111,9 +111,7 @@ final class MemberSurvey {
         trouble = reason;
         LOG.log(
             System.Logger.Level.WARNING,
-            (unknown
-                    ? "no endpoint of the store is known: "
-                    : "keeping the previous endpoints: ")
+            (unknown ? "no endpoint of the store is known: " : "keeping the previous endpoints: ")
                 + reason);
       }
       return !unknown;

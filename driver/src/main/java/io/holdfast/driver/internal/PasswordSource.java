@@ -63,7 +63,12 @@ final class PasswordSource {
             () ->
                 PropertyValues.unusable(
                     DriverProperty.CREDENTIALS_PROVIDER,
-                    "refers to `" + name + "`, which ServiceLoader did not find among " + installed.stream().map(each -> each.type().getName()).distinct().toList() + "; list it in META-INF/services/" + CredentialsProvider.class.getName()))
+                    "refers to `"
+                        + name
+                        + "`, which ServiceLoader did not find among "
+                        + installed.stream().map(each -> each.type().getName()).distinct().toList()
+                        + "; list it in META-INF/services/"
+                        + CredentialsProvider.class.getName()))
         .get();
   }
 

@@ -103,7 +103,9 @@ final class StoreMembers implements Members {
       }
       throw new HoldfastException(
           ErrorState.WRONG_STATE,
-          Failure.UNHEALTHY.text() + ": a member is disconnected, or has been connected for less than 5 seconds;" + " nothing was changed",
+          Failure.UNHEALTHY.text()
+              + ": a member is disconnected, or has been connected for less than 5 seconds;"
+              + " nothing was changed",
           refused.status(),
           refused.endpoints(),
           0,

@@ -145,8 +145,7 @@ final class StoreRoles implements Roles {
       case READWRITE -> Permission.Kind.READ_WRITE;
       case UNRECOGNIZED ->
           throw new HoldfastException(
-              ErrorState.PROTOCOL_VIOLATION,
-              "the server returned an unknown permission type");
+              ErrorState.PROTOCOL_VIOLATION, "the server returned an unknown permission type");
     };
   }
 }

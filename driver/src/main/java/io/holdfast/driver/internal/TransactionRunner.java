@@ -42,7 +42,9 @@ final class TransactionRunner {
     }
     throw new HoldfastException(
         ErrorState.TRANSACTION_CONFLICT,
-        "the transaction conflicted with concurrent writes in each of " + settings.transactionAttempts() + " attempts; nothing was written");
+        "the transaction conflicted with concurrent writes in each of "
+            + settings.transactionAttempts()
+            + " attempts; nothing was written");
   }
 
   /** The revision that was read at is compacted, or another store took the place: read again. */

@@ -126,7 +126,8 @@ final class UnaryCall<Q, A> {
     } else if (choice.waitNanos() > 0) {
       later(choice.waitNanos());
     } else if (caller.endpoints().isExcluded(choice.endpoint())) {
-      tried.put(choice.endpoint().name(), "it is the leader, which targetServerType=follower excludes");
+      tried.put(
+          choice.endpoint().name(), "it is the leader, which targetServerType=follower excludes");
       later(pauseNanos());
     } else if (withToken) {
       signIn(choice.endpoint());
@@ -145,7 +146,9 @@ final class UnaryCall<Q, A> {
                   result.completeExceptionally(
                       new HoldfastException(
                           ErrorState.TIMED_OUT,
-                          "authentication did not finish within the request timeout of " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms")),
+                          "authentication did not finish within the request timeout of "
+                              + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                              + " ms")),
               deadlineNanos - System.nanoTime() + SIGN_IN_GRACE_NANOS);
       token.whenComplete((done, failure) -> patience.cancel(false));
     }

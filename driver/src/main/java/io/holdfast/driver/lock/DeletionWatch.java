@@ -54,8 +54,6 @@ final class DeletionWatch implements WatchListener {
   public void onClosed(Optional<Throwable> cause) {
     deleted.completeExceptionally(
         cause.orElseGet(
-            () ->
-                new HoldfastException(
-                    ErrorState.CONNECTION_CLOSED, "the connection is closed")));
+            () -> new HoldfastException(ErrorState.CONNECTION_CLOSED, "the connection is closed")));
   }
 }

@@ -65,7 +65,9 @@ final class LeasedHold implements Hold {
       // The other listeners have to be told, too.
       LOG.log(
           System.Logger.Level.ERROR,
-          "a listener threw an exception when notified that the " + place.line().title() + " was lost",
+          "a listener threw an exception when notified that the "
+              + place.line().title()
+              + " was lost",
           failed);
     }
   }

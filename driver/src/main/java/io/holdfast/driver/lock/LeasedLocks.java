@@ -75,8 +75,7 @@ final class LeasedLocks implements Locks {
   }
 
   private static HoldfastException locksClosed() {
-    return new HoldfastException(
-        ErrorState.CONNECTION_CLOSED, "this Locks instance is closed");
+    return new HoldfastException(ErrorState.CONNECTION_CLOSED, "this Locks instance is closed");
   }
 
   @Override

@@ -143,7 +143,13 @@ record Line(String title, String keys, List<String> rivals, Optional<Seats> seat
     String rest = key.substring(wanted.base().length());
     return new HoldfastException(
         ErrorState.WRONG_STATE,
-        title + " is in use with " + rest.substring(0, Math.max(0, rest.indexOf('/'))) + " permits, not " + wanted.permits() + ": all clients must use the same number, which can change only while it has no" + " holders or waiters");
+        title
+            + " is in use with "
+            + rest.substring(0, Math.max(0, rest.indexOf('/')))
+            + " permits, not "
+            + wanted.permits()
+            + ": all clients must use the same number, which can change only while it has no"
+            + " holders or waiters");
   }
 
   /**

@@ -62,8 +62,7 @@ abstract class LineAcquirable implements Acquirable {
       leave(claim);
       Thread.currentThread().interrupt();
       throw new HoldfastException(
-          ErrorState.TIMED_OUT,
-          "interrupted while acquiring the " + line.title());
+          ErrorState.TIMED_OUT, "interrupted while acquiring the " + line.title());
     }
   }
 

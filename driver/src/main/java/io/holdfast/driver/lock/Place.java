@@ -236,7 +236,8 @@ final class Place {
 
   private HoldfastException lost() {
     return new HoldfastException(
-        ErrorState.LEASE_LOST, "the position in the wait queue of the " + line.title() + " was lost");
+        ErrorState.LEASE_LOST,
+        "the position in the wait queue of the " + line.title() + " was lost");
   }
 
   /**

@@ -105,7 +105,11 @@ final class ThreadLock implements Lock {
           && lock.line().rivals().contains(owner.line().keys())) {
         throw new HoldfastException(
             ErrorState.WRONG_STATE,
-            "acquiring the " + lock.line().title() + " would deadlock this thread; unlock the " + owner.line().title() + " first");
+            "acquiring the "
+                + lock.line().title()
+                + " would deadlock this thread; unlock the "
+                + owner.line().title()
+                + " first");
       }
     }
   }

@@ -128,7 +128,8 @@ class RealAuthTest {
       log.removeHandler(warnings);
     }
     assertEquals(1, warnings.texts.size(), () -> "warned: " + warnings.texts);
-    assertTrue(warnings.texts.get(0).contains("authentication is disabled"), () -> "" + warnings.texts);
+    assertTrue(
+        warnings.texts.get(0).contains("authentication is disabled"), () -> "" + warnings.texts);
   }
 
   @Test

@@ -121,7 +121,8 @@ class SrvUrlTest {
     names.records.put(SECURE, List.of("0 0 2379 forged.example", "0 0 2379 m1.EXAMPLE.com"));
     IOException refused =
         assertThrows(IOException.class, () -> names.lookup().find(SECURE, settings.provenDomain()));
-    assertTrue(refused.getMessage().contains("outside the domain example.com"), refused.getMessage());
+    assertTrue(
+        refused.getMessage().contains("outside the domain example.com"), refused.getMessage());
     names.records.put(SECURE, List.of("3 7 2379 m1.EXAMPLE.com"));
     assertEquals(
         List.of(new SrvRecord(new HostAndPort("m1.EXAMPLE.com", 2379), 3, 7)),

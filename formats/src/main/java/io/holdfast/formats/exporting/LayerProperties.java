@@ -119,7 +119,9 @@ final class LayerProperties {
     layers.forEach((profile, keys) -> keys.forEach(key -> conditions(key, Optional.of(profile))));
     if (profiles.size() > PROFILES_MAX || !profiles.stream().allMatch(ProfileExpression::isName)) {
       throw Export.unfit(
-          "there are more than " + PROFILES_MAX + " profiles, or a profile name contains a dot or a space");
+          "there are more than "
+              + PROFILES_MAX
+              + " profiles, or a profile name contains a dot or a space");
     }
   }
 

@@ -26,7 +26,8 @@ final class ExactFile {
     Tree.Mapping file = (Tree.Mapping) document;
     if (!file.text(ExactExport.MARKER).equals(Optional.of(Integer.toString(ExactExport.VERSION)))) {
       throw new InvalidFileException(
-          file.position(), "this export has a newer format version; import it with a newer Holdfast");
+          file.position(),
+          "this export has a newer format version; import it with a newer Holdfast");
     }
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     for (Tree element : file.sequence("keys").orElseThrow().elements()) {

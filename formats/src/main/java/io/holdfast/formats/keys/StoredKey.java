@@ -120,7 +120,8 @@ public final class StoredKey {
       return stored.value().length() == 0
           ? Reading.of(List.of())
           : Reading.rejected(
-              List.of(), "it ends with a slash, which marks a folder; store the value under a key without it");
+              List.of(),
+              "it ends with a slash, which marks a folder; store the value under a key without it");
     }
     Optional<String> value = text();
     if (value.isEmpty()) {

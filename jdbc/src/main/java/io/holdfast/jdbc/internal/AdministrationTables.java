@@ -42,7 +42,8 @@ final class AdministrationTables {
             KeyTable.column("NAME", TEXT, "Member name; empty until the member has started"),
             KeyTable.column("PEER_URLS", TEXT, "Peer URLs"),
             KeyTable.column("CLIENT_URLS", TEXT, "Client URLs"),
-            KeyTable.column("LEARNER", TypeInfo.TYPE_BOOLEAN, "Whether the member is a learner (non-voting)"));
+            KeyTable.column(
+                "LEARNER", TypeInfo.TYPE_BOOLEAN, "Whether the member is a learner (non-voting)"));
     return new ListTable(
         database,
         store,
@@ -72,12 +73,7 @@ final class AdministrationTables {
             KeyTable.column("TTL", TypeInfo.TYPE_BIGINT, "Granted TTL, in seconds"),
             KeyTable.column("REMAINING", TypeInfo.TYPE_BIGINT, "Remaining TTL, in seconds"));
     return new ListTable(
-        database,
-        store,
-        "LEASES",
-        "Active leases",
-        columns,
-        AdministrationTables::leaseRows);
+        database, store, "LEASES", "Active leases", columns, AdministrationTables::leaseRows);
   }
 
   /** A lease may end between the list and the look at it. */
@@ -131,7 +127,8 @@ final class AdministrationTables {
             KeyTable.column("NAME", TEXT, "The role's name"),
             KeyTable.column("PERMISSION", TEXT, "READ, WRITE or READ_WRITE; null if none"),
             KeyTable.column("KEY_FROM", TEXT, "Start of the key range (inclusive)"),
-            KeyTable.column("KEY_BEFORE", TEXT, "End of the key range (exclusive); null if unbounded"));
+            KeyTable.column(
+                "KEY_BEFORE", TEXT, "End of the key range (exclusive); null if unbounded"));
     return new ListTable(
         database,
         store,

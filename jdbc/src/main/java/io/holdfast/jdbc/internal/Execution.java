@@ -104,8 +104,7 @@ final class Execution {
               late));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new HoldfastException(
-          ErrorState.TIMED_OUT, "interrupted while waiting for the store");
+      throw new HoldfastException(ErrorState.TIMED_OUT, "interrupted while waiting for the store");
     } finally {
       end();
     }

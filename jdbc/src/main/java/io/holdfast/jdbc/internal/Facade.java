@@ -92,8 +92,7 @@ final class Facade implements InvocationHandler {
     if (method.getName().equals("isWrapperFor")) {
       return view.isPresent();
     }
-    return view.orElseThrow(
-        () -> SqlFailures.notSupported("cannot unwrap to " + type.getName()));
+    return view.orElseThrow(() -> SqlFailures.notSupported("cannot unwrap to " + type.getName()));
   }
 
   private Optional<Method> find(Key key) {

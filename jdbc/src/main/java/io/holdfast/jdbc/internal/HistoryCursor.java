@@ -75,7 +75,8 @@ final class HistoryCursor implements Cursor {
       if (refused.errorState() != ErrorState.COMPACTED) {
         throw SqlFailures.through(SqlFailures.of(refused));
       }
-      execution.warn("the history of this key before revision " + (revision + 1) + " has been compacted");
+      execution.warn(
+          "the history of this key before revision " + (revision + 1) + " has been compacted");
       revision = 0;
       return false;
     }

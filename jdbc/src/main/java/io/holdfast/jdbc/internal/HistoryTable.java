@@ -46,9 +46,11 @@ final class HistoryTable extends StoreTable {
     return List.of(
         KeyTable.column("KEY", TypeInfo.TYPE_VARCHAR, "The key as text; null if it is not UTF-8"),
         KeyTable.column("VALUE", TypeInfo.TYPE_VARCHAR, "The value as text, or null"),
-        KeyTable.column("CREATE_REVISION", TypeInfo.TYPE_BIGINT, "Revision at which the key was created"),
+        KeyTable.column(
+            "CREATE_REVISION", TypeInfo.TYPE_BIGINT, "Revision at which the key was created"),
         modRevision,
-        KeyTable.column("VERSION", TypeInfo.TYPE_BIGINT, "Number of writes since the key was created"),
+        KeyTable.column(
+            "VERSION", TypeInfo.TYPE_BIGINT, "Number of writes since the key was created"),
         KeyTable.column("LEASE", TypeInfo.TYPE_BIGINT, "Attached lease; null if none"),
         keyBytes,
         KeyTable.column("VALUE_BYTES", TypeInfo.TYPE_VARBINARY, "The value as bytes"),

@@ -47,8 +47,7 @@ public final class SqlFailures {
   /** What every attempt to change something gets. */
   static SQLException readOnly() {
     return new SQLNonTransientException(
-        "read-only: only single queries are supported; use the Java driver to write",
-        READ_ONLY);
+        "read-only: only single queries are supported; use the Java driver to write", READ_ONLY);
   }
 
   static SQLException notSupported(String what) {
@@ -70,8 +69,7 @@ public final class SqlFailures {
     return switch (failure.getErrorCode()) {
       case ErrorCode.NOT_ENOUGH_RIGHTS_FOR_1 -> readOnly();
       case ErrorCode.ADMIN_RIGHTS_REQUIRED ->
-          new SQLNonTransientException(
-              "only the store's tables are accessible", NOT_PERMITTED);
+          new SQLNonTransientException("only the store's tables are accessible", NOT_PERMITTED);
       default -> failure;
     };
   }

@@ -123,7 +123,8 @@ public final class StoredKeys {
       problems = problems.with(Map.of(keyValue.key().toString(), reading.problem()));
       LOG.log(
           System.Logger.Level.WARNING,
-          "the key {0}, changed at revision {1}, is rejected and keeps its previous" + " properties: {2}",
+          "the key {0}, changed at revision {1}, is rejected and keeps its previous"
+              + " properties: {2}",
           keyValue.key(),
           Long.toString(keyValue.modRevision()),
           reading.problem().get());

@@ -55,8 +55,7 @@ final class BorrowedConnection implements InvocationHandler {
       return null;
     }
     if (returned.get()) {
-      throw new HoldfastException(
-          ErrorState.CONNECTION_CLOSED, "the connection is closed");
+      throw new HoldfastException(ErrorState.CONNECTION_CLOSED, "the connection is closed");
     }
     try {
       return method.invoke(connection, arguments);

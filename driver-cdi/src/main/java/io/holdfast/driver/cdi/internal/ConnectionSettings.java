@@ -35,7 +35,8 @@ record ConnectionSettings(Config config, String name) {
   Connection connect() {
     if (name.equals(TAKEN)) {
       throw new InvalidUrlException(
-          "the connection name `config` is reserved for the ConfigSource" + " (holdfast.config.url); choose another name",
+          "the connection name `config` is reserved for the ConfigSource"
+              + " (holdfast.config.url); choose another name",
           null);
     }
     String url =
@@ -43,7 +44,11 @@ record ConnectionSettings(Config config, String name) {
             .orElseThrow(
                 () ->
                     new InvalidUrlException(
-                        "the property " + key("url") + " is missing: set it to the URL of the store, for example " + key("url") + "=etcd://127.0.0.1:2379",
+                        "the property "
+                            + key("url")
+                            + " is missing: set it to the URL of the store, for example "
+                            + key("url")
+                            + "=etcd://127.0.0.1:2379",
                         null));
     Properties properties = new Properties();
     for (Driver driver : Drivers.installed()) {

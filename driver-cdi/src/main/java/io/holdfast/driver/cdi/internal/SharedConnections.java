@@ -27,7 +27,9 @@ public final class SharedConnections {
     Map<String, String> key = Map.copyOf(settings);
     if (!key.containsKey(URL)) {
       throw new InvalidUrlException(
-          "the connection bound as " + name + " has no url attribute; add one, for example url=\"etcd://127.0.0.1:2379\"",
+          "the connection bound as "
+              + name
+              + " has no url attribute; add one, for example url=\"etcd://127.0.0.1:2379\"",
           null);
     }
     Shared shared =

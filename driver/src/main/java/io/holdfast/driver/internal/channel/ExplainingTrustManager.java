@@ -51,7 +51,12 @@ final class ExplainingTrustManager extends X509ExtendedTrustManager {
     return expired.isPresent() || !(deepest instanceof CertPathBuilderException)
         ? expired
         : Optional.of(
-            "the certificate of " + Certificates.shown(chain.get(0).getSubjectX500Principal()) + " is signed by " + Certificates.shown(chain.get(chain.size() - 1).getIssuerX500Principal()) + ", which is not a trusted CA in " + authorities);
+            "the certificate of "
+                + Certificates.shown(chain.get(0).getSubjectX500Principal())
+                + " is signed by "
+                + Certificates.shown(chain.get(chain.size() - 1).getIssuerX500Principal())
+                + ", which is not a trusted CA in "
+                + authorities);
   }
 
   @Override

@@ -139,7 +139,8 @@ final class TlsSocketFactory extends SSLSocketFactory {
     List<Certificate> chain = (cert == null ? key : cert).chain(files.password);
     PrivateKey privateKey = key.privateKey(files.password);
     if (!PemFile.belongTogether(privateKey, chain.get(0).getPublicKey())) {
-      throw new IOException("the private key in " + key + " does not match the certificate in " + cert);
+      throw new IOException(
+          "the private key in " + key + " does not match the certificate in " + cert);
     }
     Certificates.expiry(chain)
         .ifPresent(

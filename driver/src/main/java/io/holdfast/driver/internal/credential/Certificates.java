@@ -34,7 +34,10 @@ public final class Certificates {
                   + shown(certificate.getSubjectX500Principal())
                   + (now.isAfter(until)
                       ? " expired on " + until + "; renew it"
-                      : " is not valid before " + from + "; check the system clock, which shows " + now));
+                      : " is not valid before "
+                          + from
+                          + "; check the system clock, which shows "
+                          + now));
         }
       }
     }
@@ -53,7 +56,10 @@ public final class Certificates {
     }
     throw new UncheckedIOException(
         new SSLPeerUnverifiedException(
-            "the server's certificate is not valid for " + host + "; it is issued for " + names(session)));
+            "the server's certificate is not valid for "
+                + host
+                + "; it is issued for "
+                + names(session)));
   }
 
   private static String names(SSLSession session) {

@@ -87,7 +87,9 @@ public record KeyStoreFile(Path path, ByteBuffer content) implements Certificate
       return (PrivateKey) store.getKey(keyAlias(store, password), password.toCharArray());
     } catch (UnrecoverableKeyException wrong) {
       throw new IOException(
-          "the key in " + path + " and its key store have different passwords; use the same for both",
+          "the key in "
+              + path
+              + " and its key store have different passwords; use the same for both",
           wrong);
     }
   }

@@ -108,7 +108,11 @@ public record PemFile(Path path, String text) implements CertificateFile {
   public PrivateKey privateKey(String password) throws GeneralSecurityException, IOException {
     if (text.contains("Proc-Type: 4,ENCRYPTED")) {
       throw new IOException(
-          "the key in " + path + " uses weak legacy encryption; convert it with `openssl pkcs8 -topk8 -in " + path + "`");
+          "the key in "
+              + path
+              + " uses weak legacy encryption; convert it with `openssl pkcs8 -topk8 -in "
+              + path
+              + "`");
     }
     for (Block block : blocks()) {
       byte[] content = block.content();
@@ -140,10 +144,16 @@ public record PemFile(Path path, String text) implements CertificateFile {
     try {
       return Pkcs8.decrypt(encrypted, password);
     } catch (BadPaddingException | InvalidKeyException wrong) {
-      throw new IOException("the key in " + path + " cannot be decrypted: keyPassword is incorrect", wrong);
+      throw new IOException(
+          "the key in " + path + " cannot be decrypted: keyPassword is incorrect", wrong);
     } catch (GeneralSecurityException | IOException unknown) {
       throw new IOException(
-          "the key in " + path + " uses an encryption algorithm that the JVM does not support; convert it with" + " `openssl pkcs8 -topk8 -v2 aes-256-cbc -in " + path + "`",
+          "the key in "
+              + path
+              + " uses an encryption algorithm that the JVM does not support; convert it with"
+              + " `openssl pkcs8 -topk8 -v2 aes-256-cbc -in "
+              + path
+              + "`",
           unknown);
     }
   }

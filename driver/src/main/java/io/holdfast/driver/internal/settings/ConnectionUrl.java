@@ -41,7 +41,11 @@ public final class ConnectionUrl {
     }
     if (url.length() > URL_LENGTH_MAX) {
       throw new InvalidUrlException(
-          "the URL must not be longer than " + URL_LENGTH_MAX + " characters, but has " + url.length(), null);
+          "the URL must not be longer than "
+              + URL_LENGTH_MAX
+              + " characters, but has "
+              + url.length(),
+          null);
     }
     Map<DriverProperty, String> values = new EnumMap<>(DriverProperty.class);
     for (String name : properties.stringPropertyNames()) {
@@ -80,8 +84,7 @@ public final class ConnectionUrl {
         (name, value) -> {
           if (!(value instanceof String)) {
             throw PropertyValues.unusable(
-                PropertyValues.named(String.valueOf(name)),
-                "must be a string; use setProperty");
+                PropertyValues.named(String.valueOf(name)), "must be a string; use setProperty");
           }
         });
   }
@@ -107,7 +110,11 @@ public final class ConnectionUrl {
     if (text.length() > DOMAIN_LENGTH_MAX
         || !text.matches("[A-Za-z0-9_-]+([.][A-Za-z0-9_-]+)*[.]?")) {
       throw new InvalidUrlException(
-          "invalid domain `" + text + "`: " + SRV_SCHEME + " takes one domain without a port; the SRV records provide the ports",
+          "invalid domain `"
+              + text
+              + "`: "
+              + SRV_SCHEME
+              + " takes one domain without a port; the SRV records provide the ports",
           null);
     }
     return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
@@ -165,7 +172,11 @@ public final class ConnectionUrl {
     }
     if (endpoints.size() > ENDPOINTS_MAX) {
       throw new InvalidUrlException(
-          "the URL must not have more than " + ENDPOINTS_MAX + " endpoints, but has " + endpoints.size(), null);
+          "the URL must not have more than "
+              + ENDPOINTS_MAX
+              + " endpoints, but has "
+              + endpoints.size(),
+          null);
     }
     return endpoints;
   }
@@ -215,7 +226,9 @@ public final class ConnectionUrl {
 
   private static InvalidUrlException badEndpoint(String endpoint) {
     return new InvalidUrlException(
-        "invalid endpoint `" + endpoint + "`; expected host:port with a port from 1 to 65535, or several separated by commas",
+        "invalid endpoint `"
+            + endpoint
+            + "`; expected host:port with a port from 1 to 65535, or several separated by commas",
         null);
   }
 
@@ -225,7 +238,8 @@ public final class ConnectionUrl {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
       throw new InvalidUrlException(
-          "the URL contains a % that is not followed by two hexadecimal digits; write %25" + " for a percent sign",
+          "the URL contains a % that is not followed by two hexadecimal digits; write %25"
+              + " for a percent sign",
           null);
     }
   }

@@ -38,7 +38,8 @@ public final class MemberAddress {
       throw HoldfastException.invalidArgument(
           tls
               ? "an http:// endpoint is plaintext, but this connection uses TLS"
-              : "an https:// endpoint requires TLS, but this connection is plaintext; set" + " tls=verify-full");
+              : "an https:// endpoint requires TLS, but this connection is plaintext; set"
+                  + " tls=verify-full");
     }
   }
 }

@@ -105,7 +105,8 @@ public final class PropertyValues {
         nearest
             .map(property -> "did you mean `" + property.propertyName() + "`?")
             .orElse("see docs/java/driver-properties.md for the valid names");
-    return new InvalidUrlException("unknown property `" + name + "`; " + advice, nearest.orElse(null));
+    return new InvalidUrlException(
+        "unknown property `" + name + "`; " + advice, nearest.orElse(null));
   }
 
   /** Whether the name is a typo of the known one, or one of them starts with the other. */

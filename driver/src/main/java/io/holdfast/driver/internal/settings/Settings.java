@@ -64,7 +64,8 @@ public final class Settings {
   private void checkTogether() {
     if (keepAliveTime().compareTo(KEEP_ALIVE_MIN) < 0) {
       throw PropertyValues.unusable(
-          DriverProperty.KEEP_ALIVE_TIME, "must be at least 10s; servers disconnect clients that ping more often");
+          DriverProperty.KEEP_ALIVE_TIME,
+          "must be at least 10s; servers disconnect clients that ping more often");
     }
     if (backoffMax().compareTo(backoffMin()) < 0) {
       throw PropertyValues.unusable(DriverProperty.BACKOFF_MAX, "must not be less than backoffMin");
@@ -123,7 +124,9 @@ public final class Settings {
   private void checkFile(DriverProperty property) {
     if (file(property).isPresent() && !isTls()) {
       throw new InvalidUrlException(
-          "the property `" + property.propertyName() + "` is set, but TLS is disabled; set tls=verify-full",
+          "the property `"
+              + property.propertyName()
+              + "` is set, but TLS is disabled; set tls=verify-full",
           DriverProperty.TLS);
     }
     checkReadable(property);
@@ -274,8 +277,7 @@ public final class Settings {
     try {
       return text(property).map(Path::of);
     } catch (InvalidPathException impossible) {
-      throw PropertyValues.unusable(
-          property, "is not a valid path: " + impossible.getReason());
+      throw PropertyValues.unusable(property, "is not a valid path: " + impossible.getReason());
     }
   }
 

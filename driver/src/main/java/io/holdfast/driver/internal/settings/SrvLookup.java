@@ -50,7 +50,12 @@ public final class SrvLookup {
       String host = fields[3].replaceFirst("[.]$", "");
       if (domain.isPresent() && !isWithin(host, domain.get())) {
         throw new IOException(
-            service + ": the SRV target " + host + " is outside the domain " + domain.get() + ", so its certificate cannot be trusted; list it in an etcd:// URL instead");
+            service
+                + ": the SRV target "
+                + host
+                + " is outside the domain "
+                + domain.get()
+                + ", so its certificate cannot be trusted; list it in an etcd:// URL instead");
       }
       // A dot alone says that there is no such service.
       if (!host.isEmpty()) {
@@ -70,8 +75,7 @@ public final class SrvLookup {
           Integer.parseInt(fields[0]),
           Integer.parseInt(fields[1]));
     } catch (InvalidUrlException | NumberFormatException unusable) {
-      throw new IOException(
-          service + ": invalid SRV record: " + unusable.getMessage(), unusable);
+      throw new IOException(service + ": invalid SRV record: " + unusable.getMessage(), unusable);
     }
   }
 
@@ -104,8 +108,7 @@ public final class SrvLookup {
     } catch (NameNotFoundException unknown) {
       throw new IOException(service + ": name not found in DNS", unknown);
     } catch (NamingException failed) {
-      throw new IOException(
-          service + ": DNS lookup failed: " + failed.getMessage(), failed);
+      throw new IOException(service + ": DNS lookup failed: " + failed.getMessage(), failed);
     }
     return found;
   }

@@ -46,7 +46,8 @@ public final class Waiting {
       answer.thenAccept(unwanted);
       throw new HoldfastException(
           ErrorState.TIMED_OUT,
-          "interrupted while waiting for a response; the request may or may not have been" + " executed",
+          "interrupted while waiting for a response; the request may or may not have been"
+              + " executed",
           "",
           endpoints,
           0,

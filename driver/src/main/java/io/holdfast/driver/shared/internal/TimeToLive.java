@@ -12,7 +12,8 @@ public final class TimeToLive {
   /** Refuses what no server can grant. */
   public static Duration checked(Duration wanted) {
     if (wanted.compareTo(MIN) < 0) {
-      throw HoldfastException.invalidArgument("the lease TTL must be at least 1 second, but is " + wanted);
+      throw HoldfastException.invalidArgument(
+          "the lease TTL must be at least 1 second, but is " + wanted);
     }
     return wanted;
   }
