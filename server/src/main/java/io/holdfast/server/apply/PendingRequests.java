@@ -136,4 +136,11 @@ public final class PendingRequests {
     }
     return pending;
   }
+
+  /** Completes when every request that waits now has its outcome or has been given up. */
+  public CompletableFuture<Void> settled() {
+    CompletableFuture<?>[] results =
+        pendingById.values().stream().map(Pending::result).toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.allOf(results).handle((all, failure) -> null);
+  }
 }

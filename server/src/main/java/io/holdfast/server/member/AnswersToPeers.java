@@ -34,7 +34,9 @@ record AnswersToPeers(Replica replica, UseCases useCases, Duties duties) impleme
         duties
             .comparison()
             .report(revision)
-            .thenApply(report -> report.with(useCases.maintenance().overview().usage()));
+            .thenApply(report -> report.with(useCases.maintenance().overview().usage()))
+// The applied index in the report is what confirms an encryption change.
+.thenCompose(report -> replica.earlierWrites().settled().thenApply(all -> report));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.DirectoryNotEmptyException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -138,6 +139,13 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized void delete(Path file) throws IOException {
+    if (directories.containsKey(file)) {
+      if (!list(file).isEmpty()) {
+        throw new DirectoryNotEmptyException(file.toString());
+      }
+      directories.remove(file);
+      return;
+    }
     directory(file.getParent()).change(new Change(name(file), null, node(file)));
   }
 

@@ -10,13 +10,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Asks any member for something, and gives up an answer after a while. */
-final class Caller {
+public final class Caller {
   private static final long PATIENCE_NANOS = 12 * Timeline.SECOND;
 
   private final Cluster cluster;
   private final SplittableRandom random;
 
-  Caller(Cluster cluster, SplittableRandom random) {
+  public Caller(Cluster cluster, SplittableRandom random) {
     this.cluster = cluster;
     this.random = random;
   }
@@ -26,11 +26,17 @@ final class Caller {
    *
    * @param then hears the answer, or why there is none
    */
-  <T extends Response<?>> void call(
+  public <T extends Response<?>> void call(
       Function<Member, CompletionStage<T>> request, BiConsumer<T, Throwable> then) {
+    call(cluster.anyMachine(random), request, then);
+  }
+
+  /** Sends a request to one machine. */
+  public <T extends Response<?>> void call(
+      Machine machine, Function<Member, CompletionStage<T>> request, BiConsumer<T, Throwable> then) {
     Once<T> once = new Once<>(then);
     cluster.timeline().after(PATIENCE_NANOS, () -> once.hear(null, new NoAnswer()));
-    Optional<Process> process = cluster.anyMachine(random).process();
+    Optional<Process> process = machine.process();
     cluster
         .timeline()
         .after(

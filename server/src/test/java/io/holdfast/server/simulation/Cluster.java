@@ -12,9 +12,13 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.LongSupplier;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import io.holdfast.server.raft.message.Message;
 
 /** The machines, what runs on them, and what is between them. */
-final class Cluster {
+public final class Cluster {
   private static final int FIRST_PORT = 1_000;
 
   private final Timeline timeline;
@@ -29,6 +33,36 @@ final class Cluster {
   private int starts;
   private boolean calm;
   private Supplier<Membership> membership = () -> Membership.NONE;
+  private Extension extension = new Extension() {};
+
+  /** Lets a simulation configure the members, and observe or alter what their machines do. */
+  public interface Extension {
+    /** Called before each start of a member. */
+    default void configure(Process process, MemberConfig.Builder config) {}
+
+    /** Returns what a member gets when it reads one of its clocks. */
+    default long readClock(Process process, LongSupplier clock) {
+      return clock.getAsLong();
+    }
+
+    /** Called for each write to a disk; must not consume the buffer. */
+    default void written(Machine machine, Path file, ByteBuffer content) {}
+
+    /** Returns what a machine receives for a message that has reached it. */
+    default Message delivered(Machine to, Message message) {
+      return message;
+    }
+
+    /** Returns what a machine receives for a message on a link that is cut. */
+    default Optional<Message> deliveredDespiteCut(Machine from, Machine to, Message message) {
+      return Optional.empty();
+    }
+  }
+
+  /** A cluster without any {@link PlantedServerBug}. */
+  public Cluster(Timeline timeline, Settings settings, SplittableRandom random) {
+    this(timeline, settings, PlantedServerBug.NONE, random);
+  }
 
   Cluster(Timeline timeline, Settings settings, PlantedServerBug bug, SplittableRandom random) {
     this.timeline = timeline;
@@ -44,7 +78,12 @@ final class Cluster {
     }
   }
 
-  Timeline timeline() {
+  /** Call before the first member starts. */
+  public void extend(Extension added) {
+    extension = added;
+  }
+
+  public Timeline timeline() {
     return timeline;
   }
 
@@ -66,13 +105,13 @@ final class Cluster {
   }
 
   /** Those whose members belong to the cluster, as far as anybody has told. */
-  List<Machine> machines() {
+  public List<Machine> machines() {
     return machines.stream()
         .filter(machine -> !machine.isRetired() && !machine.awaitsMembership())
         .toList();
   }
 
-  Machine anyMachine(SplittableRandom chooser) {
+  public Machine anyMachine(SplittableRandom chooser) {
     List<Machine> in = machines();
     return in.get(chooser.nextInt(in.size()));
   }
@@ -85,17 +124,17 @@ final class Cluster {
   }
 
   /** The machine that listens on peer URLs. */
-  Machine machineOfPeer(List<String> peerUrls) {
+  public Machine machineOfPeer(List<String> peerUrls) {
     return machines.get(machineOf(peerUrls.get(0)));
   }
 
   /** Who belongs to the cluster, for members that are to join it. */
-  void setMembership(Supplier<Membership> source) {
+  public void setMembership(Supplier<Membership> source) {
     membership = source;
   }
 
   /** The members that run now. */
-  List<Member> members() {
+  public List<Member> members() {
     return machines.stream()
         .flatMap(machine -> machine.process().stream())
         .flatMap(process -> process.member().stream())
@@ -103,7 +142,7 @@ final class Cluster {
   }
 
   /** The machine whose member leads, as far as itself knows. */
-  Optional<Machine> leader() {
+  public Optional<Machine> leader() {
     return machines.stream()
         .filter(
             machine ->
@@ -116,7 +155,7 @@ final class Cluster {
   }
 
   /** Starts a member where none runs. */
-  void start(Machine machine) {
+  public void start(Machine machine) {
     if (machine.process().isPresent() || machine.isRetired()) {
       return;
     }
@@ -126,7 +165,7 @@ final class Cluster {
     if (settings.weather().writesCheckpoints()) {
       checkpoints.beforeStart(machine);
     }
-    Process process = new Process(machine, record, bug);
+    Process process = new Process(machine, record, bug, extension);
     machine.run(process);
     timeline.trace("start", machine.number(), 0);
     process.run(
@@ -134,8 +173,7 @@ final class Cluster {
           try {
             Member member =
                 Member.start(
-                    config(machine),
-                    new ProcessEnvironment(process, network, settings, bug, machines::get));
+                    config(process), new ProcessEnvironment(process, network, settings, bug, machines::get));
             process.started(member);
             machine.startedUp();
             if (DiskNemesis.setAside(machine).size() > asideBefore) {
@@ -183,7 +221,8 @@ final class Cluster {
     return peers;
   }
 
-  private MemberConfig config(Machine machine) {
+  private MemberConfig config(Process process) {
+ Machine machine = process.machine();
     SortedMap<String, List<String>> peers = peersOf(machine);
     // Settings may differ from start to start, as an operator may change them.
     boolean changed = random.nextInt(4) == 0;
@@ -192,8 +231,9 @@ final class Cluster {
     if (settings.weather().breaksDisks()) {
       config.integrity(DiskNemesis.INTEGRITY).quotaBackendBytes(machine.quotaBytes());
     }
-    return config
-        .initialCluster(peers)
+    extension.configure(process, config);
+ return config
+.initialCluster(peers)
         .foundsCluster(!machine.isJoiner())
         .initialAdvertisePeerUrls(peers.get(machine.name()))
         .listenPeerUrls(peers.get(machine.name()))

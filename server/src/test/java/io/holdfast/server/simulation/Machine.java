@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** A computer: its disk and clocks outlive the processes that run on it one after the other. */
-final class Machine {
-  static final Path ROOT = Path.of("/holdfast");
+public final class Machine {
+  public static final Path ROOT = Path.of("/holdfast");
   private static final Path WAL = ROOT.resolve("data/member/wal");
   private static final Path SNAP = ROOT.resolve("data/member/snap");
 
@@ -55,7 +55,7 @@ final class Machine {
   }
 
   /** Whether its member came after the founding. */
-  boolean isJoiner() {
+  public boolean isJoiner() {
     return joiner;
   }
 
@@ -132,7 +132,7 @@ final class Machine {
   }
 
   /** The files that its member took for damaged. */
-  List<String> setAside() {
+  public List<String> setAside() {
     try {
       List<String> found = new ArrayList<>();
       for (Path directory : List.of(WAL, SNAP)) {
@@ -146,7 +146,7 @@ final class Machine {
     }
   }
 
-  int number() {
+  public int number() {
     return number;
   }
 
@@ -162,12 +162,12 @@ final class Machine {
     return random;
   }
 
-  SimulatedDisk disk() {
+  public SimulatedDisk disk() {
     return disk;
   }
 
   /** The process that runs here now. */
-  Optional<Process> process() {
+  public Optional<Process> process() {
     return process;
   }
 
@@ -194,7 +194,7 @@ final class Machine {
     return clockBase + (long) ((timeline.now() - clockBaseAt) * clockSpeed);
   }
 
-  long wallMillis() {
+  public long wallMillis() {
     return wallOffsetMillis + timeline.now() / Timeline.MILLI;
   }
 

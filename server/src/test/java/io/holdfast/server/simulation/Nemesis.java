@@ -12,13 +12,18 @@ import java.util.SplittableRandom;
  * restarts with other settings, pauses, clocks that drift and jump, cut and slow networks, leaders
  * that hand over, history that is given up.
  */
-final class Nemesis {
+public final class Nemesis {
   private final Cluster cluster;
   private final Settings settings;
   private final PlantedServerBug bug;
   private final SplittableRandom random;
   private final DiskNemesis disks;
   private boolean stopped;
+
+  /** For a cluster without any {@link PlantedServerBug}. */
+  public Nemesis(Cluster cluster, Settings settings, SplittableRandom random) {
+    this(cluster, settings, PlantedServerBug.NONE, random);
+  }
 
   Nemesis(Cluster cluster, Settings settings, PlantedServerBug bug, SplittableRandom random) {
     this.cluster = cluster;
@@ -30,7 +35,7 @@ final class Nemesis {
   }
 
   /** Begins to strike. */
-  void start() {
+  public void start() {
     stopped = false;
     if (settings.weather().breaksDisks()) {
       disks.start();
@@ -52,7 +57,7 @@ final class Nemesis {
   }
 
   /** Everything is mended, and not even a message gets lost. */
-  void stopAndMend() {
+  public void stopAndMend() {
     rest();
     cluster.network().healCompletely();
   }
@@ -188,7 +193,8 @@ final class Nemesis {
     mendLater();
   }
 
-  private void isolate(Machine machine) {
+  /** Cuts a machine off from all others for up to 20 seconds. */
+ public void isolate(Machine machine) {
     for (Machine other : cluster.machines()) {
       if (other != machine) {
         cutBothWays(machine, other);
@@ -221,7 +227,7 @@ final class Nemesis {
   }
 
   private void changeClock(Machine machine) {
-    if (random.nextBoolean()) {
+if (random.nextBoolean() || settings.weather().usesFeatures()) {
       double drift = (random.nextDouble() * 2 - 1) * settings.clockDriftPerMille() / 1000;
       machine.setClockSpeed(1 + drift);
     } else {

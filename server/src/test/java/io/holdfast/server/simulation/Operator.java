@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * starts what was added, switches off what was removed, and never starts a lost disk's machine
  * again.
  */
-final class Operator {
+public final class Operator {
   private static final int MEMBERS_MAX = 5;
   private static final int VOTERS_MIN = 3;
   private static final long LOOK_NANOS = Timeline.SECOND;
@@ -39,14 +39,19 @@ final class Operator {
     this.newcomers = newcomers;
   }
 
-  void start() {
+  /** For a cluster without any {@link PlantedServerBug}. */
+  public Operator(Cluster cluster, SplittableRandom random, Consumer<Machine> newcomers) {
+    this(cluster, random, newcomers, PlantedServerBug.NONE);
+  }
+
+  public void start() {
     stopped = false;
     changeLater();
     look();
   }
 
   /** Makes no more changes, but brings those under way to their end. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
@@ -116,6 +121,12 @@ final class Operator {
     at(member -> member.cluster().memberAdd(urls, learner));
   }
 
+  /** Asks for a read-only member, which is started once it shows in the member list. */
+  public void addReadOnly() {
+    List<String> urls = List.of(Cluster.peerUrl(cluster.addMachine().number()));
+    at(member -> member.cluster().memberAddReadOnly(urls));
+  }
+
   private void promote(MemberRecord learner) {
     at(member -> member.cluster().memberPromote(learner.memberId()));
   }
@@ -133,7 +144,7 @@ final class Operator {
   }
 
   /** Who belongs to the cluster, as the member knows that has seen most. */
-  Membership membership() {
+  public Membership membership() {
     return cluster.machines().stream()
         .flatMap(machine -> machine.process().stream())
         .filter(process -> process.member().isPresent())

@@ -5,6 +5,9 @@ import io.holdfast.server.member.Member;
 import io.holdfast.server.node.port.TransportListener;
 import io.holdfast.server.transport.LocalMember;
 import java.util.Optional;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -12,9 +15,9 @@ import java.util.function.Consumer;
  * One run of a member on its machine, from start to whatever ends it. Everything the member does
  * goes through {@link #later}, so that nothing of it happens after its end, or during a pause.
  */
-final class Process {
+public final class Process {
   /** How a process ends. */
-  enum End {
+  public enum End {
     /** What was written stays, synced or not. */
     KILLED,
     /** What was not synced may be lost. */
@@ -26,14 +29,23 @@ final class Process {
   private final Machine machine;
   private final MachineDisk disk;
   private final Record record;
-  private boolean alive = true;
+  private final Cluster.Extension extension;
+  private final List<Runnable> deferred = new ArrayList<>();
+
+  /** Volatile because timeouts of the JDK can fire on a real thread after the process has ended. */
+  private volatile boolean alive = true;
+
+  private boolean suspended;
+  private long steps;
+  private long step;
   private boolean failureExpected;
   private Member member;
   private ProcessPeers peers;
   private TransportListener listener;
   private LocalMember questioned;
 
-  Process(Machine machine, Record record, PlantedServerBug bug) {
+  Process(Machine machine, Record record, PlantedServerBug bug, Cluster.Extension extension) {
+this.extension = extension;
     this.record = record;
     this.machine = machine;
     this.disk = new MachineDisk(machine.disk(), this, bug);
@@ -43,7 +55,16 @@ final class Process {
     return record;
   }
 
-  Machine machine() {
+  Cluster.Extension extension() {
+    return extension;
+  }
+
+  /** Identifies the step that is executing; 0 between steps. */
+  public long step() {
+    return step;
+  }
+
+  public Machine machine() {
     return machine;
   }
 
@@ -51,12 +72,12 @@ final class Process {
     return disk;
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return alive;
   }
 
   /** Present once it is started. */
-  Optional<Member> member() {
+  public Optional<Member> member() {
     return alive ? Optional.ofNullable(member) : Optional.empty();
   }
 
@@ -95,7 +116,9 @@ final class Process {
 
   /** Runs something of this process at a time of the machine's clock. */
   void later(long nanos, Runnable action) {
-    machine.timeline().after(machine.toTimeline(nanos), () -> run(action));
+    if (alive) {
+machine.timeline().after(machine.toTimeline(nanos), () -> run(action));
+}
   }
 
   /** Runs something of this process now, or when its pause is over, or never. */
@@ -103,17 +126,50 @@ final class Process {
     if (!alive) {
       return;
     }
-    long pause = machine.pausedFor();
+    if (suspended) {
+deferred.add(action);
+return;
+}
+long pause = machine.pausedFor();
     if (pause > 0) {
       machine.timeline().after(pause, () -> run(action));
       return;
     }
+    long outer = step;
+    step = ++steps;
     try {
       action.run();
     } catch (ProcessEnded e) {
       if (alive) {
         throw e;
       }
+    } finally {
+      step = outer;
+    }
+  }
+
+  /** Stops the whole process in the middle of the current step, while everything else goes on. */
+  public void suspend(long nanos) {
+    suspended = true;
+    machine.pauseFor(nanos);
+    block(() -> false, nanos);
+    suspended = false;
+    deferred.forEach(action -> later(0, action));
+    deferred.clear();
+  }
+
+  /** Blocks the current step until a condition holds or the time is over; other steps go on. */
+  void block(BooleanSupplier done, long nanosMax) {
+    Timeline timeline = machine.timeline();
+    long blocked = step;
+    step = 0;
+    timeline.runWithinAction(() -> !alive || done.getAsBoolean(), nanosMax);
+    if (alive && machine.pausedFor() > 0) {
+      timeline.runWithinAction(() -> !alive, machine.pausedFor());
+    }
+    step = blocked;
+    if (!alive) {
+      throw new ProcessEnded();
     }
   }
 
@@ -138,7 +194,7 @@ final class Process {
     end(End.POWER_CUT);
   }
 
-  void end(End how) {
+  public void end(End how) {
     if (alive) {
       alive = false;
       machine.ended(how);

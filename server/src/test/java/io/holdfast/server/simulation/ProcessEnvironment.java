@@ -19,6 +19,9 @@ import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -58,12 +61,20 @@ final class ProcessEnvironment implements MemberEnvironment {
 
   @Override
   public Clock clock() {
-    return process.machine()::nanoTime;
+    LongSupplier nanos = process.machine()::nanoTime;
+return () -> process.extension().readClock(process, nanos);
   }
 
   @Override
   public long wallMillis() {
-    return process.machine().wallMillis();
+    return process.extension().readClock(process, process.machine()::wallMillis);
+  }
+
+  @Override
+  public <T> T await(CompletableFuture<T> answer, long nanosMax) {
+    process.block(answer::isDone, process.machine().toTimeline(nanosMax));
+    answer.completeExceptionally(new TimeoutException());
+    return answer.join();
   }
 
   @Override
@@ -104,7 +115,7 @@ final class ProcessEnvironment implements MemberEnvironment {
   @Override
   public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
     return new ProcessPeers(
-        process, network, snapshots, url -> machineOf.apply(Cluster.machineOf(url)));
+        process, network, snapshots, url -> machineOf.apply(Cluster.machineOf(url)), settings.weather().usesFeatures());
   }
 
   @Override

@@ -23,6 +23,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.HashSet;
+import io.holdfast.server.transport.Integrity;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -40,15 +43,19 @@ final class ProcessPeers implements Peers {
   private final Network network;
   private final SnapshotStore snapshots;
   private final Function<String, Machine> machineAt;
+private final boolean usesFeatures;
+private final Set<Long> heard = new HashSet<>();
 
   /**
    * @param machineAt the machine that a peer URL leads to
+   * @param usesFeatures see {@link Weather}
    */
   ProcessPeers(
       Process process,
       Network network,
       SnapshotStore snapshots,
-      Function<String, Machine> machineAt) {
+      Function<String, Machine> machineAt, boolean usesFeatures) {
+this.usesFeatures = usesFeatures;
     this.process = process;
     this.network = network;
     this.snapshots = snapshots;
@@ -73,7 +80,20 @@ final class ProcessPeers implements Peers {
   /** All simulated members are of this release. */
   @Override
   public Optional<String> version(long memberId) {
-    return Optional.of(FeatureLevel.LATEST.mark("3.6.0"));
+    Machine peer = network.machine(memberId);
+    if (peer != null && peer.process().isPresent() && !network.isCut(peer, process.machine())) {
+      heard.add(memberId);
+    }
+    return usesFeatures && !heard.contains(memberId)
+        ? Optional.empty()
+        : Optional.of(FeatureLevel.LATEST.mark("3.6.0"));
+  }
+
+  @Override
+  public Integrity integrity(long memberId) {
+    return usesFeatures
+        ? revision -> call(network.machine(memberId), asked -> asked.integrity().report(revision))
+        : Peers.super.integrity(memberId);
   }
 
   @Override
@@ -100,17 +120,20 @@ final class ProcessPeers implements Peers {
         .machine()
         .timeline()
         .trace(message.getClass().getSimpleName(), message.from() ^ message.to(), message.term());
-    boolean sent =
-        network.deliver(
-            process.machine(),
-            to,
-            true,
-            () -> to.process().ifPresent(target -> target.receive(node -> node.receive(message))));
+    if (network.isCut(process.machine(), to)) {
+ process.extension().deliveredDespiteCut(process.machine(), to, message).ifPresent(leaked -> to.timeline().after(network.delay(), () -> arrive(to, leaked)));
+ }
+ boolean sent = network.deliver(process.machine(), to, true, () -> arrive(to, message));
     if (!sent && process.machine().random().nextInt(10) == 0) {
       tell(node -> node.unreachable(message.to()));
     } else if (to.process().isEmpty()) {
       tell(node -> node.gone(message.to()));
     }
+  }
+
+  private void arrive(Machine to, Message sent) {
+    Message message = process.extension().delivered(to, sent);
+    to.process().ifPresent(target -> target.receive(node -> node.receive(message)));
   }
 
   private void tell(Consumer<TransportListener> news) {

@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
  * @param checkpointStepKeys see MvccOptions
  * @param leaseReads whether most members answer reads by a leader's lease
  */
-record Settings(
+public record Settings(
     int members,
     int clients,
     Weather weather,
@@ -52,7 +52,7 @@ record Settings(
   }
 
   /** A heart beats less often where little is to happen for long. */
-  static Settings of(long seed, Weather weather) {
+  public static Settings of(long seed, Weather weather) {
     SplittableRandom random = new SplittableRandom(seed);
     int quick = pick(random, 50, 100, 100, 200);
     int heartbeat = quick * weather.heartbeatFactor();

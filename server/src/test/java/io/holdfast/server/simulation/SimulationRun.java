@@ -14,7 +14,7 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 /** Many seeds, as many at once as there are processors; each on a thread of its own. */
-final class SimulationRun {
+public final class SimulationRun {
   private static final Logger SERVER_LOG = Logger.getLogger("io.holdfast");
 
   private SimulationRun() {}
@@ -35,7 +35,7 @@ final class SimulationRun {
   }
 
   /** A member on a simulated machine has much to report that nobody needs to read. */
-  static void quiet() {
+  public static void quiet() {
     SERVER_LOG.setLevel(Boolean.getBoolean("holdfast.simulation.log") ? Level.INFO : Level.OFF);
   }
 

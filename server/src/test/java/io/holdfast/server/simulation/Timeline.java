@@ -1,14 +1,15 @@
 package io.holdfast.server.simulation;
 
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 
 /**
  * Virtual time: what is to happen, in order. Time goes from one happening to the next without
  * waiting, and everything runs on the calling thread, so a run depends on nothing but its seed.
  */
-final class Timeline {
-  static final long MILLI = 1_000_000L;
-  static final long SECOND = 1_000 * MILLI;
+public final class Timeline {
+  public static final long MILLI = 1_000_000L;
+  public static final long SECOND = 1_000 * MILLI;
 
   private final PriorityQueue<Happening> queue = new PriorityQueue<>();
   private long now;
@@ -27,33 +28,56 @@ final class Timeline {
   }
 
   /** Nanoseconds since the beginning. */
-  long now() {
+  public long now() {
     return now;
   }
 
-  void after(long nanos, Runnable action) {
+  public void after(long nanos, Runnable action) {
     queue.add(new Happening(now + Math.max(0, nanos), scheduled++, action));
   }
 
   /** Notes that something is wrong, wherever it was seen; ends the run. */
-  void fail(AssertionError cause) {
+  public void fail(AssertionError cause) {
     if (failure == null) {
       failure = cause;
     }
   }
 
   /** Lets things happen until a moment. */
-  void runUntil(long end) {
+  public void runUntil(long end) {
     while (failure == null && !queue.isEmpty() && queue.peek().time() <= end) {
-      Happening next = queue.poll();
-      now = next.time();
-      happened++;
-      next.action().run();
-    }
+      runNext();
+}
     if (failure != null) {
       throw failure;
     }
-    now = end;
+    now = Math.max(now, end);
+  }
+
+  /**
+   * Lets things happen while the action that calls this waits. A failure is thrown later, by {@link
+   * #runUntil}, because the code under test would catch it here.
+   */
+  void runWithinAction(BooleanSupplier done, long nanosMax) {
+    long end = now + nanosMax;
+    try {
+      while (failure == null && !done.getAsBoolean()) {
+        if (queue.isEmpty() || queue.peek().time() > end) {
+          now = Math.max(now, end);
+          return;
+        }
+        runNext();
+      }
+    } catch (AssertionError | RuntimeException e) {
+      fail(new AssertionError(e.getMessage(), e));
+    }
+  }
+
+  private void runNext() {
+    Happening next = queue.remove();
+    now = next.time();
+    happened++;
+    next.action().run();
   }
 
   /** Notes what happened, for the comparison of two runs of one seed. */
@@ -71,7 +95,7 @@ final class Timeline {
   private static final boolean TRACED = Boolean.getBoolean("holdfast.simulation.trace");
 
   /** The hash of all that was noted. */
-  long traceHash() {
+  public long traceHash() {
     return trace * 31 + happened;
   }
 

@@ -14,48 +14,56 @@ package io.holdfast.server.simulation;
  *     DiskNemesis}
  * @param writesCheckpoints whether members write their key index down every few writes, and find it
  *     damaged, old or another's, see {@link CheckpointNemesis}
+ * @param usesFeatures whether read-only members are added, members learn each other's versions only
+ *     when connected, and wall clocks stay correct so that restores to a time can be checked
  */
-record Weather(
+public record Weather(
     int storms,
     int stormSeconds,
     int calmSeconds,
     int heartbeatFactor,
     boolean changesMembers,
     boolean breaksDisks,
-    boolean writesCheckpoints) {
+    boolean writesCheckpoints,
+    boolean usesFeatures) {
   /** Nothing but one storm. */
   static Weather storm(int seconds) {
-    return new Weather(1, seconds, 0, 1, false, false, false);
+    return new Weather(1, seconds, 0, 1, false, false, false, false);
   }
 
   /** One storm in which the key index is written down all the time. */
   static Weather checkpointStorm() {
-    return new Weather(1, 60, 0, 1, false, false, true);
+    return new Weather(1, 60, 0, 1, false, false, true, false);
   }
 
   /** One storm in which the membership changes every few seconds. */
   static Weather memberStorm() {
-    return new Weather(1, 60, 0, 1, true, false, true);
+    return new Weather(1, 60, 0, 1, true, false, true, false);
+  }
+
+  /** One minute of faults and membership changes, for {@code FeatureSimulation}. */
+  public static Weather featureStorm() {
+    return new Weather(1, 60, 0, 1, true, false, false, true);
   }
 
   /** One storm in which disks do what no disk should, too. */
   static Weather diskStorm() {
-    return new Weather(1, 60, 0, 1, false, true, true);
+    return new Weather(1, 60, 0, 1, false, true, true, false);
   }
 
   /** Two storms in which some want the same lock, and the calm after each. */
   static Weather lockStorm() {
-    return new Weather(2, 40, 20, 1, false, false, false);
+    return new Weather(2, 40, 20, 1, false, false, false, false);
   }
 
   /** Forty minutes of a cluster's life, most of it calm. */
   static Weather fortyMinutes() {
-    return new Weather(2, 30, 1_170, 4, false, false, true);
+    return new Weather(2, 30, 1_170, 4, false, false, true, false);
   }
 
   /** Six hours of a cluster's life, with a storm every twenty minutes. */
   static Weather sixHours() {
-    return new Weather(18, 30, 1_170, 4, false, false, true);
+    return new Weather(18, 30, 1_170, 4, false, false, true, false);
   }
 
   /**

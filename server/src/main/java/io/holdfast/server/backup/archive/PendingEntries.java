@@ -18,7 +18,7 @@ public final class PendingEntries {
   /** What the objects around an entry's bytes take on the heap. */
   private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-  private final LongSupplier wallMillis;
+  
   private final long bytesMax;
   private final Position start;
   private final Queue<ArchivedEntry> entries = new ArrayDeque<>();
@@ -32,19 +32,20 @@ public final class PendingEntries {
   /**
    * @param start where the base is
    */
-  public PendingEntries(Position start, LongSupplier wallMillis, long bytesMax) {
+  public PendingEntries(Position start, long bytesMax) {
     this.start = start;
     this.reached = start;
-    this.wallMillis = wallMillis;
+    
     this.bytesMax = bytesMax;
   }
 
-  public synchronized void add(Entry entry, long revision) {
+  /** Queues an entry that was applied at a wall-clock time. */
+public synchronized void add(Entry entry, long revision, long millis) {
     if (bytes > bytesMax) {
       end("more than " + bytesMax + " bytes of entries were waiting to be archived");
     }
     if (ended.isEmpty()) {
-      ArchivedEntry archived = new ArchivedEntry(entry, revision, now());
+      ArchivedEntry archived = new ArchivedEntry(entry, revision, Math.max(reached.millis(), millis));
       entries.add(archived);
       bytes += size(archived);
       reached = archived.position();
@@ -97,9 +98,7 @@ public final class PendingEntries {
     return new Batch(taken, entries.isEmpty() ? reached : taken.get(taken.size() - 1).position());
   }
 
-  private long now() {
-    return Math.max(reached.millis(), wallMillis.getAsLong());
-  }
+  
 
   private static int size(ArchivedEntry archived) {
     return archived.entry().data().length + ENTRY_OVERHEAD_BYTES;

@@ -17,6 +17,8 @@ import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +50,15 @@ public interface MemberEnvironment {
   /** Lets time pass while others work; not at all where one thread does everything. */
   default void pause(long millis) throws InterruptedException {
     Thread.sleep(millis);
+  }
+
+  /**
+   * Blocks a worker until an answer is there; when the time is over, the answer fails.
+   *
+   * @throws java.util.concurrent.CompletionException with the failure or the timeout as its cause
+   */
+  default <T> T await(CompletableFuture<T> answer, long nanosMax) {
+    return answer.orTimeout(nanosMax, TimeUnit.NANOSECONDS).join();
   }
 
   /** Runs what waits for a time. Shut down when the member closes. */

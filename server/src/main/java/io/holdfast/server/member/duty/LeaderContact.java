@@ -22,14 +22,27 @@ final class LeaderContact {
   private volatile Optional<Moment> confirmed = Optional.empty();
   private volatile boolean asking;
 
+  /** When this member was last seen not to lead: no entry of a term that it leads is older. */
+  private volatile long followedNanos;
+
   LeaderContact(MemberContext member) {
     this.member = member;
+    this.delayNanosMax = delayNanosMax(member);
+    this.followedNanos = member.nanoTime();
+  }
+
+  /** How long after its commit an entry or a base snapshot may be timestamped. */
+  static long delayNanosMax(MemberContext member) {
     long timeouts = (long) DELAY_ELECTION_TIMEOUTS * member.config().electionTimeoutMillis();
-    this.delayNanosMax = TimeUnit.MILLISECONDS.toNanos(Math.max(DELAY_MILLIS_MIN, timeouts));
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(DELAY_MILLIS_MIN, timeouts));
   }
 
   /** Asks the leader about once a second. One thread. */
   void tick() {
+    long beforeStatus = member.nanoTime();
+    if (!member.node().status().isLeader()) {
+      followedNanos = beforeStatus;
+    }
     if (asking || !member.node().status().hasLeader() || isConfirmedWithin(PERIOD_NANOS)) {
       return;
     }
@@ -49,27 +62,34 @@ final class LeaderContact {
 
   /** Whether this member is at most a few seconds behind the cluster. */
   boolean isRecent() {
-    return votesAlone() || isConfirmedWithin(delayNanosMax);
+    return isAlone() || isConfirmedWithin(delayNanosMax);
   }
 
-  /** Whether an entry that is applied now was committed at most a few seconds ago. */
+  /**
+   * Whether an entry that is applied now was committed at most a few seconds ago. Read the entry's
+   * timestamp first, so that a pause in between makes this false.
+   */
   boolean isOnTime(Entry entry) {
     RaftStatus status = member.node().status();
-    return (status.isLeader() && entry.term() == status.term()) || isRecent();
+    boolean ownOfNewLeader =
+        status.isLeader()
+            && entry.term() == status.term()
+            && member.nanoTime() - followedNanos < delayNanosMax;
+    return ownOfNewLeader || isRecent();
   }
 
   /** The wall-clock time up to which nothing is missing here; 0 = none. */
   long completeUntilMillis() {
-    return votesAlone()
-        ? member.environment().wallMillis()
-        : confirmed.map(Moment::wallMillis).orElse(0L);
+    long nowMillis = member.environment().wallMillis();
+    return isAlone() ? nowMillis : confirmed.map(Moment::wallMillis).orElse(0L);
   }
 
-  private boolean votesAlone() {
+  private boolean isAlone() {
     RaftStatus status = member.node().status();
     return status.isLeader()
         && !status.confState().isJoint()
-        && status.confState().voters().size() == 1;
+        && status.confState().voters().size() == 1
+ && status.confState().learners().isEmpty();
   }
 
   private boolean isConfirmedWithin(long nanos) {

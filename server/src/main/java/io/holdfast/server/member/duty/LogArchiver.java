@@ -83,7 +83,8 @@ final class LogArchiver implements Duty, AppliedListener, AutoCloseable {
 
   @Override
   public void entryApplied(Entry entry, long revision) {
-    boolean onTime = contact.isOnTime(entry);
+    long millis = member.environment().wallMillis();
+boolean onTime = contact.isOnTime(entry);
     for (PendingEntries queue : queues) {
       if (!onTime) {
         queue.advanceTo(contact.completeUntilMillis());
@@ -91,7 +92,7 @@ final class LogArchiver implements Duty, AppliedListener, AutoCloseable {
             "this member was partitioned or lagging, and does not know when entries were"
                 + " committed");
       }
-      queue.add(entry, revision);
+      queue.add(entry, revision, millis);
     }
   }
 
@@ -206,7 +207,7 @@ final class LogArchiver implements Duty, AppliedListener, AutoCloseable {
   /** On the loop, which may come to it after the worker has given up. */
   private void follow(Position start, CompletableFuture<PendingEntries> wanted) {
     PendingEntries queue =
-        new PendingEntries(start, member.environment()::wallMillis, options.pendingBytesMax());
+        new PendingEntries(start, options.pendingBytesMax());
     queues.add(queue);
     if (!wanted.complete(queue)) {
       queues.remove(queue);

@@ -1,4 +1,5 @@
 package io.holdfast.server.member.replica;
+import io.holdfast.server.encryption.EncryptionRules;
 
 import io.holdfast.server.apply.ClusterLevel;
 import io.holdfast.server.apply.Command;
@@ -186,7 +187,7 @@ public final class CommandPath {
     long now = member.nanoTime();
     PendingRequests.Pending request;
     try {
-      request = pending.register(caller, command, now + member.requestTimeoutNanos());
+      request = register(caller, command, now + member.requestTimeoutNanos());
     } catch (StoreException e) {
       failed.increment();
       return CompletableFuture.failedFuture(e);
@@ -199,6 +200,18 @@ public final class CommandPath {
       member.node().propose(new Ticket(request, wanted));
     }
     return request.result();
+  }
+
+  /** Encodes again if the encryption rules changed before {@link EarlierWrites} could see it. */
+  private PendingRequests.Pending register(Caller caller, Command command, long deadlineNanos) {
+    while (true) {
+      EncryptionRules encodedBy = member.config().encryption().rules();
+      PendingRequests.Pending request = pending.register(caller, command, deadlineNanos);
+      if (encodedBy.equals(member.config().encryption().rules())) {
+        return request;
+      }
+      pending.fail(request.id(), EtcdError.REQUEST_CANCELED.asException());
+    }
   }
 
   private void measure(String type, long startNanos, CompletionStage<?> outcome) {

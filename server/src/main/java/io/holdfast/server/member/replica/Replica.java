@@ -52,7 +52,8 @@ public final class Replica {
   private volatile OpenedStorage storage;
   private final MemberContext context;
   private final PendingRequests pending;
-  private final TokenBook tokens;
+  private final EarlierWrites earlierWrites;
+private final TokenBook tokens;
   private final Lessor lessor;
   private final FoundDamage damage;
   private final Peers peers;
@@ -97,7 +98,8 @@ public final class Replica {
             pending,
             environment.clock()::nanoTime,
             files.storeFile());
-    applier.encrypt(config.encryption()::follow);
+    earlierWrites = new EarlierWrites(config.encryption(), pending);
+applier.encrypt(earlierWrites::follow);
     applier.observe(new MeasuredWork(config.timings()));
     if (config.audit().isOn()) {
       applier.follow(
@@ -245,7 +247,11 @@ public final class Replica {
     return pending;
   }
 
-  /** Who has signed in with simple tokens. */
+  public EarlierWrites earlierWrites() {
+return earlierWrites;
+}
+
+/** Who has signed in with simple tokens. */
   public TokenBook tokens() {
     return tokens;
   }

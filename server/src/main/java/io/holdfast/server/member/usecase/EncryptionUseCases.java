@@ -1,4 +1,5 @@
 package io.holdfast.server.member.usecase;
+import io.holdfast.server.member.replica.EarlierWrites;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
@@ -39,6 +40,7 @@ final class EncryptionUseCases implements EncryptionService {
   private final MemberContext member;
   private final AuthChanges changes;
   private final ReadPath reads;
+private final EarlierWrites earlierWrites;
   private final LongFunction<Integrity> peers;
   private final Executor workers;
   private final ScheduledExecutorService timer;
@@ -50,14 +52,14 @@ final class EncryptionUseCases implements EncryptionService {
   EncryptionUseCases(
       MemberContext member,
       AuthChanges changes,
-      ReadPath reads,
-      LongFunction<Integrity> peers,
+      ReadPath reads, EarlierWrites earlierWrites, LongFunction<Integrity> peers,
       Executor workers,
       ScheduledExecutorService timer) {
     this.timer = timer;
     this.member = member;
     this.changes = changes;
     this.reads = reads;
+this.earlierWrites = earlierWrites;
     this.peers = peers;
     this.workers = workers;
   }
@@ -105,12 +107,28 @@ final class EncryptionUseCases implements EncryptionService {
     boolean onlyRemoves = marked.isEmpty() && !unmarked.isEmpty();
     return onlyRemoves
         ? change
-        : change.thenCompose(response -> appliedByAll().thenApply(all -> response));
+        : change.thenCompose(response -> inEffectEverywhere().thenApply(all -> response));
   }
 
-  /** Each member encrypts what its own clients write, so each must know the rule. */
-  private CompletableFuture<Void> appliedByAll() {
-    long index = member.node().status().commitIndex();
+  /**
+   * Each member encrypts what its own clients write, so each must know the rule, and must have
+   * finished the writes that it encoded before. Then all must have logged those writes.
+   */
+  private CompletionStage<Void> inEffectEverywhere() {
+    return appliedByAll(member.node().status().commitIndex())
+        .thenCompose(all -> earlierWrites.settled())
+        .thenCompose(
+            all ->
+                reads
+                    .confirm()
+                    .exceptionallyCompose(
+                        failure ->
+                            CompletableFuture.failedStage(
+                                new IndeterminateException(EtcdError.ENCRYPTION_IS_NOT_CONFIRMED))))
+        .thenCompose(this::appliedByAll);
+  }
+
+  private CompletableFuture<Void> appliedByAll(long index) {
     long deadlineNanos = member.nanoTime() + member.requestTimeoutNanos();
     List<CompletableFuture<Void>> answers = new ArrayList<>();
     for (long id : otherMembers()) {

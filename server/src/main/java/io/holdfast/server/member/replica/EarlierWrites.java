@@ -1,0 +1,36 @@
+package io.holdfast.server.member.replica;
+
+import io.holdfast.server.apply.PendingRequests;
+import io.holdfast.server.encryption.EncryptionRules;
+import io.holdfast.server.encryption.SealedValues;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tracks this member's writes that were encoded before the encryption rules last changed. They can
+ * still reach a log in the clear, so the member confirms a change only after them.
+ */
+public final class EarlierWrites {
+  private final SealedValues values;
+  private final PendingRequests pending;
+  private volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+
+  EarlierWrites(SealedValues values, PendingRequests pending) {
+    this.values = values;
+    this.pending = pending;
+  }
+
+  /** Puts rules into effect; on the loop thread. */
+  void follow(EncryptionRules rules) {
+    boolean changed = !rules.equals(values.rules());
+    values.follow(rules);
+    if (changed) {
+      settled = pending.settled();
+    }
+  }
+
+  /** Completes when each of these writes is applied here, was refused or has timed out. */
+  public CompletionStage<Void> settled() {
+    return settled.minimalCompletionStage();
+  }
+}

@@ -1,0 +1,50 @@
+package io.holdfast.server.simulation.feature;
+import java.util.stream.LongStream;
+import io.holdfast.server.seed.Seeds;
+import java.util.Set;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.junit.jupiter.api.Tag;
+import io.holdfast.server.simulation.SimulationRun;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+
+/**
+ * Features in combination: a few seeds in every build, 2,000 with {@code ./check
+ * FeatureSimulationTest}.
+ */
+@Tag("simulation")
+@Tag("once")
+class FeatureSimulationTest {
+  private static final int SEEDS = 2_000;
+  private static final int SEEDS_OF_A_BUILD = 12;
+
+  @Test
+  void guaranteesHoldWhenFeaturesAreCombined() {
+    SimulationRun.quiet();
+    List<FeatureSimulation.Outcome> outcomes =
+        seeds().parallel().mapToObj(FeatureSimulationTest::run).toList();
+
+    Coverage total = new Coverage();
+    outcomes.forEach(outcome -> total.add(outcome.coverage()));
+    System.out.println(outcomes.size() + " seeds: " + total);
+    if (Seeds.asked().isEmpty()) {
+      assertEquals(List.of(), total.missing(), "never happened");
+    }
+  }
+
+  @Test
+  void aSeedAlwaysGivesTheSameRun() {
+    SimulationRun.quiet();
+    assertEquals(run(1).traceHash(), run(1).traceHash());
+  }
+
+  private static FeatureSimulation.Outcome run(long seed) {
+    return new FeatureSimulation(seed, Set.of()).run();
+  }
+
+  private static LongStream seeds() {
+    return Seeds.asked().isPresent() || Seeds.all()
+        ? Seeds.of(1, SEEDS)
+        : LongStream.rangeClosed(1, SEEDS_OF_A_BUILD);
+  }
+}

@@ -1,0 +1,47 @@
+package io.holdfast.server.simulation.feature;
+import io.holdfast.server.mvcc.KeyValue;
+import java.util.SplittableRandom;
+import io.holdfast.server.mvcc.RangeQuery;
+import java.util.Arrays;
+import java.util.List;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.simulation.SimulationFailure;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.auth.Caller;
+
+/** The committed history, read from the cluster at the end of a run. Nothing is compacted. */
+final class History {
+  private final Requests requests;
+
+  History(Cluster cluster, SplittableRandom random) {
+    requests = new Requests(cluster, random);
+  }
+
+  /** All keys as they were at a revision. */
+  List<KeyValue> at(long revision) {
+    RangeQuery query = RangeQuery.builder(KeyRange.all()).revision(revision).build();
+    return requests
+        .await(member -> member.keyValues().as(Caller.CLUSTER).range(query, true))
+        .body()
+        .keyValues();
+  }
+
+  /** Each acknowledged put is there, with a lease exactly where a default TTL applies. */
+  void check(List<Write> writes, Coverage coverage) {
+    for (Write write : writes.stream().filter(Write::isAcknowledged).toList()) {
+      KeyValue stored =
+          at(write.revision()).stream()
+              .filter(found -> found.modRevision() == write.revision())
+              .filter(found -> Arrays.equals(found.value(), write.value()))
+              .findFirst()
+              .orElseThrow(() -> new SimulationFailure("no write is lost", write.toString()));
+      boolean expires = write.key().startsWith(Rules.EXPIRING);
+      if (expires != (stored.leaseId() != 0)) {
+        throw new SimulationFailure("a default TTL holds on every member", write + ": " + stored);
+      }
+      if (expires) {
+        coverage.count(Coverage.Event.DEFAULT_TTL_GIVEN);
+      }
+    }
+  }
+}
