@@ -1,4 +1,10 @@
 package io.holdfast.scenarios;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.io.InputStream;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.net.URI;
+import io.holdfast.harness.MemberProcess;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -71,9 +77,36 @@ class ReadOnlyMemberIT {
       done(voter.run(ROOT, "auth", "disable"));
       Await.until(
           () -> reader.run("get", "k").exitCode() == 0, PATIENCE, () -> "still wants a user");
-      cluster.member(0).kill();
+      noticesASilentLeader(url, reader, cluster.member(0));
+cluster.member(0).kill();
       assertEquals("k\nsecond\n", done(reader.run("get", "k", "--consistency=s")));
       assertNotEquals(0, reader.run("get", "k", "--command-timeout=1s").exitCode());
+    }
+  }
+
+  /** A paused leader closes no connection. etcdctl's watches require a leader. */
+  private void noticesASilentLeader(String url, Etcdctl reader, MemberProcess leader) throws Exception {
+    Path output = directory.resolve("watch-with-leader");
+    ProcessBuilder command = new ProcessBuilder(reader.command(List.of("watch", "k", "--rev=1")));
+    command.environment().putAll(reader.environment());
+    Process watch = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    try {
+      Await.until(() -> read(output).contains("k\nsecond"), PATIENCE, () -> read(output));
+      assertTrue(hasLeader(url));
+      leader.pause();
+      assertTrue(watch.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "the watch stays open");
+      assertTrue(read(output).contains("no leader"), read(output));
+      assertFalse(hasLeader(url));
+    } finally {
+      watch.destroyForcibly().waitFor();
+    }
+  }
+
+  /** The metric that the alert for a member without a leader uses. */
+  private static boolean hasLeader(String url) throws IOException {
+    try (InputStream metrics = URI.create(url + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+          .contains("\netcd_server_has_leader 1");
     }
   }
 

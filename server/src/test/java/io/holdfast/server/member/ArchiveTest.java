@@ -1,4 +1,7 @@
 package io.holdfast.server.member;
+import java.util.concurrent.atomic.AtomicLong;
+import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.RecordedAudit;
 
 import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
@@ -212,6 +215,37 @@ class ArchiveTest {
         refused("does not cover", () -> extractedHash("--to-time=" + missed));
         assertEquals(hash(leader), extractedHash());
       }
+    }
+  }
+
+  @Test
+  void aLeaderThatIsPausedWhileItAppliesAWriteDoesNotClaimThatTime() throws Exception {
+    AtomicLong pausedNanos = new AtomicLong();
+    RecordedAudit pausing =
+        new RecordedAudit() {
+          @Override
+          public void note(AuditRecord record) {
+            if (!record.keys().isEmpty()) {
+              pausedNanos.set(Duration.ofHours(1).toNanos());
+            }
+          }
+        };
+    try (GrowingCluster cluster =
+        GrowingCluster.start(directory, 26_760, config -> config)) {
+      cluster.grow(1, true);
+      MemberConfig.Builder archiving =
+          cluster.config(0, cluster.config(0).initialCluster()).archive(options(NEVER, NEVER, NEVER));
+      cluster.stop(0);
+      Member leader =
+          cluster.start(0, archiving.audit(pausing).build(), Environments.aheadBy(pausedNanos));
+      awaitArchived(leader, 1);
+
+      // The learner can apply and acknowledge the write while the leader stands still.
+      leader.keyValues().put(Command.Put.of(Key.of("k"), bytes("committed before the pause")));
+      awaitArchived(leader, 2);
+
+      Instant inThePause = Instant.now().plus(Duration.ofMinutes(30));
+      refused("does not cover", () -> extractedHash("--to-time=" + inThePause));
     }
   }
 

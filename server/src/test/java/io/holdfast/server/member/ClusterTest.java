@@ -1,4 +1,5 @@
 package io.holdfast.server.member;
+import static io.holdfast.server.member.TestCluster.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -40,6 +41,24 @@ class ClusterTest {
       TestCluster.awaitTrue(
           "both peers",
           () -> follower.counters().peers().stream().filter(PeerCounters::connected).count() == 2);
+    }
+  }
+
+  @Test
+  void aNewLeaderAddsAMemberAtOnce() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 31_565)) {
+      int leader = cluster.awaitLeader();
+      Member heir = cluster.member((leader + 1) % TestCluster.SIZE);
+      TestCluster.awaitTrue(
+          "both peers",
+          () -> heir.counters().peers().stream().filter(PeerCounters::connected).count() == 2);
+      // Only connections older than five seconds count as healthy.
+      Thread.sleep(5_200);
+
+      await(cluster.member(leader).maintenance().moveLeader(heir.memberId()));
+      await(heir.cluster().memberAdd(List.of("http://127.0.0.1:31569"), false));
+
+      assertEquals(4, await(heir.cluster().memberList(false)).body().size());
     }
   }
 

@@ -1,4 +1,7 @@
 package io.holdfast.server.member;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeUnit;
+import io.holdfast.server.raft.message.ForwardPropose;
 
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.member.config.MachineEnvironment;
@@ -70,12 +73,36 @@ final class Environments {
     };
   }
 
-  /** A member whose monotonic clock a test can put forward, as a pause of the process does. */
+  /** A member whose writes leave for the leader only once a future has completed. */
+  static MachineEnvironment forwardingAfter(AtomicReference<CompletableFuture<Void>> allowed) {
+    return new MachineEnvironment(PeerSecurity.plaintext()) {
+      @Override
+      public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
+        Peers real = super.peers(config, snapshots);
+        return proxy(
+            Peers.class,
+            (peers, method, arguments) -> {
+              if (arguments != null && arguments[0] instanceof ForwardPropose forwarded) {
+                allowed.get().thenRun(() -> real.send(forwarded));
+                return null;
+              }
+              return method.invoke(real, arguments);
+            });
+      }
+    };
+  }
+
+  /** A member whose clocks a test can put forward, as a pause of the process does. */
   static MachineEnvironment aheadBy(AtomicLong nanos) {
     return new MachineEnvironment(PeerSecurity.plaintext()) {
       @Override
       public Clock clock() {
         return () -> System.nanoTime() + nanos.get();
+      }
+
+      @Override
+      public long wallMillis() {
+        return super.wallMillis() + TimeUnit.NANOSECONDS.toMillis(nanos.get());
       }
     };
   }

@@ -1,4 +1,7 @@
 package io.holdfast.server.member;
+import java.util.concurrent.TimeUnit;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.concurrent.atomic.AtomicReference;
 
 import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
@@ -94,6 +97,25 @@ class StaleStateTest {
       await(other.keyValues().put(PUT));
     }
     assertEquals(List.of(), filesWithSecret());
+  }
+
+  @Test
+  void encryptionIsAddedOnlyAfterTheWritesThatWereEncodedWithoutIt() throws Exception {
+    try (GrowingCluster cluster = start(31_570)) {
+      AtomicReference<CompletableFuture<Void>> forwarding =
+          new AtomicReference<>(CompletableFuture.completedFuture(null));
+      cluster.add(1, true);
+      Member other =
+          cluster.start(1, cluster.joiningConfig(1).build(), Environments.forwardingAfter(forwarding));
+      await(other.joined());
+      await(other.keyValues().put(Command.Put.of(Key.of("caught up"), bytes(""))));
+      forwarding.set(new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS));
+      CompletableFuture<?> put = other.keyValues().put(PUT).toCompletableFuture();
+
+      encrypt(cluster.member(0));
+
+      assertTrue(put.isDone(), "a write in the clear is still on its way to the log");
+    }
   }
 
   @Test

@@ -1,4 +1,5 @@
 package io.holdfast.server.simulation;
+import io.holdfast.server.simulation.feature.PlantedFeatureBug;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -48,6 +49,9 @@ class PlantedBugsSimulationTest {
     Stream.of(PlantedServerBug.values())
         .filter(bug -> bug != PlantedServerBug.NONE)
         .forEach(bug -> all.add(new Planted(bug.name(), false, seed -> run(bug, seed))));
+    for (PlantedFeatureBug bug : PlantedFeatureBug.values()) {
+      all.add(new Planted(bug.name(), false, bug::hunt));
+    }
     return all.stream();
   }
 

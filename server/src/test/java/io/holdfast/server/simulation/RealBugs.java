@@ -65,6 +65,9 @@ final class RealBugs {
     put("APPLIED_INDEX_BESIDE_THE_DATA", "etcd #13766: applied index stored before its data");
     put("SNAPSHOT_OVER_THE_LIVE_STORE", "a snapshot installed over the store in use");
     put("LOCK_WITHOUT_A_LAST_LOOK", "locks of etcd 3.4 (Jepsen, 2020)");
+    put("CLOCK_READ_ONCE_PER_STEP", "Holdfast 7829aab4: a stale read with leader leases");
+    put("RULES_OF_A_STALE_STATE", "Holdfast 7829aab4: a new member logged a secret in the clear");
+    put("SILENCE_TAKEN_FOR_A_QUIET_LEADER", "Holdfast 7829aab4: a restore returned an older state");
   }
 
   private RealBugs() {}

@@ -1,4 +1,5 @@
 package io.holdfast.server.simulation.feature;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyValue;
 import java.util.SplittableRandom;
 import io.holdfast.server.mvcc.RangeQuery;
@@ -19,7 +20,11 @@ final class History {
 
   /** All keys as they were at a revision. */
   List<KeyValue> at(long revision) {
-    RangeQuery query = RangeQuery.builder(KeyRange.all()).revision(revision).build();
+    return at(revision, KeyRange.all());
+  }
+
+  private List<KeyValue> at(long revision, KeyRange keys) {
+    RangeQuery query = RangeQuery.builder(keys).revision(revision).build();
     return requests
         .await(member -> member.keyValues().as(Caller.CLUSTER).range(query, true))
         .body()
@@ -30,7 +35,7 @@ final class History {
   void check(List<Write> writes, Coverage coverage) {
     for (Write write : writes.stream().filter(Write::isAcknowledged).toList()) {
       KeyValue stored =
-          at(write.revision()).stream()
+          at(write.revision(), KeyRange.single(Key.of(write.key()))).stream()
               .filter(found -> found.modRevision() == write.revision())
               .filter(found -> Arrays.equals(found.value(), write.value()))
               .findFirst()

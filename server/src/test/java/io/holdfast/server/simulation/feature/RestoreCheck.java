@@ -65,7 +65,10 @@ final class RestoreCheck {
   void check(Machine machine) throws IOException {
     // A copy, because the member goes on archiving while the history is read.
     Disk copy = machine.disk().processKill();
-    List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), "");
+    if (!copy.exists(ARCHIVE)) {
+return;
+}
+List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), "");
     List<RestorePoint> points = new ArrayList<>();
     for (long nanos = 0; nanos < timeline.now(); nanos += TIME_STEP_NANOS) {
       long millis = machine.wallMillis() - timeline.now() / Timeline.MILLI + nanos / Timeline.MILLI;
