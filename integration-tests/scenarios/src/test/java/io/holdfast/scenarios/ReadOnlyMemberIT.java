@@ -1,12 +1,7 @@
 package io.holdfast.scenarios;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
-import java.io.InputStream;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.net.URI;
-import io.holdfast.harness.MemberProcess;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,15 +10,20 @@ import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Etcdctl;
 import io.holdfast.harness.Flavor;
+import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.Ports;
 import io.holdfast.harness.Programs;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,14 +78,15 @@ class ReadOnlyMemberIT {
       Await.until(
           () -> reader.run("get", "k").exitCode() == 0, PATIENCE, () -> "still wants a user");
       noticesASilentLeader(url, reader, cluster.member(0));
-cluster.member(0).kill();
+      cluster.member(0).kill();
       assertEquals("k\nsecond\n", done(reader.run("get", "k", "--consistency=s")));
       assertNotEquals(0, reader.run("get", "k", "--command-timeout=1s").exitCode());
     }
   }
 
   /** A paused leader closes no connection. etcdctl's watches require a leader. */
-  private void noticesASilentLeader(String url, Etcdctl reader, MemberProcess leader) throws Exception {
+  private void noticesASilentLeader(String url, Etcdctl reader, MemberProcess leader)
+      throws Exception {
     Path output = directory.resolve("watch-with-leader");
     ProcessBuilder command = new ProcessBuilder(reader.command(List.of("watch", "k", "--rev=1")));
     command.environment().putAll(reader.environment());

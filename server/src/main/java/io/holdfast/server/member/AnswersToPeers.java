@@ -35,8 +35,8 @@ record AnswersToPeers(Replica replica, UseCases useCases, Duties duties) impleme
             .comparison()
             .report(revision)
             .thenApply(report -> report.with(useCases.maintenance().overview().usage()))
-// The applied index in the report is what confirms an encryption change.
-.thenCompose(report -> replica.earlierWrites().settled().thenApply(all -> report));
+            // The applied index in the report is what confirms an encryption change.
+            .thenCompose(report -> replica.earlierWrites().settled().thenApply(all -> report));
   }
 
   @Override

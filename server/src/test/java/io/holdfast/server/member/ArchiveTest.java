@@ -1,7 +1,4 @@
 package io.holdfast.server.member;
-import java.util.concurrent.atomic.AtomicLong;
-import io.holdfast.server.service.audit.AuditRecord;
-import io.holdfast.server.service.RecordedAudit;
 
 import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
@@ -24,6 +21,8 @@ import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.ops.ArchiveMetrics;
+import io.holdfast.server.service.RecordedAudit;
+import io.holdfast.server.service.audit.AuditRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -230,11 +230,12 @@ class ArchiveTest {
             }
           }
         };
-    try (GrowingCluster cluster =
-        GrowingCluster.start(directory, 26_760, config -> config)) {
+    try (GrowingCluster cluster = GrowingCluster.start(directory, 26_760, config -> config)) {
       cluster.grow(1, true);
       MemberConfig.Builder archiving =
-          cluster.config(0, cluster.config(0).initialCluster()).archive(options(NEVER, NEVER, NEVER));
+          cluster
+              .config(0, cluster.config(0).initialCluster())
+              .archive(options(NEVER, NEVER, NEVER));
       cluster.stop(0);
       Member leader =
           cluster.start(0, archiving.audit(pausing).build(), Environments.aheadBy(pausedNanos));

@@ -1,6 +1,6 @@
 package io.holdfast.server.member;
-import static io.holdfast.server.member.TestCluster.await;
 
+import static io.holdfast.server.member.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,13 +1,11 @@
 package io.holdfast.server.member;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.TimeUnit;
-import io.holdfast.server.raft.message.ForwardPropose;
 
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.node.port.Clock;
 import io.holdfast.server.node.port.SnapshotStore;
 import io.holdfast.server.node.port.TransportListener;
+import io.holdfast.server.raft.message.ForwardPropose;
 import io.holdfast.server.transport.PeerSecurity;
 import io.holdfast.server.transport.PeerTransportConfig;
 import io.holdfast.server.transport.Peers;
@@ -16,8 +14,10 @@ import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Members that differ from the usual ones in what they hear or say. */
 final class Environments {

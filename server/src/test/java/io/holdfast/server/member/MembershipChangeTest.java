@@ -12,6 +12,7 @@ import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.LeaderCalls;
@@ -21,7 +22,10 @@ import io.holdfast.server.member.usecase.ClusterUseCases;
 import io.holdfast.server.service.ClusterMember;
 import io.holdfast.server.service.ClusterService;
 import io.holdfast.server.service.PromotionCounters;
+import io.holdfast.server.transport.MemberInquiry;
 import io.holdfast.server.transport.MembershipAuthority;
+import io.holdfast.server.transport.PeerSecurity;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -31,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +46,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("unit")
 class MembershipChangeTest {
   @TempDir Path directory;
+
+  @Test
+  void aNewMemberJoinsAlthoughItsFirstRequestTimesOut() throws Exception {
+    AtomicBoolean asked = new AtomicBoolean();
+    MachineEnvironment slowAtFirst =
+        new MachineEnvironment(PeerSecurity.plaintext()) {
+          @Override
+          public MemberInquiry.Answer inquire(String peerUrl, long millisMax) throws IOException {
+            if (!asked.getAndSet(true)) {
+              throw new IOException("timed out waiting for a response");
+            }
+            return super.inquire(peerUrl, millisMax);
+          }
+        };
+    try (GrowingCluster cluster = GrowingCluster.start(directory, 31_575, config -> config)) {
+      long id = cluster.add(1, true).memberId();
+
+      Member joined = cluster.start(1, cluster.joiningConfig(1).build(), slowAtFirst);
+
+      assertEquals(id, joined.memberId());
+    }
+  }
 
   @Test
   void growsFromOneToThreeAndLosesItsFounder() throws Exception {

@@ -1,7 +1,4 @@
 package io.holdfast.server.member;
-import java.util.concurrent.TimeUnit;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.concurrent.atomic.AtomicReference;
 
 import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
@@ -10,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
@@ -35,7 +33,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,8 @@ class StaleStateTest {
           new AtomicReference<>(CompletableFuture.completedFuture(null));
       cluster.add(1, true);
       Member other =
-          cluster.start(1, cluster.joiningConfig(1).build(), Environments.forwardingAfter(forwarding));
+          cluster.start(
+              1, cluster.joiningConfig(1).build(), Environments.forwardingAfter(forwarding));
       await(other.joined());
       await(other.keyValues().put(Command.Put.of(Key.of("caught up"), bytes(""))));
       forwarding.set(new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS));

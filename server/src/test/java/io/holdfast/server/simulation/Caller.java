@@ -33,7 +33,9 @@ public final class Caller {
 
   /** Sends a request to one machine. */
   public <T extends Response<?>> void call(
-      Machine machine, Function<Member, CompletionStage<T>> request, BiConsumer<T, Throwable> then) {
+      Machine machine,
+      Function<Member, CompletionStage<T>> request,
+      BiConsumer<T, Throwable> then) {
     Once<T> once = new Once<>(then);
     cluster.timeline().after(PATIENCE_NANOS, () -> once.hear(null, new NoAnswer()));
     Optional<Process> process = machine.process();

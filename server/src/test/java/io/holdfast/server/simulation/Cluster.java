@@ -5,17 +5,17 @@ import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.raft.message.Message;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.LongSupplier;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import io.holdfast.server.raft.message.Message;
+import java.util.function.Supplier;
 
 /** The machines, what runs on them, and what is between them. */
 public final class Cluster {
@@ -173,7 +173,8 @@ public final class Cluster {
           try {
             Member member =
                 Member.start(
-                    config(process), new ProcessEnvironment(process, network, settings, bug, machines::get));
+                    config(process),
+                    new ProcessEnvironment(process, network, settings, bug, machines::get));
             process.started(member);
             machine.startedUp();
             if (DiskNemesis.setAside(machine).size() > asideBefore) {
@@ -222,7 +223,7 @@ public final class Cluster {
   }
 
   private MemberConfig config(Process process) {
- Machine machine = process.machine();
+    Machine machine = process.machine();
     SortedMap<String, List<String>> peers = peersOf(machine);
     // Settings may differ from start to start, as an operator may change them.
     boolean changed = random.nextInt(4) == 0;
@@ -232,8 +233,8 @@ public final class Cluster {
       config.integrity(DiskNemesis.INTEGRITY).quotaBackendBytes(machine.quotaBytes());
     }
     extension.configure(process, config);
- return config
-.initialCluster(peers)
+    return config
+        .initialCluster(peers)
         .foundsCluster(!machine.isJoiner())
         .initialAdvertisePeerUrls(peers.get(machine.name()))
         .listenPeerUrls(peers.get(machine.name()))

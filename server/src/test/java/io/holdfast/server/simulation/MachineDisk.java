@@ -198,7 +198,7 @@ final class MachineDisk implements Disk {
     public void write(ByteBuffer source, long position) throws IOException {
       change();
       grow(position + source.remaining());
-process.extension().written(process.machine(), path, source);
+      process.extension().written(process.machine(), path, source);
       if (DiskNemesis.isHolding(path) && writesUntilStray >= 0 && writesUntilStray-- == 0) {
         writeElsewhere(source, position);
         return;

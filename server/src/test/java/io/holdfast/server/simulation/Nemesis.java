@@ -194,7 +194,7 @@ public final class Nemesis {
   }
 
   /** Cuts a machine off from all others for up to 20 seconds. */
- public void isolate(Machine machine) {
+  public void isolate(Machine machine) {
     for (Machine other : cluster.machines()) {
       if (other != machine) {
         cutBothWays(machine, other);
@@ -227,7 +227,7 @@ public final class Nemesis {
   }
 
   private void changeClock(Machine machine) {
-if (random.nextBoolean() || settings.weather().usesFeatures()) {
+    if (random.nextBoolean() || settings.weather().usesFeatures()) {
       double drift = (random.nextDouble() * 2 - 1) * settings.clockDriftPerMille() / 1000;
       machine.setClockSpeed(1 + drift);
     } else {

@@ -1,11 +1,11 @@
 package io.holdfast.server.simulation;
-import io.holdfast.server.simulation.feature.PlantedFeatureBug;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.server.raft.simulation.planted.CoreMistakes;
+import io.holdfast.server.simulation.feature.PlantedFeatureBug;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

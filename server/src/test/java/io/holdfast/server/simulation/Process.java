@@ -4,11 +4,11 @@ import io.holdfast.server.error.InvariantViolation;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.node.port.TransportListener;
 import io.holdfast.server.transport.LocalMember;
-import java.util.Optional;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +45,7 @@ public final class Process {
   private LocalMember questioned;
 
   Process(Machine machine, Record record, PlantedServerBug bug, Cluster.Extension extension) {
-this.extension = extension;
+    this.extension = extension;
     this.record = record;
     this.machine = machine;
     this.disk = new MachineDisk(machine.disk(), this, bug);
@@ -117,8 +117,8 @@ this.extension = extension;
   /** Runs something of this process at a time of the machine's clock. */
   void later(long nanos, Runnable action) {
     if (alive) {
-machine.timeline().after(machine.toTimeline(nanos), () -> run(action));
-}
+      machine.timeline().after(machine.toTimeline(nanos), () -> run(action));
+    }
   }
 
   /** Runs something of this process now, or when its pause is over, or never. */
@@ -127,10 +127,10 @@ machine.timeline().after(machine.toTimeline(nanos), () -> run(action));
       return;
     }
     if (suspended) {
-deferred.add(action);
-return;
-}
-long pause = machine.pausedFor();
+      deferred.add(action);
+      return;
+    }
+    long pause = machine.pausedFor();
     if (pause > 0) {
       machine.timeline().after(pause, () -> run(action));
       return;

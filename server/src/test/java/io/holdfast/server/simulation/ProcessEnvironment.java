@@ -19,13 +19,13 @@ import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** What a member takes from its simulated machine. */
@@ -62,7 +62,7 @@ final class ProcessEnvironment implements MemberEnvironment {
   @Override
   public Clock clock() {
     LongSupplier nanos = process.machine()::nanoTime;
-return () -> process.extension().readClock(process, nanos);
+    return () -> process.extension().readClock(process, nanos);
   }
 
   @Override
@@ -115,7 +115,11 @@ return () -> process.extension().readClock(process, nanos);
   @Override
   public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
     return new ProcessPeers(
-        process, network, snapshots, url -> machineOf.apply(Cluster.machineOf(url)), settings.weather().usesFeatures());
+        process,
+        network,
+        snapshots,
+        url -> machineOf.apply(Cluster.machineOf(url)),
+        settings.weather().usesFeatures());
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.holdfast.server.node.port.TransportListener;
 import io.holdfast.server.raft.message.ForwardPropose;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
+import io.holdfast.server.transport.Integrity;
 import io.holdfast.server.transport.LeaseAuthority;
 import io.holdfast.server.transport.LocalMember;
 import io.holdfast.server.transport.MembershipAuthority;
@@ -22,11 +23,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
-import java.util.Set;
 import java.util.HashSet;
-import io.holdfast.server.transport.Integrity;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +43,8 @@ final class ProcessPeers implements Peers {
   private final Network network;
   private final SnapshotStore snapshots;
   private final Function<String, Machine> machineAt;
-private final boolean usesFeatures;
-private final Set<Long> heard = new HashSet<>();
+  private final boolean usesFeatures;
+  private final Set<Long> heard = new HashSet<>();
 
   /**
    * @param machineAt the machine that a peer URL leads to
@@ -54,8 +54,9 @@ private final Set<Long> heard = new HashSet<>();
       Process process,
       Network network,
       SnapshotStore snapshots,
-      Function<String, Machine> machineAt, boolean usesFeatures) {
-this.usesFeatures = usesFeatures;
+      Function<String, Machine> machineAt,
+      boolean usesFeatures) {
+    this.usesFeatures = usesFeatures;
     this.process = process;
     this.network = network;
     this.snapshots = snapshots;
@@ -121,9 +122,12 @@ this.usesFeatures = usesFeatures;
         .timeline()
         .trace(message.getClass().getSimpleName(), message.from() ^ message.to(), message.term());
     if (network.isCut(process.machine(), to)) {
- process.extension().deliveredDespiteCut(process.machine(), to, message).ifPresent(leaked -> to.timeline().after(network.delay(), () -> arrive(to, leaked)));
- }
- boolean sent = network.deliver(process.machine(), to, true, () -> arrive(to, message));
+      process
+          .extension()
+          .deliveredDespiteCut(process.machine(), to, message)
+          .ifPresent(leaked -> to.timeline().after(network.delay(), () -> arrive(to, leaked)));
+    }
+    boolean sent = network.deliver(process.machine(), to, true, () -> arrive(to, message));
     if (!sent && process.machine().random().nextInt(10) == 0) {
       tell(node -> node.unreachable(message.to()));
     } else if (to.process().isEmpty()) {

@@ -47,7 +47,7 @@ public final class Timeline {
   public void runUntil(long end) {
     while (failure == null && !queue.isEmpty() && queue.peek().time() <= end) {
       runNext();
-}
+    }
     if (failure != null) {
       throw failure;
     }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.function.LongSupplier;
 
 /**
  * Applied entries on their way into one chain. The loop adds and never waits for the archive: when
@@ -18,7 +17,6 @@ public final class PendingEntries {
   /** What the objects around an entry's bytes take on the heap. */
   private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-  
   private final long bytesMax;
   private final Position start;
   private final Queue<ArchivedEntry> entries = new ArrayDeque<>();
@@ -35,17 +33,18 @@ public final class PendingEntries {
   public PendingEntries(Position start, long bytesMax) {
     this.start = start;
     this.reached = start;
-    
+
     this.bytesMax = bytesMax;
   }
 
   /** Queues an entry that was applied at a wall-clock time. */
-public synchronized void add(Entry entry, long revision, long millis) {
+  public synchronized void add(Entry entry, long revision, long millis) {
     if (bytes > bytesMax) {
       end("more than " + bytesMax + " bytes of entries were waiting to be archived");
     }
     if (ended.isEmpty()) {
-      ArchivedEntry archived = new ArchivedEntry(entry, revision, Math.max(reached.millis(), millis));
+      ArchivedEntry archived =
+          new ArchivedEntry(entry, revision, Math.max(reached.millis(), millis));
       entries.add(archived);
       bytes += size(archived);
       reached = archived.position();
@@ -97,8 +96,6 @@ public synchronized void add(Entry entry, long revision, long millis) {
     }
     return new Batch(taken, entries.isEmpty() ? reached : taken.get(taken.size() - 1).position());
   }
-
-  
 
   private static int size(ArchivedEntry archived) {
     return archived.entry().data().length + ENTRY_OVERHEAD_BYTES;

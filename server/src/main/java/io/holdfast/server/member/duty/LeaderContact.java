@@ -89,7 +89,7 @@ final class LeaderContact {
     return status.isLeader()
         && !status.confState().isJoint()
         && status.confState().voters().size() == 1
- && status.confState().learners().isEmpty();
+        && status.confState().learners().isEmpty();
   }
 
   private boolean isConfirmedWithin(long nanos) {

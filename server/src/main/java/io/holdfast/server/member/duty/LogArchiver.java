@@ -84,7 +84,7 @@ final class LogArchiver implements Duty, AppliedListener, AutoCloseable {
   @Override
   public void entryApplied(Entry entry, long revision) {
     long millis = member.environment().wallMillis();
-boolean onTime = contact.isOnTime(entry);
+    boolean onTime = contact.isOnTime(entry);
     for (PendingEntries queue : queues) {
       if (!onTime) {
         queue.advanceTo(contact.completeUntilMillis());
@@ -206,8 +206,7 @@ boolean onTime = contact.isOnTime(entry);
 
   /** On the loop, which may come to it after the worker has given up. */
   private void follow(Position start, CompletableFuture<PendingEntries> wanted) {
-    PendingEntries queue =
-        new PendingEntries(start, options.pendingBytesMax());
+    PendingEntries queue = new PendingEntries(start, options.pendingBytesMax());
     queues.add(queue);
     if (!wanted.complete(queue)) {
       queues.remove(queue);

@@ -21,7 +21,7 @@ record PinnedState(
    */
   static PinnedState take(MemberContext member, Consumer<Position> onLoop) throws IOException {
     CompletableFuture<PinnedState> answer = new CompletableFuture<>();
-long askedNanos = member.nanoTime();
+    long askedNanos = member.nanoTime();
     member
         .node()
         .readIndex()
@@ -41,7 +41,10 @@ long askedNanos = member.nanoTime();
   }
 
   private static void pin(
-      MemberContext member, long askedNanos, Consumer<Position> onLoop, CompletableFuture<PinnedState> answer) {
+      MemberContext member,
+      long askedNanos,
+      Consumer<Position> onLoop,
+      CompletableFuture<PinnedState> answer) {
     long millis = member.environment().wallMillis();
     if (member.nanoTime() - askedNanos >= LeaderContact.delayNanosMax(member)) {
       // After a pause, this state is not the cluster's at that time.
@@ -50,9 +53,7 @@ long askedNanos = member.nanoTime();
     }
     SnapshotContent content = member.applier().openSnapshot(member.applier().confState());
     MvccStore store = member.store();
-    Position position =
-        new Position(
-            content.metadata().index(), store.currentRevision(), millis);
+    Position position = new Position(content.metadata().index(), store.currentRevision(), millis);
     onLoop.accept(position);
     if (!answer.complete(new PinnedState(content, store, position, store.compactRevision()))) {
       content.close();

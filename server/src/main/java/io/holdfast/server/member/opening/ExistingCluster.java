@@ -50,9 +50,14 @@ final class ExistingCluster {
           "--initial-cluster-state=existing, but --initial-cluster lists only this member:"
               + " list every member of the cluster");
     }
+    List<MemberInquiry.Answer> answers = answers();
+    if (answers.isEmpty()) {
+      // With little CPU, the JVM's first gRPC call can spend its whole timeout loading classes.
+      answers = answers();
+    }
     // Just added, this member may be unknown to a follower for a moment, but not to all.
     Optional<StartupException> refusal = Optional.empty();
-    for (MemberInquiry.Answer answer : answers()) {
+    for (MemberInquiry.Answer answer : answers) {
       try {
         return joiner(answer);
       } catch (StartupException e) {

@@ -1,5 +1,4 @@
 package io.holdfast.server.member.replica;
-import io.holdfast.server.encryption.EncryptionRules;
 
 import io.holdfast.server.apply.ClusterLevel;
 import io.holdfast.server.apply.Command;
@@ -7,6 +6,7 @@ import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.PendingRequests;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.encryption.EncryptionRules;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;

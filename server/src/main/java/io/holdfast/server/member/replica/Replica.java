@@ -53,7 +53,7 @@ public final class Replica {
   private final MemberContext context;
   private final PendingRequests pending;
   private final EarlierWrites earlierWrites;
-private final TokenBook tokens;
+  private final TokenBook tokens;
   private final Lessor lessor;
   private final FoundDamage damage;
   private final Peers peers;
@@ -99,7 +99,7 @@ private final TokenBook tokens;
             environment.clock()::nanoTime,
             files.storeFile());
     earlierWrites = new EarlierWrites(config.encryption(), pending);
-applier.encrypt(earlierWrites::follow);
+    applier.encrypt(earlierWrites::follow);
     applier.observe(new MeasuredWork(config.timings()));
     if (config.audit().isOn()) {
       applier.follow(
@@ -248,10 +248,10 @@ applier.encrypt(earlierWrites::follow);
   }
 
   public EarlierWrites earlierWrites() {
-return earlierWrites;
-}
+    return earlierWrites;
+  }
 
-/** Who has signed in with simple tokens. */
+  /** Who has signed in with simple tokens. */
   public TokenBook tokens() {
     return tokens;
   }

@@ -1,5 +1,4 @@
 package io.holdfast.server.member.usecase;
-import io.holdfast.server.member.replica.EarlierWrites;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
@@ -9,6 +8,7 @@ import io.holdfast.server.encryption.KeyRing;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.EarlierWrites;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.mvcc.Key;
@@ -40,7 +40,7 @@ final class EncryptionUseCases implements EncryptionService {
   private final MemberContext member;
   private final AuthChanges changes;
   private final ReadPath reads;
-private final EarlierWrites earlierWrites;
+  private final EarlierWrites earlierWrites;
   private final LongFunction<Integrity> peers;
   private final Executor workers;
   private final ScheduledExecutorService timer;
@@ -52,14 +52,16 @@ private final EarlierWrites earlierWrites;
   EncryptionUseCases(
       MemberContext member,
       AuthChanges changes,
-      ReadPath reads, EarlierWrites earlierWrites, LongFunction<Integrity> peers,
+      ReadPath reads,
+      EarlierWrites earlierWrites,
+      LongFunction<Integrity> peers,
       Executor workers,
       ScheduledExecutorService timer) {
     this.timer = timer;
     this.member = member;
     this.changes = changes;
     this.reads = reads;
-this.earlierWrites = earlierWrites;
+    this.earlierWrites = earlierWrites;
     this.peers = peers;
     this.workers = workers;
   }

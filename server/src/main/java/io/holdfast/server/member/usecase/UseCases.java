@@ -69,7 +69,14 @@ public final class UseCases {
     AuthChanges changes = new AuthChanges(member, commands);
     tenants = new TenantUseCases(member, changes, reads, tenantGate);
     encryption =
-        new EncryptionUseCases(member, changes, reads, replica.earlierWrites(), peers::integrity, replica.workers(), timer);
+        new EncryptionUseCases(
+            member,
+            changes,
+            reads,
+            replica.earlierWrites(),
+            peers::integrity,
+            replica.workers(),
+            timer);
     watches = watches(replica, tenantGate);
     localLeases = new LocalLeases(member, reads, replica.lessor());
     memberships = new MembershipChanges(member, replica.pending(), peers, timer);

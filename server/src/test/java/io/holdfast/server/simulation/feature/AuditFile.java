@@ -1,25 +1,27 @@
 package io.holdfast.server.simulation.feature;
-import io.holdfast.server.service.audit.AuditQuery;
-import java.util.Map;
+
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.audit.AuditPage;
+import io.holdfast.server.service.audit.AuditQuery;
 import io.holdfast.server.service.audit.AuditRecord;
+import io.holdfast.server.service.audit.AuditTrail;
 import io.holdfast.server.service.audit.Author;
 import io.holdfast.server.simulation.Machine;
-import java.util.ArrayList;
-import java.util.SplittableRandom;
-import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.service.audit.AuditPage;
-import io.holdfast.server.service.audit.AuditTrail;
-import java.util.List;
-import java.util.HashMap;
-import java.util.BitSet;
-import java.util.function.ToLongFunction;
-import io.holdfast.server.simulation.SimulationFailure;
 import io.holdfast.server.simulation.Process;
+import io.holdfast.server.simulation.SimulationFailure;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.ToLongFunction;
 
 /** A machine's audit log. A crash loses any part of what was not synced, from the end. */
 final class AuditFile {
-  private static final String COMPLETE = "every acknowledged write has an audit line or a gap marker";
+  private static final String COMPLETE =
+      "every acknowledged write has an audit line or a gap marker";
 
   private final List<AuditRecord> lines = new ArrayList<>();
   private int synced;

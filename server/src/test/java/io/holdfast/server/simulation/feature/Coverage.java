@@ -1,8 +1,9 @@
 package io.holdfast.server.simulation.feature;
-import java.util.Map;
+
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Arrays;
+import java.util.Map;
 
 /** Counts what happened in runs, to show that the checks had something to check. */
 final class Coverage {

@@ -1,34 +1,35 @@
 package io.holdfast.server.simulation.feature;
-import java.util.Map;
-import io.holdfast.server.simulation.Weather;
-import java.util.function.LongSupplier;
-import io.holdfast.server.simulation.Machine;
-import java.util.HashSet;
-import java.util.SplittableRandom;
-import io.holdfast.server.raft.message.Heartbeat;
-import java.time.Duration;
-import io.holdfast.server.member.config.ArchiveOptions;
-import java.io.IOException;
-import io.holdfast.server.raft.message.ReadIndexResponse;
-import io.holdfast.server.raft.message.Message;
-import java.util.Optional;
-import io.holdfast.server.member.config.MemberConfig;
-import java.util.List;
-import io.holdfast.server.raft.message.ReadIndex;
-import java.nio.ByteBuffer;
-import io.holdfast.server.member.Member;
-import io.holdfast.server.simulation.Timeline;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
+
 import io.holdfast.server.backup.archive.ArchivePlace;
-import java.nio.file.Path;
-import java.util.Set;
-import io.holdfast.server.simulation.Operator;
+import io.holdfast.server.member.Member;
+import io.holdfast.server.member.config.ArchiveOptions;
+import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.raft.message.Heartbeat;
+import io.holdfast.server.raft.message.Message;
+import io.holdfast.server.raft.message.ReadIndex;
+import io.holdfast.server.raft.message.ReadIndexResponse;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.Machine;
 import io.holdfast.server.simulation.Nemesis;
+import io.holdfast.server.simulation.Operator;
+import io.holdfast.server.simulation.Process;
 import io.holdfast.server.simulation.Settings;
 import io.holdfast.server.simulation.SimulationFailure;
-import io.holdfast.server.simulation.Cluster;
-import io.holdfast.server.simulation.Process;
+import io.holdfast.server.simulation.Timeline;
+import io.holdfast.server.simulation.Weather;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 
 /**
  * One run of a cluster that uses tenants, default TTLs, encryption, included roles, read-only
@@ -137,7 +138,8 @@ final class FeatureSimulation implements Cluster.Extension {
       return;
     }
     switch (random.nextInt(4)) {
-      case 0 -> cluster.machines().stream().filter(FeatureSimulation::isReadOnly).forEach(this::cutOff);
+      case 0 ->
+          cluster.machines().stream().filter(FeatureSimulation::isReadOnly).forEach(this::cutOff);
       case 1 -> pauses.pauseSoon(cluster.anyMachine(random));
       default -> cluster.leader().ifPresent(pauses::pauseSoon);
     }
@@ -167,7 +169,8 @@ final class FeatureSimulation implements Cluster.Extension {
         throw new SimulationFailure("a healed cluster serves again", behind + " do not");
       }
       for (Machine machine : cluster.machines()) {
-        member(machine).ifPresent(member -> workload.read(member).thenRun(() -> current.add(machine)));
+        member(machine)
+            .ifPresent(member -> workload.read(member).thenRun(() -> current.add(machine)));
       }
       runSeconds(1);
     }

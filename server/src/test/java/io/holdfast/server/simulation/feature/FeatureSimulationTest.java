@@ -1,12 +1,14 @@
 package io.holdfast.server.simulation.feature;
-import java.util.stream.LongStream;
-import io.holdfast.server.seed.Seeds;
-import java.util.Set;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Tag;
+
+import io.holdfast.server.seed.Seeds;
 import io.holdfast.server.simulation.SimulationRun;
-import org.junit.jupiter.api.Test;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Features in combination: a few seeds in every build, 2,000 with {@code ./check

@@ -1,14 +1,15 @@
 package io.holdfast.server.simulation.feature;
+
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import java.util.SplittableRandom;
 import io.holdfast.server.mvcc.RangeQuery;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.SimulationFailure;
 import java.util.Arrays;
 import java.util.List;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.simulation.SimulationFailure;
-import io.holdfast.server.simulation.Cluster;
-import io.holdfast.server.auth.Caller;
+import java.util.SplittableRandom;
 
 /** The committed history, read from the cluster at the end of a run. Nothing is compacted. */
 final class History {

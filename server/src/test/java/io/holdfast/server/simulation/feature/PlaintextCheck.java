@@ -1,21 +1,23 @@
 package io.holdfast.server.simulation.feature;
-import java.nio.file.Path;
-import java.util.Set;
-import java.util.Map;
-import java.util.LinkedHashMap;
+
 import io.holdfast.server.simulation.Machine;
-import java.util.HashSet;
+import io.holdfast.server.simulation.SimulationFailure;
+import io.holdfast.server.simulation.Timeline;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import io.holdfast.server.simulation.Timeline;
-import io.holdfast.server.simulation.SimulationFailure;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 
 /**
- * Searches everything that is written to any disk for values in the clear: WAL, store, snapshots and
- * WAL archive.
+ * Searches everything that is written to any disk for values in the clear: WAL, store, snapshots
+ * and WAL archive.
  */
 final class PlaintextCheck {
-  static final String NO_PLAINTEXT = "no value is written in the clear once its prefix is encrypted";
+  static final String NO_PLAINTEXT =
+      "no value is written in the clear once its prefix is encrypted";
 
   private final Timeline timeline;
   private final Rules rules;

@@ -1,6 +1,7 @@
 package io.holdfast.server.simulation.feature;
-import java.util.Set;
+
 import java.util.Optional;
+import java.util.Set;
 
 /** Bugs that a release had, put back at the edges of a member to show that they are found. */
 public enum PlantedFeatureBug {

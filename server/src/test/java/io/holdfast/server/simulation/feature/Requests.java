@@ -1,15 +1,16 @@
 package io.holdfast.server.simulation.feature;
+
+import io.holdfast.server.member.Member;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.simulation.Caller;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.Machine;
 import io.holdfast.server.simulation.Timeline;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import io.holdfast.server.simulation.Machine;
-import java.util.SplittableRandom;
-import io.holdfast.server.service.Response;
-import io.holdfast.server.member.Member;
-import io.holdfast.server.simulation.Cluster;
-import io.holdfast.server.simulation.Caller;
 
 /** Sends requests to members over the simulated network. */
 final class Requests {

@@ -1,27 +1,29 @@
 package io.holdfast.server.simulation.feature;
-import io.holdfast.server.mvcc.Meters;
+
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.List;
-import io.holdfast.server.encryption.KeyRing;
-import io.holdfast.server.mvcc.RangeQuery;
-import io.holdfast.server.simulation.Timeline;
-import io.holdfast.server.backup.archive.Chain;
+
 import io.holdfast.server.backup.archive.ArchivePlace;
-import java.nio.file.Path;
-import io.holdfast.server.mvcc.RangeResult;
-import java.util.Locale;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.disk.Disk;
-import io.holdfast.server.simulation.Machine;
-import java.util.ArrayList;
-import java.time.Instant;
-import io.holdfast.server.backup.archive.RestorePoint;
-import java.util.SplittableRandom;
-import java.io.IOException;
+import io.holdfast.server.backup.archive.Chain;
 import io.holdfast.server.backup.archive.ChainReplay;
+import io.holdfast.server.backup.archive.RestorePoint;
+import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.SimulatedDisk;
+import io.holdfast.server.encryption.KeyRing;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.Meters;
+import io.holdfast.server.mvcc.RangeQuery;
+import io.holdfast.server.mvcc.RangeResult;
+import io.holdfast.server.simulation.Machine;
 import io.holdfast.server.simulation.Settings;
 import io.holdfast.server.simulation.SimulationFailure;
+import io.holdfast.server.simulation.Timeline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
 
 /**
  * Restores from the WAL archives. Each member has its own, so that one member's correct archive
@@ -29,7 +31,8 @@ import io.holdfast.server.simulation.SimulationFailure;
  */
 final class RestoreCheck {
   static final Path ARCHIVE = Machine.ROOT.resolve("archive");
-  static final String EQUALS_HISTORY_AT_TIME = "a restore to a time equals the history at that time";
+  static final String EQUALS_HISTORY_AT_TIME =
+      "a restore to a time equals the history at that time";
 
   private static final String EQUALS_HISTORY = "a restore equals the history";
   private static final long TIME_STEP_NANOS = 500 * Timeline.MILLI;
@@ -66,9 +69,9 @@ final class RestoreCheck {
     // A copy, because the member goes on archiving while the history is read.
     Disk copy = machine.disk().processKill();
     if (!copy.exists(ARCHIVE)) {
-return;
-}
-List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), "");
+      return;
+    }
+    List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), "");
     List<RestorePoint> points = new ArrayList<>();
     for (long nanos = 0; nanos < timeline.now(); nanos += TIME_STEP_NANOS) {
       long millis = machine.wallMillis() - timeline.now() / Timeline.MILLI + nanos / Timeline.MILLI;
@@ -77,7 +80,8 @@ List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), ""
         checkTime(machine, nanos, point.position().revision());
         points.add(point);
       } else {
-        assertThrows(IOException.class, () -> RestorePoint.ofTime(chains, Instant.ofEpochMilli(millis)));
+        assertThrows(
+            IOException.class, () -> RestorePoint.ofTime(chains, Instant.ofEpochMilli(millis)));
         coverage.count(Coverage.Event.RESTORE_REFUSED);
       }
     }
@@ -108,18 +112,24 @@ List<Chain> chains = Chain.allIn(new ArchivePlace.Folder(ARCHIVE).open(copy), ""
             String.format(
                 Locale.ROOT,
                 "%s has revision %d at %.1f s, but %s was acknowledged at %.1f s",
-                machine, revision, nanos / 1e9, write, write.acknowledgedNanos() / 1e9));
+                machine,
+                revision,
+                nanos / 1e9,
+                write,
+                write.acknowledgedNanos() / 1e9));
       }
     }
   }
 
   private void replay(Machine machine, RestorePoint point, long revision) throws IOException {
     Disk scratch = new SimulatedDisk(Machine.ROOT);
-    RangeResult restored = new ChainReplay(scratch, Machine.ROOT.resolve("scratch"), keys, () -> {})
+    RangeResult restored =
+        new ChainReplay(scratch, Machine.ROOT.resolve("scratch"), keys, () -> {})
             .run(
                 point.chains().get(0),
                 point.position().index(),
-                (state, base) -> state.store().range(RangeQuery.of(KeyRange.all()), Meters.UNLIMITED));
+                (state, base) ->
+                    state.store().range(RangeQuery.of(KeyRange.all()), Meters.UNLIMITED));
     if (restored.currentRevision() != revision
         || !restored.keyValues().equals(history.at(revision))) {
       throw new SimulationFailure(

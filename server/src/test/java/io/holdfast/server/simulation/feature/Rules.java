@@ -1,31 +1,32 @@
 package io.holdfast.server.simulation.feature;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.simulation.Timeline;
-import java.util.function.Consumer;
-import java.util.Set;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.SplittableRandom;
-import io.holdfast.server.error.StoreException;
-import io.holdfast.server.mvcc.Key;
-import java.util.concurrent.CompletionException;
-import java.util.HexFormat;
-import io.holdfast.server.auth.AccessKind;
-import io.holdfast.server.auth.Tenant;
-import java.util.HashMap;
-import io.holdfast.server.auth.Permission;
-import java.util.List;
-import io.holdfast.server.service.Response;
-import io.holdfast.server.encryption.KeyRing;
-import io.holdfast.server.auth.TenantQuotas;
-import java.nio.charset.StandardCharsets;
-import io.holdfast.server.member.Member;
-import io.holdfast.server.error.EtcdError;
-import java.util.concurrent.CompletionStage;
+
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.simulation.SimulationFailure;
-import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Permission;
+import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.auth.TenantQuotas;
+import io.holdfast.server.encryption.KeyRing;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.Member;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.SimulationFailure;
+import io.holdfast.server.simulation.Timeline;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Sets up users, tenants and encryption, and then keeps rotating the encryption key and encrypting

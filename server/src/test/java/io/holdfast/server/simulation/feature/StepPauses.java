@@ -1,14 +1,15 @@
 package io.holdfast.server.simulation.feature;
-import io.holdfast.server.simulation.Timeline;
-import java.util.function.LongSupplier;
+
 import io.holdfast.server.simulation.Machine;
-import java.util.SplittableRandom;
-import java.util.Optional;
 import io.holdfast.server.simulation.Process;
+import io.holdfast.server.simulation.Timeline;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 
 /**
- * Pauses a member in the middle of a step, right before or after it reads a clock, as a long garbage
- * collection does. A read that arrived during the pause is served first afterwards.
+ * Pauses a member in the middle of a step, right before or after it reads a clock, as a long
+ * garbage collection does. A read that arrived during the pause is served first afterwards.
  */
 final class StepPauses {
   private static final int CLOCK_READS_MAX = 60;
@@ -28,11 +29,7 @@ final class StepPauses {
   /**
    * @param keepsOldTime see {@link PlantedFeatureBug#CLOCK_READ_ONCE_PER_STEP}
    */
-  StepPauses(
-      Workload workload,
-      Coverage coverage,
-      SplittableRandom random,
-      boolean keepsOldTime) {
+  StepPauses(Workload workload, Coverage coverage, SplittableRandom random, boolean keepsOldTime) {
     this.workload = workload;
     this.coverage = coverage;
     this.random = random;

@@ -1,25 +1,26 @@
 package io.holdfast.server.simulation.feature;
+
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.Member;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.RangeQuery;
+import io.holdfast.server.mvcc.RangeResult;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.Machine;
+import io.holdfast.server.simulation.SimulationFailure;
+import io.holdfast.server.simulation.Timeline;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.Collections;
-import io.holdfast.server.member.Member;
-import java.util.concurrent.CompletionStage;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.simulation.Machine;
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
-import io.holdfast.server.mvcc.RangeResult;
 import java.util.SplittableRandom;
-import io.holdfast.server.error.StoreException;
-import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.service.Response;
-import io.holdfast.server.mvcc.RangeQuery;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.simulation.Timeline;
-import io.holdfast.server.apply.Command;
-import io.holdfast.server.simulation.SimulationFailure;
-import io.holdfast.server.simulation.Cluster;
-import io.holdfast.server.auth.Caller;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /**
  * Clients that read and write on a schedule, without waiting for earlier answers, and check each
@@ -33,7 +34,8 @@ final class Workload {
   private static final int KEYS_PER_PREFIX = 4;
   private static final long INTERVAL_NANOS_MAX = 400 * Timeline.MILLI;
   private static final Set<EtcdError> DENIALS =
-      Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_NAME_IS_EMPTY, EtcdError.AUTH_REVISION_OLD);
+      Set.of(
+          EtcdError.PERMISSION_DENIED, EtcdError.USER_NAME_IS_EMPTY, EtcdError.AUTH_REVISION_OLD);
 
   private final Cluster cluster;
   private final Timeline timeline;
@@ -75,7 +77,8 @@ final class Workload {
     coverage.count(Coverage.Event.MEMBER_JOINED);
     burst(
         Timeline.SECOND,
-        () -> put(machine, random.nextBoolean() ? Rules.EXPIRING : rules.anyEncryptedPrefix(random)));
+        () ->
+            put(machine, random.nextBoolean() ? Rules.EXPIRING : rules.anyEncryptedPrefix(random)));
   }
 
   /** Keeps writes in flight while their prefix is being encrypted. */

@@ -1,7 +1,8 @@
 package io.holdfast.server.simulation.feature;
+
+import io.holdfast.server.apply.Command;
 import io.holdfast.server.mvcc.Key;
 import java.nio.charset.StandardCharsets;
-import io.holdfast.server.apply.Command;
 
 /** One put, with what its client knows about it. Its value is unique. */
 final class Write {
