@@ -199,7 +199,7 @@
               <forkCount>1</forkCount>
             </configuration>
           </execution>
-          <!-- The quick lane has run a few seeds of each simulation; "mvnw verify" runs them all.
+          <!-- The quick lane has run a few seeds of each simulation; "mvnw verify" runs the rest.
                Those tagged "once" have no more than it has run. -->
           <execution>
             <id>every-seed</id>
@@ -213,7 +213,7 @@
               <forkCount>1</forkCount>
               <argLine>@{argLine} -XX:+UseParallelGC</argLine>
               <systemPropertyVariables>
-                <holdfast.seeds>all</holdfast.seeds>
+                <holdfast.seeds>rest</holdfast.seeds>
               </systemPropertyVariables>
             </configuration>
           </execution>

@@ -153,6 +153,7 @@ class StorePowerCutSimulationTest {
   }
 
   @Test
+  @Tag("once")
   void roomComesBackAfterAPowerCut() throws IOException {
     random = new SplittableRandom(11);
     long index = 0;
@@ -186,6 +187,7 @@ class StorePowerCutSimulationTest {
   }
 
   @Test
+  @Tag("once")
   void whatWasNeverSyncedDoesNotCount() throws IOException {
     random = new SplittableRandom(12);
     Backend backend = Backend.open(disk, FILE, OPTIONS);
@@ -206,6 +208,7 @@ class StorePowerCutSimulationTest {
 
   /** An exchanged file is complete, and its mark is only about to be written. */
   @Test
+  @Tag("once")
   void aFileWithoutAMarkOpensAtItsNewestVersion() throws IOException {
     try (Backend backend = Backend.open(disk, FILE, OPTIONS)) {
       for (long number = 1; number <= 900; number++) {

@@ -5,7 +5,11 @@ import java.util.stream.LongStream;
 
 /**
  * Which seeds a simulation runs: the one that {@code -Dholdfast.seed} asks for, the first fifth of
- * its own in the quick lane ({@code -Dholdfast.seeds=few}), or all.
+ * its own in the quick lane ({@code -Dholdfast.seeds=few}), the other four fifths in the long
+ * suites ({@code -Dholdfast.seeds=rest}), or all.
+ *
+ * <p>A test tagged {@code thorough} is not in the quick lane, so it must not take its seeds from
+ * {@link #of}: nothing would run the first fifth.
  */
 public final class Seeds {
   private static final int SHARE_OF_FEW = 5;
@@ -18,7 +22,7 @@ public final class Seeds {
     return seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
   }
 
-  /** Whether every seed is run, so that what chance brings about has to have happened. */
+  /** Whether all or most seeds are run, so that what chance brings about has to have happened. */
   public static boolean all() {
     return asked().isEmpty() && !"few".equals(System.getProperty("holdfast.seeds"));
   }
@@ -28,6 +32,11 @@ public final class Seeds {
     if (asked().isPresent()) {
       return LongStream.of(asked().getAsLong());
     }
-    return LongStream.rangeClosed(first, all() ? last : first + (last - first) / SHARE_OF_FEW);
+    long lastOfFew = first + (last - first) / SHARE_OF_FEW;
+    return switch (System.getProperty("holdfast.seeds", "all")) {
+      case "few" -> LongStream.rangeClosed(first, lastOfFew);
+      case "rest" -> LongStream.rangeClosed(lastOfFew + 1, last);
+      default -> LongStream.rangeClosed(first, last);
+    };
   }
 }
