@@ -343,7 +343,7 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
+              <!-- Runs in Maven's JVM, where javac is already warm; .mvn/jvm.config opens javac to it. -->
               <annotationProcessorPaths>
                 <path>
                   <groupId>com.google.errorprone</groupId>
@@ -355,17 +355,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- Off: what only concerns form, and futures whose failures are told elsewhere. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/(${lint.files})[.]java$).* -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*|(?!.*/(${lint.files})[.]java$).* -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF</arg>
               </compilerArgs>
             </configuration>
           </plugin>

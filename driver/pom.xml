@@ -17,6 +17,7 @@
     <holdfast.test.server/>
     <!-- Whoever only runs the programs need not wait for the relocated jar. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
+    <holdfast.driver.relocated.skip>${holdfast.relocated.skip}</holdfast.driver.relocated.skip>
     <!-- They wait for outages and time limits, longer than the tests of other modules. -->
     <tests.slow.forks>6</tests.slow.forks>
   </properties>
@@ -126,7 +127,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <skip>${holdfast.relocated.skip}</skip>
+              <skip>${holdfast.driver.relocated.skip}</skip>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>all</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -226,7 +227,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${holdfast.relocated.skip}</skip>
+              <skip>${holdfast.driver.relocated.skip}</skip>
               <target>
                 <ant antfile="${project.basedir}/src/build/shrink.xml" inheritRefs="true">
                   <property name="jar" value="${project.build.directory}/${project.build.finalName}-all.jar"/>

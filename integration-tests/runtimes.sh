@@ -2,10 +2,11 @@
 # Runs the application of integration-tests/runtimes against a real store on the runtimes that "./mvnw verify"
 # leaves out: other servers, as their makers package them, and other versions of Quarkus.
 #
-#   integration-tests/runtimes.sh [liberty] [wildfly] [helidon] [payara] [next]
+#   integration-tests/runtimes.sh [--packaged] [liberty] [wildfly] [helidon] [payara] [next]
 #                                 [quarkus-3.15] [quarkus-3.20] [quarkus-3.27] [quarkus-3.33]
 #
-#   next   the one whose turn it is at this commit; quarkus-3.15 takes no turn
+#   --packaged   uses the server that the last build packaged; must come first
+#   next         the one whose turn it is at this commit; quarkus-3.15 takes no turn
 #
 # Without a name all that take turns, some hundred megabytes each. Helidon needs a Java 21 beside the one in use:
 # without it Helidon is skipped, and the last line says so.
@@ -13,6 +14,12 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 all=(liberty quarkus-3.20 wildfly quarkus-3.27 helidon quarkus-3.33 payara)
+# No runtime uses the driver's relocated jar.
+skipped=(-Dholdfast.driver.relocated.skip)
+if [ "${1:-}" = --packaged ]; then
+  skipped+=(-Dholdfast.server.package.skip)
+  shift
+fi
 names=()
 for name in "${@:-all}"; do
   case $name in
@@ -32,7 +39,7 @@ trap 'rm -f "$log"' EXIT
 # verify TESTS [OPTION...]
 verify() {
   rm -f "$module/target/failsafe-reports/failsafe-summary.xml"
-  ./mvnw -B -ntp verify -pl "$module" -am "${@:2}" -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
+  ./mvnw -B -ntp verify -pl "$module" -am "${skipped[@]}" "${@:2}" -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
     -Dit.test="$1" -Dfailsafe.failIfNoSpecifiedTests=false 2>&1 | tee -a "$log"
 }
 

@@ -17,6 +17,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Keeps target/quarkus-app, and with it the launcher's class cache; see runtimes.sh. -->
+    <holdfast.server.package.skip>false</holdfast.server.package.skip>
   </properties>
 
   <dependencies>
@@ -180,6 +182,9 @@
             <goals>
               <goal>build</goal>
             </goals>
+            <configuration>
+              <skip>${holdfast.server.package.skip}</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

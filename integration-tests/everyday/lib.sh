@@ -130,9 +130,12 @@ method_passed() {
     END { exit !found || bad }'
 }
 
+# The interpreter itself: a version manager's wrapper takes ten times as long to start.
+python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null) || python=python3
+
 # From below those that systems lend to clients, who would take it before a member does.
 free_port() {
-  python3 -c '
+  "$python" -S -c '
 import random, socket
 while True:
     port = random.randrange(10000, 20000)
