@@ -370,6 +370,14 @@ enum Failure {
     return next;
   }
 
+  /**
+   * The same for a request that was sent with or without a token. Without one it counts as a
+   * request of the user that the client certificate names, who may be denied what ours may do.
+   */
+  Next next(boolean withToken) {
+    return this == NOT_PERMITTED && !withToken ? Next.SIGNED_IN : next;
+  }
+
   /** What to do about it; may be empty. */
   String advice() {
     return advice;

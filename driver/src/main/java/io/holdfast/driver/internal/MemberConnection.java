@@ -143,7 +143,7 @@ final class MemberConnection implements AutoCloseable {
     } catch (HoldfastException failed) {
       answer.cancel();
       Failure refusal = answer.refusal();
-      signedOut = refusal != null && refusal.next() == Failure.Next.SIGNED_IN;
+      signedOut = refusal != null && refusal.next(token.isPresent()) == Failure.Next.SIGNED_IN;
       throw failed;
     }
   }

@@ -48,6 +48,10 @@ final class FakeMember implements AutoCloseable {
   /** Another number makes the tokens given so far worthless. */
   final AtomicInteger token = new AtomicInteger();
 
+  /** The response to a request without the current token. */
+  volatile Status refusal =
+      Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
+
   private Server server;
 
   private final ServerCredentials credentials;
@@ -128,7 +132,11 @@ final class FakeMember implements AutoCloseable {
     @Override
     public void authenticate(
         AuthenticateRequest request, StreamObserver<AuthenticateResponse> answer) {
-      if (request.getPassword().equals(password)) {
+      if (password == null) {
+        FakeStore.<AuthenticateRequest, AuthenticateResponse>failing(
+                Status.Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled")
+            .accept(request, answer);
+      } else if (request.getPassword().equals(password)) {
         FakeStore.reply(answer, AuthenticateResponse.newBuilder().setToken("" + token).build());
       } else {
         FakeStore.<AuthenticateRequest, AuthenticateResponse>failing(
@@ -147,8 +155,7 @@ final class FakeMember implements AutoCloseable {
       if (password == null || signingIn || ("" + token).equals(headers.get(Caller.TOKEN))) {
         return next.startCall(call, headers);
       }
-      call.close(
-          Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"), new Metadata());
+      call.close(refusal, new Metadata());
       return new ServerCall.Listener<>() {};
     }
   }
