@@ -7,7 +7,7 @@ import io.holdfast.server.grpc.listener.ClientListener;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.ops.RpcMetrics;
 import io.holdfast.server.ops.SlowWork;
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.memory.WatchMemory;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.memory.MemoryPlan;
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.watch.EventSequence;
 import io.holdfast.server.watch.WatchBatch;
 import io.holdfast.server.watch.WatchMessage;

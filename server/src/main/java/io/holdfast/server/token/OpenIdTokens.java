@@ -1,5 +1,8 @@
 package io.holdfast.server.token;
 
+import java.util.function.Supplier;
+import java.util.function.Consumer;
+import io.holdfast.server.logging.SparseLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +63,7 @@ public final class OpenIdTokens {
 
   private final OpenIdOptions options;
   private final OpenIdKeys keys;
+  private final Consumer<Supplier<String>> log;
   private final VerifiedTokens<Verified> known = new VerifiedTokens<>(KNOWN_MAX);
 
   /** Counts only while the issuer's keys are these: a key that is withdrawn ends its tokens. */
@@ -70,7 +74,8 @@ public final class OpenIdTokens {
     }
   }
 
-  private OpenIdTokens(OpenIdOptions options, OpenIdKeys keys) {
+  private OpenIdTokens(OpenIdOptions options, OpenIdKeys keys, Consumer<Supplier<String>> log) {
+    this.log = log;
     this.options = options;
     this.keys = keys;
   }
@@ -81,8 +86,49 @@ public final class OpenIdTokens {
    * @throws io.holdfast.server.error.StartupException when the options cannot be used
    */
   public static OpenIdTokens open(OpenIdOptions options, LongSupplier nanoTime) {
+    return open(
+        options, nanoTime, SparseLog.of(System.getLogger(OpenIdTokens.class.getName()))::say);
+  }
+
+  static OpenIdTokens open(
+      OpenIdOptions options, LongSupplier nanoTime, Consumer<Supplier<String>> log) {
     return new OpenIdTokens(
-        options, OpenIdKeys.open(options.issuer(), options.authority(), nanoTime));
+        options, OpenIdKeys.open(options.issuer(), options.authority(), nanoTime), log);
+  }
+
+  /**
+   * Logs why a token that is not {@linkplain #isOfIssuer of this issuer} was rejected, if it looks
+   * like an OIDC token. The store's own tokens name no issuer.
+   */
+  public void reportForeign(String token) {
+    if (token.length() > CHARACTERS_MAX) {
+      reject(() -> "it is longer than " + CHARACTERS_MAX + " characters");
+    }
+    unverified(token)
+        .map(JwtContext::getJwtClaims)
+        .filter(claims -> claims.hasClaim("iss"))
+        .ifPresent(claims -> reject(() -> Rejections.otherIssuer(claims, options)));
+  }
+
+  /** Whether a token that is given as a password is valid and names that user. */
+  public boolean isTokenOf(String user, String token, long nowMillis) {
+    if (!isOfIssuer(token)) {
+      reportForeign(token);
+      return false;
+    }
+    Optional<String> name = verify(token, nowMillis).map(OutsideUser::name);
+    if (name.isEmpty()) {
+      return false;
+    }
+    boolean same = name.get().equals(user) || name.get().equals(named(user));
+    if (!same) {
+      reject(() -> "it is for " + Rejections.shown(name.get()) + ", not for the given user name");
+    }
+    return same;
+  }
+
+  private void reject(Supplier<String> reason) {
+    log.accept(() -> "rejected an OIDC token: " + reason.get());
   }
 
   /** Whether a token says that it is of this issuer. */
@@ -141,7 +187,11 @@ public final class OpenIdTokens {
       Optional<OutsideUser> user = user(rules.processToClaims(token));
       user.ifPresent(verified -> known.add(token, new Verified(verified, present)));
       return user;
-    } catch (InvalidJwtException | MalformedClaimException refused) {
+    } catch (InvalidJwtException refused) {
+      reject(() -> Rejections.reason(refused, options, !present.isEmpty()));
+      return Optional.empty();
+    } catch (MalformedClaimException refused) {
+      reject(() -> "its exp claim is malformed");
       return Optional.empty();
     }
   }
@@ -170,13 +220,18 @@ public final class OpenIdTokens {
   }
 
   /** What somebody is called here whom the issuer calls so. */
-  public String named(String user) {
+  private String named(String user) {
     return options.userPrefix() + user;
   }
 
   private Optional<OutsideUser> user(JwtClaims claims) throws MalformedClaimException {
     Object name = claim(claims.getClaimsMap(), options.userClaim());
-    if (!(name instanceof String text) || text.isBlank() || isUnverifiedAddress(claims)) {
+    if (!(name instanceof String text) || text.isBlank()) {
+      reject(() -> "it has no user name in the claim " + Rejections.shown(options.userClaim()));
+      return Optional.empty();
+    }
+    if (isUnverifiedAddress(claims)) {
+      reject(() -> "email_verified is not true");
       return Optional.empty();
     }
     Set<String> roles = new TreeSet<>();

@@ -12,7 +12,7 @@ import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.api.v3lockpb.LockGrpc;
 import io.holdfast.server.ops.RpcMetrics;
 import io.holdfast.server.ops.SlowWork;
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

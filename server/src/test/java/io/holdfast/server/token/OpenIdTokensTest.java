@@ -1,5 +1,10 @@
 package io.holdfast.server.token;
 
+import java.util.ArrayList;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.LogRecord;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -90,6 +95,66 @@ class OpenIdTokensTest {
     String other = issuer.token("ann", List.of(), claims -> claims.setIssuer("https://other"));
     assertFalse(tokens.isOfIssuer(other));
     assertFalse(verify(other).isPresent());
+  }
+
+  @Test
+  void rejectionsReachTheServerLogButDoNotFloodIt() throws Exception {
+    String token = issuer.token("ann", List.of(), claims -> claims.setAudience("other"));
+    List<LogRecord> records = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(OpenIdTokens.class.getName());
+    log.setFilter(records::add);
+    try {
+      for (int i = 0; i < 50; i++) {
+        assertFalse(verify(token).isPresent());
+      }
+    } finally {
+      log.setFilter(null);
+    }
+    assertTrue(!records.isEmpty() && records.size() < 50, records.size() + " lines");
+    assertEquals(Level.WARNING, records.get(0).getLevel());
+  }
+
+  /** Checks the one line that a rejected token causes, whichever way it is presented. */
+  private void assertLogged(String reason, String token) {
+    List<String> lines = new ArrayList<>();
+    OpenIdTokens logging =
+        OpenIdTokens.open(issuer.options(), nanos::get, line -> lines.add(line.get()));
+    logging.settled().join();
+    assertFalse(logging.isTokenOf("ann", token, System.currentTimeMillis()));
+    assertEquals(1, lines.size(), lines::toString);
+    String line = lines.get(0);
+    assertTrue(line.startsWith("rejected an OIDC token: " + reason), line);
+    assertTrue(line.matches("[ -~]{1,400}"), line);
+    assertFalse(line.contains(token.substring(token.length() - 20)), line);
+  }
+
+  private String tokenWith(String claim, Object value) throws Exception {
+    return issuer.token("ann", List.of(), claims -> claims.setClaim(claim, value));
+  }
+
+  @Test
+  void theLogNamesTheReasonOfARejection() throws Exception {
+    assertLogged("aud is \"x\", but --oidc-client-id is \"holdfast\"", tokenWith("aud", "x"));
+    assertLogged("iss is \"https://other\", but --oidc-issuer", tokenWith("iss", "https://other"));
+    assertLogged("it expired at 1970-01-01T00:01:00Z", tokenWith("exp", 60));
+    assertLogged("it is not valid before ", tokenWith("nbf", inSeconds(600).getValue()));
+    assertLogged("it has no user name in the claim \"sub\"", tokenWith("sub", ""));
+    assertLogged("it is for \"oidc:bob\"", issuer.token("bob"));
+    assertLogged("it is longer than 16384", tokenWith("big", "x".repeat(20_000)));
+    String good = issuer.token("ann");
+    String other = issuer.token("bob");
+    assertLogged(
+        "its signature is invalid",
+        good.substring(0, good.lastIndexOf('.')) + other.substring(other.lastIndexOf('.')));
+    issuer.changeKey();
+    assertLogged("the issuer publishes no key with kid \"key1\"", good);
+    issuer.status = 500;
+    assertLogged("the issuer's keys have not been fetched", issuer.token("ann"));
+  }
+
+  @Test
+  void claimsAreEscapedAndCutShortInTheLog() throws Exception {
+    assertLogged("iss is \"a\\u000ab\\u0022", tokenWith("iss", "a\nb\"" + "\t".repeat(3000)));
   }
 
   /** Everybody has the public key. */

@@ -1,6 +1,6 @@
 package io.holdfast.server.grpc.listener;
 
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.SocketAddress;
 import java.util.Objects;
@@ -27,7 +27,11 @@ final class RefusedHandshakes {
       // The exception itself shows what was sent, which may be a password.
       return "it does not use TLS; connect with https://";
     }
-    // That of a connection which is closed during its handshake has no message.
+    // By name: the types of java.nio.channels are reserved for the storage packages.
+    if (root.getClass().getSimpleName().endsWith("ClosedChannelException")) {
+      return "the client closed the connection during the handshake;"
+          + " it may not trust this member's certificate";
+    }
     return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
   }
 

@@ -13,7 +13,7 @@ import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.memory.OpenCalls;
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;

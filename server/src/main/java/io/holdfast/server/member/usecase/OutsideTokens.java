@@ -1,5 +1,6 @@
 package io.holdfast.server.member.usecase;
 
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
@@ -35,7 +36,12 @@ final class OutsideTokens implements Tokens {
     long now = member.environment().wallMillis();
     Optional<OutsideUser> known = outside.known(token, now);
     if (known.isEmpty() && !outside.isOfIssuer(token)) {
-      return own.recognize(token);
+      try {
+        return own.recognize(token);
+      } catch (StoreException rejected) {
+        outside.reportForeign(token);
+        throw rejected;
+      }
     }
     OutsideUser user =
         known
@@ -55,11 +61,7 @@ final class OutsideTokens implements Tokens {
   /** The name may be given as the issuer has it. */
   @Override
   public boolean isTokenOf(String user, String password) {
-    return outside.isOfIssuer(password)
-        && outside
-            .verify(password, member.environment().wallMillis())
-            .filter(known -> known.name().equals(user) || known.name().equals(outside.named(user)))
-            .isPresent();
+    return outside.isTokenOf(user, password, member.environment().wallMillis());
   }
 
   @Override

@@ -14,7 +14,7 @@ import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.PutRequest;
 import io.holdfast.api.etcdserverpb.PutResponse;
-import io.holdfast.server.ops.SparseLog;
+import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.KeyFiles;
 import io.holdfast.server.tls.TestAuthority;
@@ -270,7 +270,7 @@ class ClientListenerTlsTest {
   void aRefusalWithoutAMessageHasAReasonToo() {
     List<String> lines = new ArrayList<>();
     new RefusedHandshakes(new SparseLog(lines::add)).refused(null, new ClosedChannelException());
-    assertTrue(lines.get(0).endsWith(": ClosedChannelException"), lines::toString);
+    assertTrue(lines.get(0).contains(": the client closed the connection during the handshake"), lines::toString);
   }
 
   private static Status.Code call(ClientListener listener, Optional<KeyFiles> shown) {

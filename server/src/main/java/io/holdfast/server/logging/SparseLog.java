@@ -1,4 +1,4 @@
-package io.holdfast.server.ops;
+package io.holdfast.server.logging;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
