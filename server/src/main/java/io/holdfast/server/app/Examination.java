@@ -1,5 +1,7 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.tls.KeyFiles;
+import io.holdfast.server.tls.Identity;
 import io.holdfast.server.admission.Admission;
 import io.holdfast.server.app.diagnosis.DataExamination;
 import io.holdfast.server.app.diagnosis.Finding;
@@ -85,6 +87,30 @@ final class Examination {
   private void certificates() {
     options.clientTls().ifPresent(tls -> certificates("clients", tls));
     options.peerTls().ifPresent(tls -> certificates("peers", tls));
+    options.peerTls().ifPresent(this::peerAuthority);
+  }
+
+  /** Only a note: the other members may trust a CA that this one does not. */
+  private void peerAuthority(TlsOptions tls) {
+    if (tls.trustedCa().isEmpty()) {
+      return;
+    }
+    Path trusted = tls.trustedCa().get();
+    for (KeyFiles files : Stream.concat(tls.own().stream(), tls.asClient().stream()).distinct().toList()) {
+      try {
+        if (!Identity.read(files).isSignedByOneOf(trusted)) {
+          add(
+              Weight.NOTE,
+              "certificates",
+              files.certificate()
+                  + " is not signed by a CA in --peer-trusted-ca-file ("
+                  + trusted
+                  + "): members that use the same CA file will reject it");
+        }
+      } catch (StartupException reportedWhenLoaded) {
+        return;
+      }
+    }
   }
 
   private void certificates(String side, TlsOptions tls) {
@@ -142,17 +168,10 @@ final class Examination {
     }
     MemberUrl url = page.get();
     try {
-      HttpResponse<String> answer =
-          HttpClient.newBuilder()
-              .connectTimeout(PATIENCE)
-              .build()
-              .send(
-                  HttpRequest.newBuilder(URI.create(url + "/readyz?verbose"))
-                      .timeout(PATIENCE)
-                      .build(),
-                  BodyHandlers.ofString());
+      HttpResponse<String> answer = get(url, "/readyz?verbose");
       if (answer.statusCode() == OK) {
         add(Weight.FINE, "member", "running and ready at " + url);
+        alarms(url);
       } else {
         String failed =
             answer
@@ -172,6 +191,31 @@ final class Examination {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** A member is ready in spite of NOSPACE, since it serves reads and deletes. */
+  private void alarms(MemberUrl url) throws InterruptedException {
+    try {
+      if (get(url, "/health?serializable=true").body().contains("ALARM NOSPACE")) {
+        add(
+            Weight.NOTE,
+            "alarms",
+            "NOSPACE is active, so puts are rejected: delete keys and compact, free disk space or"
+                + " raise --quota-backend-bytes, then run holdfast alarm disarm");
+      }
+    } catch (IOException silent) {
+      add(Weight.NOTE, "alarms", url + "/health does not respond: run holdfast alarm list");
+    }
+  }
+
+  private static HttpResponse<String> get(MemberUrl url, String path)
+      throws IOException, InterruptedException {
+    return HttpClient.newBuilder()
+        .connectTimeout(PATIENCE)
+        .build()
+        .send(
+            HttpRequest.newBuilder(URI.create(url + path)).timeout(PATIENCE).build(),
+            BodyHandlers.ofString());
   }
 
   private void otherMembers() {

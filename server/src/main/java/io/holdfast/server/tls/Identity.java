@@ -1,5 +1,6 @@
 package io.holdfast.server.tls;
 
+import java.nio.file.Path;
 import io.holdfast.server.error.StartupException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -33,6 +34,26 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
 
   public X509Certificate[] certificates() {
     return chain.toArray(X509Certificate[]::new);
+  }
+
+  /**
+   * Whether a certificate of the chain is in a file of CA certificates, or is signed by one in it.
+   *
+   * @throws StartupException when the file is unusable
+   */
+  public boolean isSignedByOneOf(Path authorities) {
+    return new PemFile("trusted CA", authorities)
+        .certificates().stream()
+            .anyMatch(ca -> chain.stream().anyMatch(one -> one.equals(ca) || isSigned(one, ca)));
+  }
+
+  private static boolean isSigned(X509Certificate certificate, X509Certificate authority) {
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException byAnother) {
+      return false;
+    }
   }
 
   static boolean belongTogether(PrivateKey key, PublicKey certified) {

@@ -1,5 +1,7 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.tls.TrialAuthority;
+import io.holdfast.server.tls.KeyFiles;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,7 +113,7 @@ class ExaminationTest {
   @Test
   void whatIsOddAboutTheDataIsSaid() throws IOException {
     Path file = Files.writeString(member().resolve("wal/0.wal.damaged-1"), "x");
-    expect(found(Weight.NOTE), "data: 1 corrupt files are quarantined.*");
+    expect(found(Weight.NOTE), "data: 1 corrupt file is quarantined.*");
     Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
     expect(found(Weight.WRONG), "clock: .* the data was written at .* set the clock.*");
     Files.writeString(member().resolve("wal/0000000000000000-0000000000000000.wal"), "x");
@@ -124,7 +126,7 @@ class ExaminationTest {
     Path log = Files.createDirectories(directory.resolve("log"));
     Files.writeString(log.resolve("0.wal.damaged-1"), "x");
     flags.put("wal-dir", log.toString());
-    expect(found(Weight.NOTE), "data: 1 corrupt files.*");
+    expect(found(Weight.NOTE), "data: 1 corrupt file is.*");
     assertTrue(found(Weight.FINE).stream().anyMatch(line -> line.endsWith("free for " + log)));
   }
 
@@ -163,6 +165,50 @@ class ExaminationTest {
       expect(
           found(Weight.WRONG), "member: the data directory is in use, but .* does not respond.*");
     }
+  }
+
+  @Test
+  void anAlarmOfAReadyMemberIsNoted() throws IOException {
+    HttpServer page =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    page.createContext(
+        "/",
+        exchange -> {
+          boolean health = exchange.getRequestURI().getPath().equals("/health");
+          byte[] text =
+              (health ? "{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}" : "ok")
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(health ? 503 : 200, text.length);
+          exchange.getResponseBody().write(text);
+          exchange.close();
+        });
+    page.start();
+    flags.put("listen-client-urls", "http://127.0.0.1:" + page.getAddress().getPort());
+    try (FileChannel held =
+        FileChannel.open(
+            member().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertTrue(held.lock().isValid());
+      expect(found(Weight.NOTE), "alarms: NOSPACE is active.*holdfast alarm disarm");
+    } finally {
+      page.stop(0);
+    }
+  }
+
+  @Test
+  void aPeerCertificateOfAnotherCaIsNoted() throws IOException {
+    TrialAuthority own = TrialAuthority.in(Files.createDirectory(directory.resolve("own")));
+    TrialAuthority other = TrialAuthority.in(Files.createDirectory(directory.resolve("other")));
+    KeyFiles files = own.issueToMember("m1", List.of("127.0.0.1"), 90);
+    flags.put("listen-peer-urls", "https://127.0.0.1:0");
+    flags.put("initial-advertise-peer-urls", "https://127.0.0.1:2");
+    flags.put("initial-cluster", "m1=https://127.0.0.1:2");
+    flags.put("peer-cert-file", files.certificate().toString());
+    flags.put("peer-key-file", files.key().toString());
+    flags.put("peer-trusted-ca-file", own.certificate().toString());
+    assertEquals(List.of(), found(Weight.NOTE));
+    flags.put("peer-trusted-ca-file", other.certificate().toString());
+    expect(found(Weight.NOTE), "certificates: .* is not signed by a CA in --peer-trusted-ca-file.*");
+    assertEquals(List.of(), found(Weight.WRONG));
   }
 
   @Test

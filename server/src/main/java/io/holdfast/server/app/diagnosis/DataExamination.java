@@ -125,7 +125,9 @@ public final class DataExamination {
       add(
           Weight.NOTE,
           damaged
-              + " corrupt files are quarantined (*.damaged-N): check the disk, then delete them");
+              + (damaged == 1 ? " corrupt file is" : " corrupt files are")
+              + " quarantined (*.damaged-N): check the disk, then delete "
+              + (damaged == 1 ? "it" : "them"));
     }
     if (Files.exists(data.member().resolve("snap/db.condemned"))) {
       add(Weight.WRONG, "the member has marked its store as corrupt" + REPAIR);
