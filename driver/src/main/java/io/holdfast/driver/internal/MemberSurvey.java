@@ -233,7 +233,9 @@ final class MemberSurvey {
 
   private void failed(Endpoint endpoint, Optional<String> token, Status status) {
     Failure meaning = Failure.of(status);
-    switch (meaning == Failure.ANY_LATE ? Failure.Next.ELSEWHERE : meaning.next(token.isPresent())) {
+    switch (meaning == Failure.ANY_LATE
+        ? Failure.Next.ELSEWHERE
+        : meaning.next(token.isPresent())) {
       case ELSEWHERE -> endpoint.failed(System.nanoTime());
       case SIGNED_IN -> caller.forgetToken(token);
       // It answers, only not this.

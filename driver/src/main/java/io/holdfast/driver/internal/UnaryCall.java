@@ -235,7 +235,10 @@ final class UnaryCall<Q, A> {
     remember(attempt, status, meaning);
     boolean unexecuted =
         !attempt.sent || attempt.isRefusal() && meaning.executed() == Failure.Executed.NO;
-    Failure.Next next = attempt.abandonedBecause == null ? meaning.next(attempt.token.isPresent()) : Failure.Next.ELSEWHERE;
+    Failure.Next next =
+        attempt.abandonedBecause == null
+            ? meaning.next(attempt.token.isPresent())
+            : Failure.Next.ELSEWHERE;
     if (next == Failure.Next.ELSEWHERE) {
       attempt.endpoint.failed(System.nanoTime());
     }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -51,7 +52,31 @@ class SecurityGuideIT {
       assertEquals(5, other.exitCode(), other.out() + other.err());
       Outcome users = holdfast("user", "list");
       assertEquals(5, users.exitCode(), users.out() + users.err());
+      rootAdministersWithACertificateThatNamesNoUser(password);
+      refusalsNameTheirCause();
     }
+  }
+
+  private void rootAdministersWithACertificateThatNamesNoUser(Path password) {
+    Map<String, String> root =
+        Map.of("HOLDFAST_USER", "root", "HOLDFAST_PASSWORD_FILE", password.toString());
+    String peer = "https://127.0.0.1:" + Ports.free(1).get(0);
+    for (String line :
+        List.of("endpoint health", "defrag", "member add m2 --learner --peer-urls " + peer)) {
+      Outcome outcome = holdfastAs("admin", root, line.split(" "));
+      assertEquals(0, outcome.exitCode(), line + ": " + outcome.out() + outcome.err());
+    }
+  }
+
+  private void refusalsNameTheirCause() {
+    Outcome noUser = holdfastAs("admin", Map.of(), "endpoint", "health", "--cluster");
+    assertEquals(5, noUser.exitCode(), noUser.err());
+    assertTrue(noUser.err().contains("common name (CN) is not a user"), noUser.err());
+    Outcome history = holdfast("history", "config/shop/greeting");
+    assertEquals(5, history.exitCode(), history.err());
+    assertTrue(history.err().contains("Add --user"), history.err());
+    Outcome otherCa = holdfast("get", "k", "--cacert=" + directory.resolve("certs/members/ca.pem"));
+    assertTrue(otherCa.err().contains("members/ca.pem does not contain the CA"), otherCa.err());
   }
 
   @Test
@@ -70,7 +95,18 @@ class SecurityGuideIT {
             "http://127.0.0.1:" + ports.get(1));
     try (OperationsGuide guide = new OperationsGuide(directory)) {
       String said = guide.walk("security/encryption-at-rest.md", "Enable encryption", variables);
-      assertTrue(said.contains("1 values written again"), said);
+      assertTrue(said.contains("Rewrote 1 value\n"), said);
+      Outcome unchanged =
+          Programs.run(
+              List.of(
+                  Path.of(System.getProperty("holdfast.root"), "holdfast").toString(),
+                  "encryption",
+                  "change-key",
+                  "--endpoints=" + variables.get("CLIENT_URL")),
+              Map.of("HOLDFAST_BUILD", "never"),
+              PATIENCE);
+      assertEquals(0, unchanged.exitCode(), unchanged.err());
+      assertTrue(unchanged.err().contains("the key was not rotated"), unchanged.err());
     }
     List<Path> files;
     try (Stream<Path> all = Files.walk(data)) {
@@ -87,19 +123,23 @@ class SecurityGuideIT {
 
   /** As the user shop. */
   private Outcome holdfast(String... words) {
+    return holdfastAs("shop", Map.of(), words);
+  }
+
+  private Outcome holdfastAs(String client, Map<String, String> more, String... words) {
     Path certificates = directory.resolve("certs/clients");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("holdfast.root"), "holdfast").toString());
     command.addAll(List.of(words));
-    return Programs.run(
-        command,
+    Map<String, String> variables = new HashMap<>(more);
+    variables.putAll(
         Map.of(
             "HOLDFAST_BUILD", "never",
             "HOLDFAST_ENDPOINTS", clientUrl,
             "HOLDFAST_CACERT", certificates.resolve("ca.pem").toString(),
-            "HOLDFAST_CERT", certificates.resolve("shop.pem").toString(),
-            "HOLDFAST_KEY", certificates.resolve("shop.key").toString()),
-        PATIENCE);
+            "HOLDFAST_CERT", certificates.resolve(client + ".pem").toString(),
+            "HOLDFAST_KEY", certificates.resolve(client + ".key").toString()));
+    return Programs.run(command, variables, PATIENCE);
   }
 
   /** Without a name: without a certificate. */

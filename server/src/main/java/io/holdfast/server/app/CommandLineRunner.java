@@ -25,6 +25,7 @@ import io.holdfast.server.cli.rehearsal.RehearseCommand;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.ListResourceBundle;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -91,9 +92,8 @@ final class CommandLineRunner {
       commands.keySet().retainAll(Set.of(arguments[0]));
     }
     commands.forEach((name, command) -> root.addSubcommand(name, command.get()));
-    root.getSubcommands()
-        .values()
-        .forEach(command -> command.getCommandSpec().versionProvider(new Versions.Provider()));
+    root.getSubcommands().values().forEach(CommandLineRunner::provideVersion);
+    root.setResourceBundle(new StandardOptions());
     root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::render);
     root.setDefaultValueProvider(new FormVariable());
     root.setExpandAtFiles(false);
@@ -112,6 +112,22 @@ final class CommandLineRunner {
     CommandLine command = new CommandLine(new SnapshotCommand());
     command.getCommandSpec().aliases("backup");
     return command;
+  }
+
+  private static void provideVersion(CommandLine command) {
+    command.getCommandSpec().versionProvider(new Versions.Provider());
+    command.getSubcommands().values().forEach(CommandLineRunner::provideVersion);
+  }
+
+  /** Describes picocli's own -h and -V as the other commands describe theirs. */
+  private static final class StandardOptions extends ListResourceBundle {
+    @Override
+    protected Object[][] getContents() {
+      return new Object[][] {
+        {"mixinStandardHelpOptions.help", "Show this help."},
+        {"mixinStandardHelpOptions.version", "Show the Holdfast, etcd API and Java versions."}
+      };
+    }
   }
 
   /** The options follow it anyway, each with what it does. */

@@ -1,13 +1,13 @@
 package io.holdfast.server.app;
 
-import io.holdfast.server.tls.KeyFiles;
-import io.holdfast.server.tls.Identity;
 import io.holdfast.server.admission.Admission;
 import io.holdfast.server.app.diagnosis.DataExamination;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.Identity;
+import io.holdfast.server.tls.KeyFiles;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
@@ -96,7 +96,8 @@ final class Examination {
       return;
     }
     Path trusted = tls.trustedCa().get();
-    for (KeyFiles files : Stream.concat(tls.own().stream(), tls.asClient().stream()).distinct().toList()) {
+    for (KeyFiles files :
+        Stream.concat(tls.own().stream(), tls.asClient().stream()).distinct().toList()) {
       try {
         if (!Identity.read(files).isSignedByOneOf(trusted)) {
           add(

@@ -24,20 +24,32 @@ public final class KeyRing {
   private volatile Map<String, ValueKey> keys = Map.of();
   private volatile Optional<String> first = Optional.empty();
 
-  private KeyRing(Optional<KeySource> source) {
+  /** How the message about a missing key ends when there is no source. */
+  private final String withoutSource;
+
+  private KeyRing(Optional<KeySource> source, String withoutSource) {
+    this.withoutSource = withoutSource;
     this.source = source;
   }
 
   /** Of a member that was given none. */
   public static KeyRing empty() {
-    return new KeyRing(Optional.empty());
+    return new KeyRing(
+        Optional.empty(), "this member does not have: start it with --encryption-key-file");
+  }
+
+  /** Of an offline command that was given none. */
+  public static KeyRing emptyOfCommand() {
+    return new KeyRing(
+        Optional.empty(),
+        "this command needs: pass it --encryption-key-file or --encryption-key-command");
   }
 
   /**
    * @throws StartupException when there is no key, or something else than keys
    */
   public static KeyRing open(KeySource source) {
-    KeyRing ring = new KeyRing(Optional.of(source));
+    KeyRing ring = new KeyRing(Optional.of(source), "");
     try {
       ring.read(source);
     } catch (IOException | IllegalArgumentException unusable) {
@@ -146,8 +158,6 @@ public final class KeyRing {
         + (ids.size() == 1 ? "key " : "the keys ")
         + String.join(", ", ids)
         + ", which "
-        + source
-            .map(from -> from + " does not provide: add it there")
-            .orElse("this member does not have: start it with --encryption-key-file");
+        + source.map(from -> from + " does not provide: add it there").orElse(withoutSource);
   }
 }

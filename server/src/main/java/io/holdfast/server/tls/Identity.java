@@ -1,7 +1,7 @@
 package io.holdfast.server.tls;
 
-import java.nio.file.Path;
 import io.holdfast.server.error.StartupException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;

@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class MemberInquiry {
   /** The closed channel's last tasks need the event loop a little longer. */
+  private static final String TLS = "TLS: ";
+
   private static final long QUIET_MILLIS = 200;
 
   private static final long SHUTDOWN_MILLIS_MAX = 2_000;
@@ -87,13 +89,18 @@ public final class MemberInquiry {
     }
   }
 
+  /** Whether the message of a failed inquiry says that the member was reached but TLS failed. */
+  public static boolean isTlsFailure(String reason) {
+    return reason != null && reason.startsWith(TLS);
+  }
+
   private static String reason(Status status) {
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return "timed out waiting for a response";
     }
     Optional<String> tls = TlsFailure.of(status.getCause());
     if (tls.isPresent()) {
-      return "TLS: " + tls.get();
+      return TLS + tls.get();
     }
     Throwable deepest = status.getCause();
     while (deepest != null && deepest.getCause() != null) {

@@ -1,7 +1,5 @@
 package io.holdfast.server.app;
 
-import io.holdfast.server.tls.TrialAuthority;
-import io.holdfast.server.tls.KeyFiles;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +7,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.tls.KeyFiles;
+import io.holdfast.server.tls.TrialAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -207,7 +207,8 @@ class ExaminationTest {
     flags.put("peer-trusted-ca-file", own.certificate().toString());
     assertEquals(List.of(), found(Weight.NOTE));
     flags.put("peer-trusted-ca-file", other.certificate().toString());
-    expect(found(Weight.NOTE), "certificates: .* is not signed by a CA in --peer-trusted-ca-file.*");
+    expect(
+        found(Weight.NOTE), "certificates: .* is not signed by a CA in --peer-trusted-ca-file.*");
     assertEquals(List.of(), found(Weight.WRONG));
   }
 

@@ -358,7 +358,7 @@ class MembershipChangeTest {
       silent.put("nobody", List.of(cluster.url(9)));
       assertRefused(
           cluster.config(2, silent).foundsCluster(false).build(),
-          "no member of the cluster responds");
+          "no member of the cluster responds. " + cluster.url(9) + ": ");
       await(cluster.join(2).joined());
     }
   }

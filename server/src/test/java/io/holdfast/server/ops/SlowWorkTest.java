@@ -1,11 +1,11 @@
 package io.holdfast.server.ops;
 
-import io.holdfast.server.logging.SparseLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.holdfast.server.logging.SparseLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,19 @@ package io.holdfast.server.cli.access;
  * @param verb such as "read"
  * @param object such as "config/x"
  * @param permission what a role needs for it, as etcdctl writes it: "read config/x"
+ * @param ofAnyUser whether it needs no role at all
  */
-public record Action(String verb, String object, String permission) {
+public record Action(String verb, String object, String permission, boolean ofAnyUser) {
+  /** What needs a permission on keys. */
+  public Action(String verb, String object, String permission) {
+    this(verb, object, permission, false);
+  }
+
+  /** What every user may do. */
+  public static Action ofUser(String verb, String object) {
+    return new Action(verb, object, "", true);
+  }
+
   /** What only administrators may do. */
   public static Action ofRoot(String verb, String object) {
     return new Action(verb, object, "");

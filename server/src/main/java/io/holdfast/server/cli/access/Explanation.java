@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** Says in a person's words why the store did not do what a command wanted. */
 record Explanation(Access access, Action action) {
-  private static final String USER_MISSING = "etcdserver: user name is empty";
+  static final String USER_MISSING = "etcdserver: user name is empty";
   private static final String SIGN_IN_REFUSED =
       "etcdserver: authentication failed, invalid user ID or password";
 
@@ -74,6 +74,9 @@ record Explanation(Access access, Action action) {
 
   private CommandFailure forbidden() {
     String who = access.login().map(login -> "user " + login.name()).orElse("the user of --cert");
+    if (action.ofAnyUser()) {
+      return notAUser(who);
+    }
     if (action.permission().isEmpty()) {
       return new CommandFailure(
           ExitCodes.REFUSED,
@@ -85,6 +88,20 @@ record Explanation(Access access, Action action) {
         who + " may not " + task(),
         "An administrator can grant the permission: holdfast role grant-permission ROLE "
             + action.permission());
+  }
+
+  private CommandFailure notAUser(String who) {
+    if (access.login().isPresent()) {
+      return new CommandFailure(
+          ExitCodes.REFUSED,
+          who + " may not " + task(),
+          "Check that the user exists and has a role: holdfast user get NAME");
+    }
+    return new CommandFailure(
+        ExitCodes.REFUSED,
+        "cannot " + task() + ": the client certificate's common name (CN) is not a user",
+        "Add --user NAME, or create a user for the certificate in --cert:"
+            + " holdfast user add CN --no-password");
   }
 
   /** The request's own failure tells little; the members are asked what is the matter. */
@@ -115,7 +132,7 @@ record Explanation(Access access, Action action) {
     return new CommandFailure(
         refused ? ExitCodes.REFUSED : ExitCodes.UNREACHED,
         "cannot " + task() + " at " + list(obstacles),
-        obstacles.keySet().iterator().next().remedy());
+        obstacles.keySet().iterator().next().remedy(access));
   }
 
   private static String list(Map<Obstacle, List<Endpoint>> obstacles) {

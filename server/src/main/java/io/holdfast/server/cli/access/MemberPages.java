@@ -91,8 +91,19 @@ public final class MemberPages {
       return new JsonObject(answer.body());
     }
     boolean refused = answer.statusCode() == UNAUTHORIZED || answer.statusCode() == FORBIDDEN;
+    int exitCode = refused ? ExitCodes.REFUSED : ExitCodes.FAILED;
+    if (access.login().isEmpty() && answer.body().contains(Explanation.USER_MISSING)) {
+      throw new CommandFailure(
+          exitCode,
+          "cannot "
+              + task()
+              + (access.certificate().isPresent()
+                  ? ": this command uses HTTP, where a client certificate does not identify a user"
+                  : ": authentication is enabled, but no user was given"),
+          "Add --user NAME; you will be prompted for the password.");
+    }
     throw new CommandFailure(
-        refused ? ExitCodes.REFUSED : ExitCodes.FAILED,
+        exitCode,
         "cannot " + task() + ": " + reason(answer),
         answer.statusCode() == NOT_FOUND ? "This command requires a Holdfast server." : "");
   }

@@ -68,7 +68,16 @@ enum Obstacle {
     return what;
   }
 
-  String remedy() {
+  /** Does not ask for an option that was given. */
+  String remedy(Access access) {
+    if (access.authority().isPresent() && this == UNKNOWN_AUTHORITY) {
+      return access.authority().get()
+          + " does not contain the CA that signed the member's --cert-file."
+          + " Pass that CA's certificate to --cacert.";
+    }
+    if (access.authority().isPresent() && this == TLS_EXPECTED) {
+      return "Use https:// in the endpoint.";
+    }
     return remedy;
   }
 }

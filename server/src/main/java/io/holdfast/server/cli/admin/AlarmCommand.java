@@ -29,7 +29,7 @@ public final class AlarmCommand extends Group {
       description = "List the active alarms. Prints nothing if there are none.",
       footer = {"", "Examples:", "  holdfast alarm list"})
   int list(@Mixin StoreOptions store) {
-    return store.ask(
+    return store.askAsAnyUser(
         "list", "the alarms", administration -> answer(administration.maintenance().alarms()));
   }
 

@@ -102,8 +102,14 @@ public final class EncryptionCommand extends Group {
         "change",
         "the encryption key",
         administration -> {
+          String before = administration.encryption().status().keyId();
           administration.encryption().changeKey();
           String id = administration.encryption().status().keyId();
+          if (id.equals(before)) {
+            store.complain(
+                "warning: the key was not rotated, because the first key in the key file is"
+                    + " already in use. Add the new key as the first line on every member.");
+          }
           return Answer.line("New values are encrypted with key " + id, Map.of("key_id", id));
         });
   }
@@ -150,7 +156,9 @@ public final class EncryptionCommand extends Group {
         "the values of " + named(prefix),
         connection -> {
           long written = ValueRewrite.all(connection, KeyRange.prefix(prefix));
-          return Answer.line(written + " values written again", Map.of("written", written));
+          return Answer.line(
+              "Rewrote " + written + (written == 1 ? " value" : " values"),
+              Map.of("written", written));
         });
   }
 

@@ -77,7 +77,7 @@ public final class EndpointCommand extends Group {
       @Mixin StoreOptions store,
       @Option(names = CLUSTER, description = CLUSTER_HELP) boolean cluster) {
     return store.askEach(
-        Action.ofRoot("read", "the status of the members"),
+        Action.ofUser("read", "the status of the members"),
         cluster,
         Maintenance::status,
         found ->
@@ -165,7 +165,7 @@ public final class EndpointCommand extends Group {
     Access access = store.access();
     List<String> endpoints = new ArrayList<>();
     access.use(
-        Action.ofRoot("list", "the members"),
+        Action.ofUser("list", "the members"),
         connection -> {
           endpoints.addAll(StoreOptions.endpoints(connection, cluster));
           return 0;
@@ -196,7 +196,7 @@ public final class EndpointCommand extends Group {
       access
           .toOne(endpoint)
           .use(
-              Action.ofRoot("read", "through " + endpoint),
+              Action.ofUser("read", "through " + endpoint),
               member -> {
                 found[0] = health(member, endpoint);
                 return 0;

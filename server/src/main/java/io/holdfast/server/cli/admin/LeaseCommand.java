@@ -37,7 +37,7 @@ public final class LeaseCommand extends Group {
       description = "List all leases.",
       footer = {"", "Examples:", "  holdfast lease list"})
   int list(@Mixin StoreOptions store) {
-    return store.ask(
+    return store.askAsAnyUser(
         "list",
         "the leases",
         administration -> {
@@ -64,7 +64,7 @@ public final class LeaseCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "SECONDS", description = "The time to live (TTL), in seconds.")
           long seconds) {
-    return store.use(
+    return store.useAsAnyUser(
         "grant",
         "a lease",
         connection -> {

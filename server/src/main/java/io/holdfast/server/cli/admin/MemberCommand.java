@@ -45,7 +45,7 @@ public final class MemberCommand extends Group {
       description = "List the members: ID, status, name, peer URLs, client URLs, is learner.",
       footer = {"", "Examples:", "  holdfast member list -w table"})
   int list(@Mixin StoreOptions store) {
-    return store.ask(
+    return store.askAsAnyUser(
         "list",
         "the members",
         administration -> {

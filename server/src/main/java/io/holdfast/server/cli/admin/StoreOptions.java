@@ -60,17 +60,29 @@ final class StoreOptions {
   }
 
   int ask(Access access, String verb, String object, Function<Administration, Answer> question) {
-    return use(access, verb, object, store -> question.apply(Administration.of(store)));
+    return use(
+        access, Action.ofRoot(verb, object), store -> question.apply(Administration.of(store)));
+  }
+
+  /** The same for what needs no role. */
+  int askAsAnyUser(String verb, String object, Function<Administration, Answer> question) {
+    return use(
+        access(), Action.ofUser(verb, object), store -> question.apply(Administration.of(store)));
   }
 
   /** Does something with a connection to the store and shows what came of it. */
   int use(String verb, String object, Function<Connection, Answer> work) {
-    return use(access(), verb, object, work);
+    return use(access(), Action.ofRoot(verb, object), work);
   }
 
-  private int use(Access access, String verb, String object, Function<Connection, Answer> work) {
+  /** The same for what needs no role. */
+  int useAsAnyUser(String verb, String object, Function<Connection, Answer> work) {
+    return use(access(), Action.ofUser(verb, object), work);
+  }
+
+  private int use(Access access, Action action, Function<Connection, Answer> work) {
     return access.use(
-        Action.ofRoot(verb, object),
+        action,
         store -> {
           print(work.apply(store));
           return 0;

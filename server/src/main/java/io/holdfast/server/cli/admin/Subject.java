@@ -74,7 +74,7 @@ final class Subject<P, K> {
       BiFunction<Administration, T, Answer> answer) {
     return store.ask(
         access,
-        "see",
+        "read",
         title,
         administration ->
             search

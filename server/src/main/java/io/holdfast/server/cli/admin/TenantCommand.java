@@ -128,7 +128,7 @@ public final class TenantCommand extends Group {
         "Watches, leases and requests are counted on the member that responds."
       })
   int list(@Mixin StoreOptions store) {
-    return store.ask(
+    return store.askAsAnyUser(
         "list",
         "the tenants",
         administration -> {

@@ -1,7 +1,7 @@
 package io.holdfast.server.grpc.memory;
 
-import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.logging.SparseLog;
+import io.holdfast.server.memory.MemoryBudget;
 
 /** Logs the clients that are dropped because they hold memory and make no progress. */
 public final class SlowClients {

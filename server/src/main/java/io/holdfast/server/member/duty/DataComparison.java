@@ -237,6 +237,11 @@ public final class DataComparison implements Duty {
 
   private void refuseWhenTooMany(
       Set<Long> voters, List<Long> others, List<CompletableFuture<Boolean>> answers) {
+    RaftStatus now = member.node().status();
+    if (now.hasLeader() || !now.repairing()) {
+      // A leader has appeared while the others were being asked.
+      return;
+    }
     List<String> lost = new ArrayList<>();
     for (int i = 0; i < others.size(); i++) {
       if (answers.get(i).join()) {
@@ -249,8 +254,7 @@ public final class DataComparison implements Duty {
         "this member has lost its WAL and finds no leader to recover it from; other"
             + " members that have lost theirs: "
             + (lost.isEmpty() ? "none known" : String.join(", ", lost)));
-    RaftStatus now = member.node().status();
-    if (whole > voters.size() / 2 || now.hasLeader() || !now.repairing()) {
+    if (whole > voters.size() / 2) {
       return;
     }
     member

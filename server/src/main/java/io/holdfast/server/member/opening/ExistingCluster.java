@@ -137,10 +137,17 @@ final class ExistingCluster {
   }
 
   private StartupException nobodyAnswered() {
+    List<String> reasons = new ArrayList<>();
+    silent.forEach((url, reason) -> reasons.add(url + ": " + reason));
+    boolean tls = silent.values().stream().anyMatch(MemberInquiry::isTlsFailure);
     return new StartupException(
-        "no member of the cluster responds "
-            + silent
-            + ": correct --initial-cluster, or start the cluster first");
+        (tls ? "cannot connect to any member of the cluster" : "no member of the cluster responds")
+            + ". "
+            + String.join(". ", reasons)
+            + (tls
+                ? ". Check that all members use peer TLS, and that each member's --peer-cert-file"
+                    + " is valid and signed by a CA in the others' --peer-trusted-ca-file"
+                : ". Correct --initial-cluster, or start the cluster first"));
   }
 
   /** Both lists must name the same members: otherwise somebody is mistaken about the cluster. */

@@ -84,10 +84,10 @@ public final class SpaceKeeper {
     }
     long size = applier.backend().logicalBytes();
     if (size + cost >= quotaBytes) {
-      return Optional.of(raise(quotaUsedUp(size)));
+      return Optional.of(raise(quotaUsedUp(size) + rejected(cost)));
     }
     if (allowanceBytes.get() != Long.MAX_VALUE && allowanceBytes.addAndGet(-cost) < 0) {
-      return Optional.of(raise(disk.describe()));
+      return Optional.of(raise(disk.describe() + rejected(cost)));
     }
     return Optional.empty();
   }
@@ -119,6 +119,10 @@ public final class SpaceKeeper {
   /** With less than this free on the disk, what takes space is refused. */
   public long diskWatermarkBytes() {
     return disk.watermarkBytes();
+  }
+
+  private static String rejected(long cost) {
+    return "; rejected a write that needs " + cost + " bytes";
   }
 
   private String quotaUsedUp(long size) {

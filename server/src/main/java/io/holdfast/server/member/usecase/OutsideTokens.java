@@ -1,8 +1,8 @@
 package io.holdfast.server.member.usecase;
 
-import io.holdfast.server.error.StoreException;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.token.OpenIdTokens;

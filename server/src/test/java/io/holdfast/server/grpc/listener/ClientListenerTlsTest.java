@@ -270,7 +270,9 @@ class ClientListenerTlsTest {
   void aRefusalWithoutAMessageHasAReasonToo() {
     List<String> lines = new ArrayList<>();
     new RefusedHandshakes(new SparseLog(lines::add)).refused(null, new ClosedChannelException());
-    assertTrue(lines.get(0).contains(": the client closed the connection during the handshake"), lines::toString);
+    assertTrue(
+        lines.get(0).contains(": the client closed the connection during the handshake"),
+        lines::toString);
   }
 
   private static Status.Code call(ClientListener listener, Optional<KeyFiles> shown) {
