@@ -259,7 +259,7 @@ class AlertDrillsIT {
       Files.write(segment, content);
     }
     member.start().awaitReady(PATIENCE);
-    Runbook runbook = fires("HoldfastDamage", member, "quarantined (*.damaged-N): check the disk");
+    Runbook runbook = fires("HoldfastDamage", member, "corrupt (file is|files are) quarantined");
     site.await(() -> member.metric("holdfast_member_repairing") == 0, "the member is repaired");
     runbook.mitigate(site.shellAt(member));
   }
