@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * One run of a member on its machine, from start to whatever ends it. Everything the member does
  * goes through {@link #later}, so that nothing of it happens after its end, or during a pause.
  */
+@SuppressWarnings("JavaLangClash") // No simulation starts a real process.
 public final class Process {
   /** How a process ends. */
   public enum End {

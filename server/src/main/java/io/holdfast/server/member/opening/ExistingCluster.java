@@ -26,6 +26,7 @@ import java.util.TreeSet;
  */
 final class ExistingCluster {
   private static final long ASK_MILLIS_MAX = 2_000;
+  private static final long SECOND_ASK_MILLIS_MAX = 10_000;
 
   private final MemberConfig config;
   private final MemberEnvironment environment;
@@ -50,10 +51,10 @@ final class ExistingCluster {
           "--initial-cluster-state=existing, but --initial-cluster lists only this member:"
               + " list every member of the cluster");
     }
-    List<MemberInquiry.Answer> answers = answers();
+    List<MemberInquiry.Answer> answers = answers(ASK_MILLIS_MAX);
     if (answers.isEmpty()) {
       // With little CPU, the JVM's first gRPC call can spend its whole timeout loading classes.
-      answers = answers();
+      answers = answers(SECOND_ASK_MILLIS_MAX);
     }
     // Just added, this member may be unknown to a follower for a moment, but not to all.
     Optional<StartupException> refusal = Optional.empty();
@@ -72,7 +73,7 @@ final class ExistingCluster {
 
   /** The members as far as anybody can be asked; none when nobody answers. */
   Membership knownTo(MemberIdentity identity) {
-    for (MemberInquiry.Answer answer : answers()) {
+    for (MemberInquiry.Answer answer : answers(ASK_MILLIS_MAX)) {
       if (answer.clusterId() == identity.clusterId()) {
         if (answer.removedIds().contains(identity.memberId())) {
           throw new MemberRemovedException(identity.memberId(), config.dataDirectory().toString());
@@ -83,21 +84,21 @@ final class ExistingCluster {
     return Membership.NONE;
   }
 
-  private List<MemberInquiry.Answer> answers() {
+  private List<MemberInquiry.Answer> answers(long millisMax) {
     List<MemberInquiry.Answer> answers = new ArrayList<>();
     silent.clear();
     for (Map.Entry<String, List<String>> other : config.initialCluster().entrySet()) {
       if (!other.getKey().equals(config.name())) {
-        ask(other.getValue()).ifPresent(answers::add);
+        ask(other.getValue(), millisMax).ifPresent(answers::add);
       }
     }
     return answers;
   }
 
-  private Optional<MemberInquiry.Answer> ask(List<String> urls) {
+  private Optional<MemberInquiry.Answer> ask(List<String> urls, long millisMax) {
     for (String url : urls) {
       try {
-        return Optional.of(environment.inquire(url, ASK_MILLIS_MAX));
+        return Optional.of(environment.inquire(url, millisMax));
       } catch (IOException e) {
         silent.put(url, e.getMessage());
       }
