@@ -53,11 +53,7 @@ public final class BurstLog {
 
   private void logSkipped() {
     if (skipped > 0) {
-      log.accept(
-          lastSkipped
-              + " (delayed: the last of "
-              + skipped
-              + " such lines, which repeat too often)");
+      log.accept(lastSkipped + " (delayed: the last of " + skipped + " suppressed)");
       skipped = 0;
     }
   }

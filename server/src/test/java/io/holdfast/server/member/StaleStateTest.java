@@ -84,6 +84,25 @@ class StaleStateTest {
   }
 
   @Test
+  void aMemberThatLagsButKeepsItsLeaderLearnsTheDefaultTtlBeforeItWrites() throws Exception {
+    try (GrowingCluster cluster = start(31_580)) {
+      cluster.add(1, true);
+      MemberConfig patient = cluster.joiningConfig(1).electionTimeoutMillis(20_000).build();
+      Member other = cluster.start(1, patient, Environments.losingMessagesWhile(deaf));
+      await(other.joined());
+      await(other.keyValues().put(PUT));
+      deaf.set(true);
+      setDefaultTtl(cluster.member(0));
+
+      CompletionStage<?> put = other.keyValues().put(PUT);
+      deaf.set(false);
+      await(put);
+
+      assertNotEquals(0, leaseId(cluster.member(0)));
+    }
+  }
+
+  @Test
   void encryptionIsAddedOnlyWhenEveryMemberHasAppliedIt() throws Exception {
     try (GrowingCluster cluster = start(31_550)) {
       Member other = join(cluster);

@@ -3,20 +3,31 @@ package io.holdfast.server.member.replica;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
  * Makes requests wait until this member's state is fit to judge them. Encryption, default TTLs and
- * quotas are decided before a write is logged, so a member that has just started or has lost its
- * leader first applies what the leader has committed. Thread-safe.
+ * quotas are decided before a write is logged, so a member first applies what the leader has
+ * committed, unless it has done so under this leader within {@link #STATE_AGE_MAX}. Thread-safe.
  */
 public final class CatchUpGate {
+  /**
+   * No write is judged by a state that lacks what was committed this long ago. All members must use
+   * the same value, because a change of tenants waits this long for members that do not respond.
+   */
+  public static final Duration STATE_AGE_MAX = Duration.ofSeconds(2);
+
+  private static final long AGE_NANOS_MAX = STATE_AGE_MAX.toNanos();
+
   private final MemberContext member;
   private final TimeoutCauses causes;
   private final Executor executor;
@@ -27,6 +38,15 @@ public final class CatchUpGate {
 
   /** The number of leader changes before the last confirmation began. */
   private volatile long confirmedChanges = -1;
+
+  /** When the latest successful confirmation began. */
+  private final AtomicLong confirmedNanos;
+
+  private final AtomicBoolean refreshing = new AtomicBoolean();
+
+  /** Completes when the last write that had to wait has been started or refused. */
+  private final AtomicReference<CompletableFuture<Void>> lastWaiting =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   private volatile boolean draining;
 
@@ -39,6 +59,7 @@ public final class CatchUpGate {
     this.member = member;
     this.causes = causes;
     this.executor = executor;
+    this.confirmedNanos = new AtomicLong(member.nanoTime());
     // A member publishes its client URLs once it has caught up; a repair starts from nothing again.
     boolean published =
         member
@@ -69,27 +90,57 @@ public final class CatchUpGate {
   /** Completes when everything that was committed before now is applied here. */
   public CompletionStage<Void> confirm() {
     long changes = leaderChanges.get();
+    long askedNanos = member.nanoTime();
     return member
         .node()
         .readIndex()
         .thenRun(
             () -> {
+              confirmedNanos.updateAndGet(last -> askedNanos - last > 0 ? askedNanos : last);
               confirmedChanges = changes;
               joined.complete(null);
             });
   }
 
-  /** Starts a write, at once if this member has caught up with its current leader. */
+  /** Starts a write, at once if this member has recently caught up with its current leader. */
   public <T> CompletionStage<T> pass(Supplier<CompletionStage<T>> write) {
-    if (confirmedChanges == leaderChanges.get() || draining || member.node().readsLocally()) {
+    boolean current = draining || member.node().readsLocally() || isRecent();
+    if (current && lastWaiting.get().isDone()) {
       return write.get();
     }
     long start = member.nanoTime();
     waiting.incrementAndGet();
-    return confirm()
-        .whenComplete((done, failure) -> waiting.decrementAndGet())
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(explain(failure, start)))
-        .thenComposeAsync(done -> write.get(), executor);
+    // Writes start in the order of their arrival, as they do when none waits.
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<Void> previous = lastWaiting.getAndSet(started);
+    CompletionStage<Void> confirmed = current ? previous : confirm();
+    return previous
+        .thenCompose(turn -> confirmed)
+        .handleAsync(
+            (done, failure) ->
+                failure == null
+                    ? write.get()
+                    : CompletableFuture.<T>failedStage(explain(failure, start)),
+            executor)
+        .whenComplete(
+            (outcome, failure) -> {
+              waiting.decrementAndGet();
+              started.complete(null);
+            })
+        .thenCompose(outcome -> outcome);
+  }
+
+  /** Confirms again ahead of time, so that a steady flow of writes never waits. */
+  private boolean isRecent() {
+    long ageNanos = member.nanoTime() - confirmedNanos.get();
+    if (confirmedChanges != leaderChanges.get() || ageNanos >= AGE_NANOS_MAX) {
+      return false;
+    }
+    if (ageNanos >= AGE_NANOS_MAX / 4 && refreshing.compareAndSet(false, true)) {
+      // After a failure the state grows too old, and the next write gets the error.
+      confirm().whenComplete((done, failure) -> refreshing.set(false));
+    }
+    return true;
   }
 
   /** Clients get the errors that they would get for a write that waits for a leader. */

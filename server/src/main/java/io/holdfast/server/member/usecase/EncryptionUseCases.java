@@ -15,18 +15,12 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.EncryptionStatus;
 import io.holdfast.server.service.Response;
-import io.holdfast.server.transport.Integrity;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
 
 /**
  * What is encrypted on disks, changed through the log. A key is used only once every member has it:
@@ -35,18 +29,14 @@ import java.util.function.LongFunction;
 final class EncryptionUseCases implements EncryptionService {
   private static final System.Logger LOGGER = System.getLogger(EncryptionUseCases.class.getName());
 
-  private static final long FIRST_PAUSE_MILLIS = 10;
-
   private final MemberContext member;
   private final AuthChanges changes;
   private final ReadPath reads;
   private final EarlierWrites earlierWrites;
-  private final LongFunction<Integrity> peers;
+  private final OtherMembers others;
   private final Executor workers;
-  private final ScheduledExecutorService timer;
 
   /**
-   * @param peers other members by their ids
    * @param workers read keys from files
    */
   EncryptionUseCases(
@@ -54,15 +44,13 @@ final class EncryptionUseCases implements EncryptionService {
       AuthChanges changes,
       ReadPath reads,
       EarlierWrites earlierWrites,
-      LongFunction<Integrity> peers,
-      Executor workers,
-      ScheduledExecutorService timer) {
-    this.timer = timer;
+      OtherMembers others,
+      Executor workers) {
     this.member = member;
     this.changes = changes;
     this.reads = reads;
     this.earlierWrites = earlierWrites;
-    this.peers = peers;
+    this.others = others;
     this.workers = workers;
   }
 
@@ -130,70 +118,20 @@ final class EncryptionUseCases implements EncryptionService {
         .thenCompose(this::appliedByAll);
   }
 
-  private CompletableFuture<Void> appliedByAll(long index) {
-    long deadlineNanos = member.nanoTime() + member.requestTimeoutNanos();
-    List<CompletableFuture<Void>> answers = new ArrayList<>();
-    for (long id : otherMembers()) {
-      CompletableFuture<Void> applied = new CompletableFuture<>();
-      answers.add(applied);
-      new Confirmation(id, index, deadlineNanos, applied).ask();
-    }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
-  }
-
-  private Set<Long> otherMembers() {
-    Set<Long> others = new TreeSet<>(member.applier().members().membership().members().keySet());
-    others.remove(member.identity().memberId());
-    return others;
-  }
-
-  /** Asks one member until it has applied an index. */
-  private final class Confirmation {
-    private final long memberId;
-    private final long index;
-    private final long deadlineNanos;
-    private final CompletableFuture<Void> applied;
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
-
-    Confirmation(long memberId, long index, long deadlineNanos, CompletableFuture<Void> applied) {
-      this.memberId = memberId;
-      this.index = index;
-      this.deadlineNanos = deadlineNanos;
-      this.applied = applied;
-    }
-
-    void ask() {
-      report(memberId)
-          .whenComplete((report, failure) -> answered(failure == null && hasApplied(report)));
-    }
-
-    /** A release that does not tell its index cannot be waited for. */
-    private boolean hasApplied(Integrity.Report report) {
-      return report.usage().map(usage -> usage.appliedIndex() >= index).orElse(true);
-    }
-
-    private void answered(boolean hasApplied) {
-      if (hasApplied) {
-        applied.complete(null);
-      } else if (member.nanoTime() - deadlineNanos >= 0 || timer.isShutdown()) {
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            "member " + Long.toHexString(memberId) + " has not confirmed the encryption change");
-        applied.completeExceptionally(
-            new IndeterminateException(EtcdError.ENCRYPTION_IS_NOT_CONFIRMED));
-      } else {
-        pauseMillis += pauseMillis / 2;
-        timer.schedule(this::ask, pauseMillis, TimeUnit.MILLISECONDS);
-      }
-    }
-  }
-
-  private CompletableFuture<Integrity.Report> report(long memberId) {
-    return peers
-        .apply(memberId)
-        .report(0)
-        .toCompletableFuture()
-        .orTimeout(member.requestTimeoutNanos(), TimeUnit.NANOSECONDS);
+  private CompletionStage<Void> appliedByAll(long index) {
+    return others
+        .awaitApplied(index, member.requestTimeoutNanos())
+        .thenAccept(
+            missing -> {
+              for (long id : missing) {
+                LOGGER.log(
+                    System.Logger.Level.WARNING,
+                    "member " + Long.toHexString(id) + " has not confirmed the encryption change");
+              }
+              if (!missing.isEmpty()) {
+                throw new IndeterminateException(EtcdError.ENCRYPTION_IS_NOT_CONFIRMED);
+              }
+            });
   }
 
   private CompletableFuture<String> firstKey() {
@@ -218,17 +156,18 @@ final class EncryptionUseCases implements EncryptionService {
   private CompletableFuture<Void> knownToAll(String keyId) {
 
     List<CompletableFuture<Void>> answers = new ArrayList<>();
-    for (long id : otherMembers()) {
+    for (long id : others.ids()) {
       answers.add(
-          report(id)
+          others
+              .report(id)
               .handle(
                   (report, failure) -> {
                     if (failure != null || !report.encryptionKeys().contains(keyId)) {
                       LOGGER.log(
                           System.Logger.Level.WARNING,
-                          "encryption key "
+                          "cannot change encryption with key "
                               + keyId
-                              + " is not used yet: member "
+                              + ": member "
                               + Long.toHexString(id)
                               + (failure == null ? " does not have it" : " is unreachable"));
                       throw EtcdError.ENCRYPTION_KEY_IS_MISSING.asException();

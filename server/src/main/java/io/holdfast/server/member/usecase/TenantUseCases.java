@@ -4,6 +4,7 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.member.replica.CatchUpGate;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.service.Response;
@@ -14,26 +15,50 @@ import java.util.concurrent.CompletionStage;
 
 /** Tenants: changed through the log, held to their quotas by the gate. */
 final class TenantUseCases implements TenantService {
+  /** A tenth more, for clocks that run at different speeds. */
+  private static final long CONFIRMATION_NANOS_MAX = CatchUpGate.STATE_AGE_MAX.toNanos() * 11 / 10;
+
   private final MemberContext member;
   private final AuthChanges changes;
   private final ReadPath reads;
   private final TenantGate gate;
+  private final OtherMembers others;
 
-  TenantUseCases(MemberContext member, AuthChanges changes, ReadPath reads, TenantGate gate) {
+  TenantUseCases(
+      MemberContext member,
+      AuthChanges changes,
+      ReadPath reads,
+      TenantGate gate,
+      OtherMembers others) {
     this.member = member;
     this.changes = changes;
     this.reads = reads;
     this.gate = gate;
+    this.others = others;
   }
 
   @Override
   public CompletionStage<Response<Void>> set(Caller caller, Tenant tenant) {
-    return changes.make(caller, new Command.TenantSet(tenant));
+    return change(caller, new Command.TenantSet(tenant));
   }
 
   @Override
   public CompletionStage<Response<Void>> delete(Caller caller, String name) {
-    return changes.make(caller, new Command.TenantDelete(name));
+    return change(caller, new Command.TenantDelete(name));
+  }
+
+  /**
+   * Returns when no member judges a new write by the previous rules: each has applied the change,
+   * or has a state so old that it must catch up first.
+   */
+  private CompletionStage<Response<Void>> change(Caller caller, Command command) {
+    return changes
+        .make(caller, command)
+        .thenCompose(
+            response ->
+                others
+                    .awaitApplied(member.node().status().commitIndex(), CONFIRMATION_NANOS_MAX)
+                    .thenApply(missing -> response));
   }
 
   @Override

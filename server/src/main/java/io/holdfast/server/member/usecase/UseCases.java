@@ -67,16 +67,11 @@ public final class UseCases {
     ScheduledExecutorService timer = replica.timer();
     tenantGate = tenantGate(replica, resources);
     AuthChanges changes = new AuthChanges(member, commands);
-    tenants = new TenantUseCases(member, changes, reads, tenantGate);
+    OtherMembers others = new OtherMembers(member, peers::integrity, timer);
+    tenants = new TenantUseCases(member, changes, reads, tenantGate, others);
     encryption =
         new EncryptionUseCases(
-            member,
-            changes,
-            reads,
-            replica.earlierWrites(),
-            peers::integrity,
-            replica.workers(),
-            timer);
+            member, changes, reads, replica.earlierWrites(), others, replica.workers());
     watches = watches(replica, tenantGate);
     localLeases = new LocalLeases(member, reads, replica.lessor());
     memberships = new MembershipChanges(member, replica.pending(), peers, timer);

@@ -1,0 +1,109 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.IndeterminateException;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.transport.Integrity;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/** Asks the other members about their state, and waits until they have applied a change. */
+final class OtherMembers {
+  private static final long FIRST_PAUSE_MILLIS = 10;
+
+  private final MemberContext member;
+  private final LongFunction<Integrity> peers;
+  private final ScheduledExecutorService timer;
+
+  /**
+   * @param peers other members by their ids
+   */
+  OtherMembers(
+      MemberContext member, LongFunction<Integrity> peers, ScheduledExecutorService timer) {
+    this.member = member;
+    this.peers = peers;
+    this.timer = timer;
+  }
+
+  Set<Long> ids() {
+    Set<Long> others = new TreeSet<>(member.applier().members().membership().members().keySet());
+    others.remove(member.identity().memberId());
+    return others;
+  }
+
+  CompletableFuture<Integrity.Report> report(long memberId) {
+    return peers
+        .apply(memberId)
+        .report(0)
+        .toCompletableFuture()
+        .orTimeout(member.requestTimeoutNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Completes when all have applied an index, or the time is over.
+   *
+   * @return the ids of those that have not confirmed it
+   */
+  CompletionStage<Set<Long>> awaitApplied(long index, long nanosMax) {
+    Wait wait = new Wait(index, ids());
+    if (wait.missing.isEmpty()) {
+      return CompletableFuture.completedStage(Set.of());
+    }
+    wait.later(wait::end, nanosMax);
+    List.copyOf(wait.missing).forEach(id -> wait.ask(id, FIRST_PAUSE_MILLIS));
+    return wait.result;
+  }
+
+  private final class Wait {
+    private final long index;
+    private final Set<Long> missing;
+    private final CompletableFuture<Set<Long>> result = new CompletableFuture<>();
+
+    Wait(long index, Set<Long> ids) {
+      this.index = index;
+      this.missing = new ConcurrentSkipListSet<>(ids);
+    }
+
+    void ask(long memberId, long pauseMillis) {
+      if (result.isDone()) {
+        return;
+      }
+      report(memberId)
+          .whenComplete(
+              (report, failure) -> {
+                if (failure != null || !hasApplied(report)) {
+                  later(
+                      () -> ask(memberId, pauseMillis + pauseMillis / 2),
+                      TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+                } else if (missing.remove(memberId) && missing.isEmpty()) {
+                  end();
+                }
+              });
+    }
+
+    /** A release that does not report its index cannot be waited for. */
+    private boolean hasApplied(Integrity.Report report) {
+      return report.usage().map(usage -> usage.appliedIndex() >= index).orElse(true);
+    }
+
+    void later(Runnable task, long nanos) {
+      try {
+        timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+      } catch (RejectedExecutionException stopping) {
+        result.completeExceptionally(new IndeterminateException(EtcdError.SERVER_STOPPED));
+      }
+    }
+
+    void end() {
+      result.complete(new TreeSet<>(missing));
+    }
+  }
+}
