@@ -175,7 +175,8 @@ public final class Operator {
       }
     }
     now.removedIds().forEach(this::switchOff);
-    if (lost.isPresent() && !now.isEmpty() && !belongs(lost.get(), now)) {
+    // A member list from before the lost member joined does not show that it was removed.
+if (lost.isPresent() && wasRemoved(lost.get(), now)) {
       lost = Optional.empty();
       if (now.members().size() < MEMBERS_MAX) {
         add(false);
@@ -184,9 +185,8 @@ public final class Operator {
     cluster.timeline().after(LOOK_NANOS + random.nextLong(LOOK_NANOS), this::look);
   }
 
-  private boolean belongs(Machine machine, Membership now) {
-    return now.members().values().stream()
-        .anyMatch(member -> cluster.machineOfPeer(member.peerUrls()) == machine);
+  private boolean wasRemoved(Machine machine, Membership now) {
+    return now.removedIds().stream().anyMatch(id -> cluster.network().machine(id) == machine);
   }
 
   private void switchOff(long removedId) {
