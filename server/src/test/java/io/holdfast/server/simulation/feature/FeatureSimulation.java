@@ -58,7 +58,8 @@ final class FeatureSimulation implements Cluster.Extension {
   private final Nemesis nemesis;
   private final Operator operator;
   private final Rules rules;
-  private final Workload workload;
+  private final ChangingTenant tenant;
+private final Workload workload;
   private final PlaintextCheck plaintext;
   private final StepPauses pauses;
   private boolean healed;
@@ -78,7 +79,8 @@ final class FeatureSimulation implements Cluster.Extension {
     cluster = new Cluster(timeline, settings, random.split());
     nemesis = new Nemesis(cluster, settings, random.split());
     rules = new Rules(cluster, coverage, random.split());
-    workload = new Workload(cluster, rules, coverage, random.split());
+    tenant = new ChangingTenant(cluster, random.split());
+workload = new Workload(cluster, rules, coverage, random.split());
     operator = new Operator(cluster, random.split(), workload::welcome);
     plaintext = new PlaintextCheck(timeline, rules, workload, coverage);
     boolean keepsOldTime = bugs.contains(PlantedFeatureBug.CLOCK_READ_ONCE_PER_STEP);
@@ -110,6 +112,7 @@ final class FeatureSimulation implements Cluster.Extension {
     operator.start();
     workload.start();
     rules.start(workload::race);
+tenant.start(workload::probeChangedTenant);
     runSeconds(5);
     nemesis.start();
     pauseOrCutOffLater();
@@ -119,6 +122,7 @@ final class FeatureSimulation implements Cluster.Extension {
     nemesis.stopAndMend();
     operator.stop();
     rules.stop();
+tenant.stop();
     runSeconds(5);
     workload.stop();
     // Longer than a client waits for an answer, and than the default TTL.
@@ -186,7 +190,7 @@ final class FeatureSimulation implements Cluster.Extension {
       auditFiles.get(machine).check(machine, workload.writes(), coverage);
     }
     History history = new History(cluster, random.split());
-    history.check(workload.writes(), coverage);
+    history.check(workload.writes(), tenant, coverage);
     RestoreCheck restores =
         new RestoreCheck(
             timeline, settings, workload.writes(), history, rules.keys(), coverage, random.split());

@@ -33,7 +33,7 @@ final class History {
   }
 
   /** Each acknowledged put is there, with a lease exactly where a default TTL applies. */
-  void check(List<Write> writes, Coverage coverage) {
+  void check(List<Write> writes, ChangingTenant changing, Coverage coverage) {
     for (Write write : writes.stream().filter(Write::isAcknowledged).toList()) {
       KeyValue stored =
           at(write.revision(), KeyRange.single(Key.of(write.key()))).stream()
@@ -41,8 +41,12 @@ final class History {
               .filter(found -> Arrays.equals(found.value(), write.value()))
               .findFirst()
               .orElseThrow(() -> new SimulationFailure("no write is lost", write.toString()));
-      boolean expires = write.key().startsWith(Rules.EXPIRING);
-      if (expires != (stored.leaseId() != 0)) {
+      boolean leased = stored.leaseId() != 0;
+      boolean expires =
+          write.key().startsWith(ChangingTenant.PREFIX)
+              ? changing.expires(write).orElse(leased)
+              : write.key().startsWith(Rules.EXPIRING);
+      if (expires != leased) {
         throw new SimulationFailure("a default TTL holds on every member", write + ": " + stored);
       }
       if (expires) {

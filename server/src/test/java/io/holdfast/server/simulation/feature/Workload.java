@@ -86,6 +86,12 @@ final class Workload {
     burst(100 * Timeline.MILLI, () -> put(cluster.anyMachine(random), prefix));
   }
 
+  /** Writes through each member right after the tenant has changed. */
+  void probeChangedTenant() {
+    coverage.count(Coverage.Event.TENANT_CHANGED);
+    cluster.machines().forEach(machine -> put(machine, ChangingTenant.PREFIX));
+  }
+
   private void burst(long nanos, Runnable request) {
     for (int i = 0; i < 10 && !stopped; i++) {
       timeline.after(random.nextLong(nanos), request);
