@@ -95,7 +95,7 @@ class SecurityGuideIT {
             "http://127.0.0.1:" + ports.get(1));
     try (OperationsGuide guide = new OperationsGuide(directory)) {
       String said = guide.walk("security/encryption-at-rest.md", "Enable encryption", variables);
-      assertTrue(said.contains("Rewrote 1 value\n"), said);
+      assertTrue(said.contains("1 values written again"), said);
       Outcome unchanged =
           Programs.run(
               List.of(

@@ -1,4 +1,5 @@
 package io.holdfast.server.transport;
+import java.util.Objects;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -348,8 +349,17 @@ final class PeerLink {
     if (unprotected.isPresent()) {
       refusals.refused("TLS: no connection to " + peer + unprotected.get());
     } else if (wasConnected) {
-      changes.log("lost " + peer + status.getDescription(), System.nanoTime());
+      changes.log("lost " + peer + causeOfLoss(status), System.nanoTime());
     }
+  }
+
+  /** gRPC's own descriptions name frames and exceptions, not what happened to the peer. */
+  private static String causeOfLoss(Status status) {
+    String detail = Objects.toString(status.getDescription(), status.getCode().name());
+    if (detail.startsWith("Keepalive failed")) {
+      return "no response to a ping within " + KEEPALIVE_SECONDS + " s";
+    }
+    return "the connection was closed (" + detail + ")";
   }
 
   private long pauseMillis(Status status) {

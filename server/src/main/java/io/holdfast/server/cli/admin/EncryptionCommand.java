@@ -157,7 +157,7 @@ public final class EncryptionCommand extends Group {
         connection -> {
           long written = ValueRewrite.all(connection, KeyRange.prefix(prefix));
           return Answer.line(
-              "Rewrote " + written + (written == 1 ? " value" : " values"),
+              written + " values written again",
               Map.of("written", written));
         });
   }

@@ -39,7 +39,7 @@ final class AuditText {
     if (record.getByCluster()) {
       return "(the cluster itself)";
     }
-    return record.getUser().isEmpty() ? "(anonymous)" : record.getUser();
+    return record.getUser().isEmpty() ? "(nobody in particular)" : record.getUser();
   }
 
   private static String text(AuditedKeys keys) {

@@ -73,7 +73,7 @@ final class ArchivedState {
       try {
         extract(chain, point.position(), keys, file);
         failures.forEach(failure -> System.err.println("Skipped " + failure));
-        System.out.println("Recovered " + point.position() + " from " + chain.name());
+        System.out.println("Took " + point.position() + " from " + chain.name());
         return;
       } catch (IOException e) {
         failures.add(chain.name() + ": " + SaveCommand.reason(e));

@@ -37,7 +37,7 @@ class AuditTextTest {
             .setRefusal("etcdserver: user name is empty")
             .build();
     assertEquals(
-        "1970-01-01T00:00:00Z  (anonymous)  KV/Range  [a, ...)"
+        "1970-01-01T00:00:00Z  (nobody in particular)  KV/Range  [a, ...)"
             + "  refused: etcdserver: user name is empty",
         AuditText.of(record));
   }
