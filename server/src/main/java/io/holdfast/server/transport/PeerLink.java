@@ -1,5 +1,4 @@
 package io.holdfast.server.transport;
-import java.util.Objects;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -22,6 +21,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.net.ConnectException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;

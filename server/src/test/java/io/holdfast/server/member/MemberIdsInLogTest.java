@@ -73,6 +73,22 @@ class MemberIdsInLogTest {
     }
   }
 
+  @Test
+  void whenAPeerIsLostAndRegained() throws Exception {
+    try (GrowingCluster cluster = GrowingCluster.start(directory, 31_585, config -> config)) {
+      String peer = "peer " + Long.toHexString(cluster.grow(1, true).memberId());
+      String lost = "lost " + peer + " at [" + cluster.url(1) + "]: the connection was closed";
+
+      cluster.stop(1);
+      awaitTrue("the loss in the log", () -> lines.text().contains(lost));
+      cluster.restart(1);
+
+      awaitTrue(
+          "the return in the log",
+          () -> lines.text().indexOf("connected to " + peer, lines.text().indexOf(lost)) > 0);
+    }
+  }
+
   private static final class Lines extends Handler {
     private final StringBuilder text = new StringBuilder();
 

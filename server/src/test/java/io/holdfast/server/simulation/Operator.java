@@ -176,7 +176,7 @@ public final class Operator {
     }
     now.removedIds().forEach(this::switchOff);
     // A member list from before the lost member joined does not show that it was removed.
-if (lost.isPresent() && wasRemoved(lost.get(), now)) {
+    if (lost.isPresent() && wasRemoved(lost.get(), now)) {
       lost = Optional.empty();
       if (now.members().size() < MEMBERS_MAX) {
         add(false);

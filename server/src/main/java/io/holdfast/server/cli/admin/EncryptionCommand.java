@@ -156,9 +156,7 @@ public final class EncryptionCommand extends Group {
         "the values of " + named(prefix),
         connection -> {
           long written = ValueRewrite.all(connection, KeyRange.prefix(prefix));
-          return Answer.line(
-              written + " values written again",
-              Map.of("written", written));
+          return Answer.line(written + " values written again", Map.of("written", written));
         });
   }
 

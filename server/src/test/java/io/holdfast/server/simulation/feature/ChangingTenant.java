@@ -1,15 +1,15 @@
 package io.holdfast.server.simulation.feature;
-import java.util.List;
-import java.util.ArrayList;
-import io.holdfast.server.simulation.Timeline;
-import io.holdfast.server.auth.TenantQuotas;
-import java.util.Optional;
-import io.holdfast.server.auth.Tenant;
-import java.util.SplittableRandom;
-import io.holdfast.server.mvcc.Key;
 
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.auth.TenantQuotas;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 
 /** Turns a tenant's default TTL on and off, and remembers when each setting was certain. */
 final class ChangingTenant {
