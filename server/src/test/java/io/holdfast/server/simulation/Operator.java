@@ -6,6 +6,8 @@ import io.holdfast.server.member.Member;
 import io.holdfast.server.transport.LocalMember;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -26,6 +28,9 @@ public final class Operator {
   private final Consumer<Machine> newcomers;
   private final PlantedServerBug bug;
   private Optional<Machine> lost = Optional.empty();
+  /** A removal with an unknown outcome may already be in effect in a member's log. */
+  private final Set<Long> removalsAsked = new HashSet<>();
+
   private boolean stopped;
 
   /**
@@ -70,7 +75,7 @@ public final class Operator {
 
   private void change() {
     Membership now = membership();
-    int voters = now.confState().voters().size();
+    long voters = now.confState().voters().stream().filter(id -> !removalsAsked.contains(id)).count();
     Optional<MemberRecord> learner =
         now.members().values().stream().filter(MemberRecord::learner).findFirst();
     cluster.timeline().trace("membership", now.members().size(), voters);
@@ -132,6 +137,7 @@ public final class Operator {
   }
 
   private void remove(long memberId) {
+removalsAsked.add(memberId);
     at(member -> member.cluster().memberRemove(memberId));
   }
 

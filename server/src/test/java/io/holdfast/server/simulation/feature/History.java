@@ -1,4 +1,5 @@
 package io.holdfast.server.simulation.feature;
+import io.holdfast.server.simulation.Machine;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.Key;
@@ -14,8 +15,11 @@ import java.util.SplittableRandom;
 /** The committed history, read from the cluster at the end of a run. Nothing is compacted. */
 final class History {
   private final Requests requests;
+private final Machine source;
 
-  History(Cluster cluster, SplittableRandom random) {
+  /** Call when all members have caught up; one that joins later is never asked. */
+History(Cluster cluster, SplittableRandom random) {
+source = cluster.anyMachine(random);
     requests = new Requests(cluster, random);
   }
 
@@ -27,7 +31,7 @@ final class History {
   private List<KeyValue> at(long revision, KeyRange keys) {
     RangeQuery query = RangeQuery.builder(keys).revision(revision).build();
     return requests
-        .await(member -> member.keyValues().as(Caller.CLUSTER).range(query, true))
+        .await(source, member -> member.keyValues().as(Caller.CLUSTER).range(query, true))
         .body()
         .keyValues();
   }

@@ -39,13 +39,13 @@ final class Requests {
   }
 
   /**
-   * Sends to any member and runs the timeline until the outcome is known.
+ * Sends to a member and runs the timeline until the outcome is known.
    *
    * @throws java.util.concurrent.CompletionException if the request failed
    */
-  <T> Response<T> await(Function<Member, CompletionStage<Response<T>>> request) {
+  <T> Response<T> await(Machine machine, Function<Member, CompletionStage<Response<T>>> request) {
     CompletableFuture<Response<T>> answer = new CompletableFuture<>();
-    send(
+send(machine, 
         request,
         (response, failure) -> {
           if (failure == null) {

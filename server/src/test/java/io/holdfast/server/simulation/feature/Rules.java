@@ -53,7 +53,8 @@ final class Rules {
   private static final Set<EtcdError> DONE_BEFORE =
       Set.of(EtcdError.USER_NAME_ALREADY_EXISTS, EtcdError.ROLE_NAME_ALREADY_EXISTS);
 
-  private final Timeline timeline;
+  private final Cluster cluster;
+private final Timeline timeline;
   private final SplittableRandom random;
   private final Requests requests;
   private final Coverage coverage;
@@ -63,7 +64,8 @@ final class Rules {
   private boolean stopped;
 
   Rules(Cluster cluster, Coverage coverage, SplittableRandom random) {
-    this.timeline = cluster.timeline();
+    this.cluster = cluster;
+this.timeline = cluster.timeline();
     this.coverage = coverage;
     this.random = random;
     this.requests = new Requests(cluster, random.split());
@@ -109,7 +111,7 @@ final class Rules {
     long deadline = timeline.now() + SET_UP_SECONDS_MAX * Timeline.SECOND;
     while (true) {
       try {
-        return requests.await(request);
+        return requests.await(cluster.anyMachine(random), request);
       } catch (CompletionException e) {
         if (e.getCause() instanceof StoreException known && DONE_BEFORE.contains(known.error())) {
           return null;
