@@ -5,10 +5,10 @@ import io.holdfast.server.apply.Membership;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.transport.LocalMember;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Set;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -28,6 +28,7 @@ public final class Operator {
   private final Consumer<Machine> newcomers;
   private final PlantedServerBug bug;
   private Optional<Machine> lost = Optional.empty();
+
   /** A removal with an unknown outcome may already be in effect in a member's log. */
   private final Set<Long> removalsAsked = new HashSet<>();
 
@@ -75,7 +76,8 @@ public final class Operator {
 
   private void change() {
     Membership now = membership();
-    long voters = now.confState().voters().stream().filter(id -> !removalsAsked.contains(id)).count();
+    long voters =
+        now.confState().voters().stream().filter(id -> !removalsAsked.contains(id)).count();
     Optional<MemberRecord> learner =
         now.members().values().stream().filter(MemberRecord::learner).findFirst();
     cluster.timeline().trace("membership", now.members().size(), voters);
@@ -137,7 +139,7 @@ public final class Operator {
   }
 
   private void remove(long memberId) {
-removalsAsked.add(memberId);
+    removalsAsked.add(memberId);
     at(member -> member.cluster().memberRemove(memberId));
   }
 

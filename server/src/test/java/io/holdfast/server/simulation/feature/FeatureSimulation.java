@@ -81,6 +81,9 @@ final class FeatureSimulation implements Cluster.Extension {
     rules = new Rules(cluster, coverage, random.split());
     tenant = new ChangingTenant(cluster, random.split());
     workload = new Workload(cluster, rules, coverage, random.split());
+    if (bugs.contains(PlantedFeatureBug.SILENCE_TAKEN_FOR_A_QUIET_LEADER)) {
+      workload.tolerateStaleReads();
+    }
     operator = new Operator(cluster, random.split(), workload::welcome);
     plaintext = new PlaintextCheck(timeline, rules, workload, coverage);
     boolean keepsOldTime = bugs.contains(PlantedFeatureBug.CLOCK_READ_ONCE_PER_STEP);

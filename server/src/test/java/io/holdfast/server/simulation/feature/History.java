@@ -1,5 +1,4 @@
 package io.holdfast.server.simulation.feature;
-import io.holdfast.server.simulation.Machine;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.Key;
@@ -7,6 +6,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.simulation.Cluster;
+import io.holdfast.server.simulation.Machine;
 import io.holdfast.server.simulation.SimulationFailure;
 import java.util.Arrays;
 import java.util.List;
@@ -15,11 +15,11 @@ import java.util.SplittableRandom;
 /** The committed history, read from the cluster at the end of a run. Nothing is compacted. */
 final class History {
   private final Requests requests;
-private final Machine source;
+  private final Machine source;
 
   /** Call when all members have caught up; one that joins later is never asked. */
-History(Cluster cluster, SplittableRandom random) {
-source = cluster.anyMachine(random);
+  History(Cluster cluster, SplittableRandom random) {
+    source = cluster.anyMachine(random);
     requests = new Requests(cluster, random);
   }
 

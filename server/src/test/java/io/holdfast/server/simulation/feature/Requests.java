@@ -39,13 +39,14 @@ final class Requests {
   }
 
   /**
- * Sends to a member and runs the timeline until the outcome is known.
+   * Sends to a member and runs the timeline until the outcome is known.
    *
    * @throws java.util.concurrent.CompletionException if the request failed
    */
   <T> Response<T> await(Machine machine, Function<Member, CompletionStage<Response<T>>> request) {
     CompletableFuture<Response<T>> answer = new CompletableFuture<>();
-send(machine, 
+    send(
+        machine,
         request,
         (response, failure) -> {
           if (failure == null) {

@@ -54,7 +54,7 @@ final class Rules {
       Set.of(EtcdError.USER_NAME_ALREADY_EXISTS, EtcdError.ROLE_NAME_ALREADY_EXISTS);
 
   private final Cluster cluster;
-private final Timeline timeline;
+  private final Timeline timeline;
   private final SplittableRandom random;
   private final Requests requests;
   private final Coverage coverage;
@@ -65,7 +65,7 @@ private final Timeline timeline;
 
   Rules(Cluster cluster, Coverage coverage, SplittableRandom random) {
     this.cluster = cluster;
-this.timeline = cluster.timeline();
+    this.timeline = cluster.timeline();
     this.coverage = coverage;
     this.random = random;
     this.requests = new Requests(cluster, random.split());

@@ -46,6 +46,7 @@ final class Workload {
   private final List<Write> writes = new ArrayList<>();
   private long acknowledgedRevision;
   private boolean stopped;
+  private boolean checksReads = true;
 
   Workload(Cluster cluster, Rules rules, Coverage coverage, SplittableRandom random) {
     this.cluster = cluster;
@@ -66,6 +67,11 @@ final class Workload {
       request(cluster.anyMachine(random));
       timeline.after(random.nextLong(INTERVAL_NANOS_MAX), this::start);
     }
+  }
+
+  /** For a planted bug that is to be found by another check, which a stale read would forestall. */
+  void tolerateStaleReads() {
+    checksReads = false;
   }
 
   void stop() {
@@ -145,7 +151,7 @@ final class Workload {
             response -> {
               coverage.count(Coverage.Event.READ_ANSWERED);
               long revision = response.header().revision();
-              if (revision < least) {
+              if (checksReads && revision < least) {
                 timeline.fail(
                     new SimulationFailure(
                         READS_ARE_CURRENT, "revision " + revision + " after " + least));
