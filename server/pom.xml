@@ -204,7 +204,7 @@
               <forkCount>1</forkCount>
             </configuration>
           </execution>
-          <!-- The quick lane has run a few seeds of each simulation; "mvnw verify" runs the rest.
+          <!-- The quick suite has run a few seeds of each simulation; "mvnw verify" runs the rest.
                Those tagged "once" have no more than it has run. -->
           <execution>
             <id>every-seed</id>

@@ -5,10 +5,10 @@ import java.util.stream.LongStream;
 
 /**
  * Which seeds a simulation runs: the one that {@code -Dholdfast.seed} asks for, the first fifth of
- * its own in the quick lane ({@code -Dholdfast.seeds=few}), the other four fifths in the long
+ * its own in the quick suite ({@code -Dholdfast.seeds=few}), the other four fifths in the long
  * suites ({@code -Dholdfast.seeds=rest}), or all.
  *
- * <p>A test tagged {@code thorough} is not in the quick lane, so it must not take its seeds from
+ * <p>A test tagged {@code thorough} is not in the quick suite, so it must not take its seeds from
  * {@link #of}: nothing would run the first fifth.
  */
 public final class Seeds {

@@ -44,7 +44,7 @@ final class RestoreCheck {
   private final Coverage coverage;
   private final SplittableRandom random;
 
-  /** How late an entry's timestamp may be, as the manual states, with room for clock drift. */
+  /** How late an entry's timestamp may be, as the manual states, plus 2% for clock drift. */
   private final long delayNanosMax;
 
   RestoreCheck(
