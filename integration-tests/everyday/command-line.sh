@@ -108,7 +108,7 @@ tls_store() {
   export HOLDFAST_COMMAND_TIMEOUT=500ms
   ends 4 hold get greeting --cacert other.pem
   expect 'signed by an untrusted CA' "$said"
-  expect 'with --cacert' "$said"
+  expect "other.pem does not contain the CA .* Pass that CA's certificate to --cacert" "$said"
   ends 4 hold watch greeting --endpoints "http://127.0.0.1:$port"
   expect 'the member requires TLS, but the client used plain text' "$said"
   ends 4 hold get greeting --endpoints "https://localhost:$port"
