@@ -42,6 +42,8 @@
     <quarkus.platform.version>3.31.3</quarkus.platform.version>
     <!-- Ahead of the platform's own Netty: HTTP/2 denial-of-service fixes. -->
     <netty.version>4.1.138.Final</netty.version>
+    <!-- Ahead of the platform's own Bouncy Castle: security fixes. -->
+    <bouncycastle.version>1.87</bouncycastle.version>
     <!-- Pinned: a later version has an open report of corruption on reopening. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <grpc.version>1.78.0</grpc.version>
@@ -83,6 +85,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${bouncycastle.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
