@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Plays a text of etcdctl commands and returns comparable answers. */
 final class EtcdctlSession {
@@ -39,7 +40,7 @@ final class EtcdctlSession {
 
   static List<Step> parse(String text) {
     List<Step> steps = new ArrayList<>();
-    for (String line : text.split("\n")) {
+    for (String line : text.lines().toList()) {
       if (!line.isBlank() && !line.startsWith("#")) {
         steps.add(parseLine(line));
       }
@@ -86,7 +87,9 @@ final class EtcdctlSession {
     if (step.linesMax() > 0) {
       return firstLines(words, step.linesMax());
     }
-    Programs.Outcome outcome = etcdctl.run(words, withLeases(step.input()));
+    // Signing in counts as dialing, and bcrypt on a busy machine can exceed the default of 2 s.
+    List<String> patient = Stream.concat(Stream.of("--dial-timeout=20s"), words.stream()).toList();
+    Programs.Outcome outcome = etcdctl.run(patient, withLeases(step.input()));
     if (step.keepsLease()) {
       Matcher granted = GRANTED.matcher(outcome.out());
       if (!granted.find()) {
@@ -100,7 +103,7 @@ final class EtcdctlSession {
   /** The client's log lines carry times and addresses; only what it says at the end counts. */
   private static String errorOf(String err) {
     StringBuilder kept = new StringBuilder();
-    for (String line : err.split("\n")) {
+    for (String line : err.lines().toList()) {
       if (!line.startsWith("{\"level\"")) {
         kept.append(line).append('\n');
       }
