@@ -80,7 +80,6 @@ final class AuthOptionsReader {
           .computeIfAbsent(pair.substring(0, equals).strip(), group -> new ArrayList<>())
           .add(pair.substring(equals + 1).strip());
     }
-    String authority = values.text(Flags.OIDC_CA_FILE);
     try {
       return Optional.of(
           new OpenIdOptions(
@@ -90,9 +89,8 @@ final class AuthOptionsReader {
               values.text(Flags.OIDC_USERNAME_PREFIX),
               values.text(Flags.OIDC_GROUPS_CLAIM),
               roles,
-              authority.isEmpty()
-                  ? Optional.empty()
-                  : Optional.of(path.apply(Flags.OIDC_CA_FILE, authority))));
+              file(Flags.OIDC_CA_FILE),
+              file(Flags.OIDC_TOKEN_FILE)));
     } catch (URISyntaxException malformed) {
       throw values.unusable(
           Flags.OIDC_ISSUER_URL, "expected a URL such as https://issuer.example/path");
@@ -159,6 +157,11 @@ final class AuthOptionsReader {
             .toMillis();
     return new JwtOptions(
         method, publicKey, privateKey, ttlMillis, Optional.ofNullable(options.get(AUDIENCE)));
+  }
+
+  private Optional<Path> file(Flag flag) {
+    String text = values.text(flag);
+    return text.isEmpty() ? Optional.empty() : Optional.of(path.apply(flag, text));
   }
 
   private Optional<Path> file(Map<String, String> options, String name) {

@@ -4,6 +4,7 @@ import io.holdfast.server.error.StartupException;
 import io.holdfast.server.tls.PemFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Redirect;
@@ -20,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -45,14 +48,16 @@ final class OpenIdKeys {
   private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
   private final URI issuer;
+  private final Optional<Path> tokenFile;
   private final HttpClient client;
   private final LongSupplier nanoTime;
   private volatile List<JsonWebKey> keys = List.of();
   private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
   private volatile long askedAtNanos;
 
-  private OpenIdKeys(URI issuer, HttpClient client, LongSupplier nanoTime) {
-    this.issuer = issuer;
+  private OpenIdKeys(OpenIdOptions options, HttpClient client, LongSupplier nanoTime) {
+    this.issuer = options.issuer();
+    this.tokenFile = options.tokenFile();
     this.client = client;
     this.nanoTime = nanoTime;
     this.askedAtNanos = nanoTime.getAsLong() - AGE_NANOS_MAX;
@@ -61,10 +66,11 @@ final class OpenIdKeys {
   /**
    * Begins to fetch them; an issuer that does not answer keeps no member from starting.
    *
-   * @throws StartupException when the issuer is not asked over TLS, or the authority's file is
-   *     unusable
+   * @throws StartupException when the issuer is not asked over TLS, or the CA file or the token
+   *     file is unusable
    */
-  static OpenIdKeys open(URI issuer, Optional<Path> authority, LongSupplier nanoTime) {
+  static OpenIdKeys open(OpenIdOptions options, LongSupplier nanoTime) {
+    URI issuer = options.issuer();
     requireSecure(issuer)
         .ifPresent(
             why -> {
@@ -72,10 +78,19 @@ final class OpenIdKeys {
             });
     HttpClient.Builder client =
         HttpClient.newBuilder().connectTimeout(PATIENCE).followRedirects(Redirect.NEVER);
-    authority.ifPresent(file -> client.sslContext(trusting(file)));
-    OpenIdKeys keys = new OpenIdKeys(issuer, client.build(), nanoTime);
+    options.authority().ifPresent(file -> client.sslContext(trusting(file)));
+    options.tokenFile().ifPresent(OpenIdKeys::requireToken);
+    OpenIdKeys keys = new OpenIdKeys(options, client.build(), nanoTime);
     keys.refresh();
     return keys;
+  }
+
+  private static void requireToken(Path file) {
+    try {
+      BearerTokenFile.read(file);
+    } catch (IOException unusable) {
+      throw new StartupException(unusable.getMessage(), unusable);
+    }
   }
 
   /** Whoever listens on the way could bring keys of their own. */
@@ -130,21 +145,39 @@ final class OpenIdKeys {
     if (fetching.isDone() && now - askedAtNanos >= PAUSE_NANOS) {
       askedAtNanos = now;
       fetching =
-          get(URI.create(issuer.toString().replaceFirst("/$", "") + CONFIGURATION))
-              .thenCompose(text -> get(addressOfKeys(text)))
+          CompletableFuture.supplyAsync(this::bearerToken)
+              .thenCompose(this::getKeySet)
               .thenAccept(this::learn)
               .exceptionally(this::complain);
     }
     return !fetching.isDone();
   }
 
+  /** Read for each fetch, since Kubernetes replaces the file. Never called on an event loop. */
+  private Optional<String> bearerToken() {
+    try {
+      return tokenFile.isEmpty()
+          ? Optional.empty()
+          : Optional.of(BearerTokenFile.read(tokenFile.get()));
+    } catch (IOException unusable) {
+      throw new CompletionException(unusable);
+    }
+  }
+
+  private CompletableFuture<String> getKeySet(Optional<String> token) {
+    return get(URI.create(issuer.toString().replaceFirst("/$", "") + CONFIGURATION), token)
+        .thenCompose(text -> get(addressOfKeys(text), token));
+  }
+
   /** The timeout of a request ends with the headers; this one covers the body too. */
-  private CompletableFuture<String> get(URI address) {
+  private CompletableFuture<String> get(URI address, Optional<String> token) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(address);
+    token.ifPresent(bearer -> request.header("Authorization", "Bearer " + bearer));
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     CompletableFuture<String> text = new CompletableFuture<>();
     CompletableFuture<HttpResponse<Void>> exchange =
         client.sendAsync(
-            HttpRequest.newBuilder(address).build(),
+            request.build(),
             BodyHandlers.ofByteArrayConsumer(
                 part -> {
                   part.ifPresent(body::writeBytes);
@@ -159,13 +192,24 @@ final class OpenIdKeys {
             text.completeExceptionally(failure);
           } else if (answer.statusCode() != 200) {
             text.completeExceptionally(
-                new IOException(address + " returned HTTP status " + answer.statusCode()));
+                new IOException(address + " returned " + explain(answer.statusCode())));
           } else {
             text.complete(body.toString(StandardCharsets.UTF_8));
           }
         });
     return text.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete((read, failure) -> exchange.cancel(true));
+  }
+
+  private String explain(int status) {
+    if (status != 401 && status != 403) {
+      return "HTTP status " + status;
+    }
+    return "HTTP status "
+        + status
+        + (tokenFile.isEmpty()
+            ? "; if the issuer requires a bearer token, set --oidc-token-file"
+            : "; check the token in --oidc-token-file and its permissions");
   }
 
   private URI addressOfKeys(String configuration) {
@@ -195,6 +239,16 @@ final class OpenIdKeys {
     }
   }
 
+  private static String describe(Throwable cause) {
+    if (cause instanceof ConnectException) {
+      return "cannot connect; check --oidc-issuer-url and the issuer's jwks_uri";
+    }
+    if (cause instanceof TimeoutException) {
+      return "no response within " + PATIENCE.toSeconds() + " s";
+    }
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
   private Void complain(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     LOGGER.log(
@@ -202,7 +256,7 @@ final class OpenIdKeys {
         "cannot fetch the keys of OIDC issuer "
             + issuer
             + " ("
-            + cause
+            + describe(cause)
             + "); "
             + (keys.isEmpty() ? "its tokens are rejected" : "the cached keys stay in use"));
     return null;

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param groupsClaim says which groups the user belongs to
  * @param rolesByGroup what a group may do; others give nothing
  * @param authority whose certificate the issuer shows; empty for those that the JVM trusts
+ * @param tokenFile holds the bearer token for requests to the issuer; empty for anonymous requests
  */
 public record OpenIdOptions(
     URI issuer,
@@ -25,4 +26,5 @@ public record OpenIdOptions(
     String userPrefix,
     String groupsClaim,
     Map<String, List<String>> rolesByGroup,
-    Optional<Path> authority) {}
+    Optional<Path> authority,
+    Optional<Path> tokenFile) {}

@@ -14,10 +14,10 @@ import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jws.AlgorithmIdentifiers;
-import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
@@ -92,8 +92,7 @@ public final class OpenIdTokens {
 
   static OpenIdTokens open(
       OpenIdOptions options, LongSupplier nanoTime, Consumer<Supplier<String>> log) {
-    return new OpenIdTokens(
-        options, OpenIdKeys.open(options.issuer(), options.authority(), nanoTime), log);
+    return new OpenIdTokens(options, OpenIdKeys.open(options, nanoTime), log);
   }
 
   /**
@@ -174,9 +173,7 @@ public final class OpenIdTokens {
     }
     List<JsonWebKey> present = keys.known();
     JwtConsumer rules =
-        new JwtConsumerBuilder()
-            .setVerificationKeyResolver(new JwksVerificationKeyResolver(present))
-            .setJwsAlgorithmConstraints(METHODS)
+        signedWith(present)
             .setExpectedIssuer(options.issuer().toString())
             .setExpectedAudience(options.clientId())
             .setRequireExpirationTime()
@@ -196,21 +193,32 @@ public final class OpenIdTokens {
     }
   }
 
+  /** A token without a key ID matches several keys; each is tried. */
+  private static JwtConsumerBuilder signedWith(List<JsonWebKey> keys) {
+    JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys);
+    resolver.setDisambiguateWithVerifySignature(true);
+    return new JwtConsumerBuilder()
+        .setVerificationKeyResolver(resolver)
+        .setJwsAlgorithmConstraints(METHODS);
+  }
+
   /**
    * Whether a token is signed with a key that is being fetched: {@link #settled} tells when it may
    * be shown again.
    */
   public boolean isAhead(String token) {
-    Optional<JwtContext> context = unverified(token);
-    if (context.isEmpty() || context.get().getJoseObjects().isEmpty()) {
+    if (!mayBeOne(token)) {
       return false;
     }
     try {
-      new JwksVerificationKeyResolver(keys.known())
-          .resolveKey((JsonWebSignature) context.get().getJoseObjects().get(0), List.of());
+      signedWith(keys.known()).setSkipAllValidators().build().process(token);
       return false;
-    } catch (UnresolvableKeyException unknown) {
-      return keys.refresh();
+    } catch (InvalidJwtException failure) {
+      // If the issuer uses no key IDs, or always the same, only the signature reveals a new key.
+      boolean unknownKey =
+          failure.getCause() instanceof UnresolvableKeyException
+              || failure.hasErrorCode(ErrorCodes.SIGNATURE_INVALID);
+      return unknownKey && keys.refresh();
     }
   }
 
@@ -252,12 +260,13 @@ public final class OpenIdTokens {
         && !Boolean.parseBoolean(claims.getClaimValueAsString("email_verified"));
   }
 
-  /** The claim of that name, or the one that the name's parts lead to. */
+  /** The claim of that name, or a nested one. Any dot may separate two names or be part of one. */
   private static Object claim(Map<?, ?> claims, String name) {
     Object found = claims.get(name);
-    int dot = name.indexOf('.');
-    if (found == null && dot > 0 && claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner) {
-      return claim(inner, name.substring(dot + 1));
+    for (int dot = name.indexOf('.'); found == null && dot > 0; dot = name.indexOf('.', dot + 1)) {
+      if (claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner) {
+        found = claim(inner, name.substring(dot + 1));
+      }
     }
     return found;
   }

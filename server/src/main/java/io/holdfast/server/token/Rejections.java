@@ -35,7 +35,7 @@ final class Rejections {
               + shown(signed.getObjectHeader("kid"))
               + " for alg "
               + shown(signed.getObjectHeader("alg"))
-          : "the issuer's keys have not been fetched; check that --oidc-issuer-url is reachable";
+          : "the issuer's keys have not been fetched; see the warning \"cannot fetch the keys\"";
     }
     if (failure.getCause() instanceof InvalidAlgorithmException
         || failure.hasErrorCode(ErrorCodes.SIGNATURE_MISSING)) {

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.error.StartupException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +30,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
 @Timeout(60)
@@ -194,6 +201,109 @@ class OpenIdTokensTest {
     assertFalse(verify(old).isPresent(), "its key is withdrawn");
   }
 
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "always-the-same")
+  void aRotatedKeyIsFetchedAlthoughTheKeyIdDoesNotChange(String keyId) throws Exception {
+    for (int rotation = 0; rotation < 3; rotation++) {
+      issuer.changeKey();
+      issuer.key.setKeyId(keyId);
+      String token = issuer.token("ann");
+      assertFalse(tokens.isAhead(token), "fetched again within ten seconds");
+      assertFalse(verify(token).isPresent());
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
+      tokens.isAhead(token);
+      tokens.settled().join();
+      assertTrue(verify(token).isPresent(), "rotation " + rotation);
+    }
+  }
+
+  @Test
+  void aTokenWithoutKeyIdIsVerifiedWithEachPublishedKey() throws Exception {
+    issuer.key.setKeyId(null);
+    String before = issuer.token("ann");
+    issuer.formerKey = Optional.of(issuer.key);
+    issuer.changeKey();
+    issuer.key.setKeyId(null);
+    tokens = OpenIdTokens.open(issuer.options(), nanos::get);
+    tokens.settled().join();
+    assertTrue(verify(before).isPresent());
+    assertTrue(verify(issuer.token("bob")).isPresent());
+  }
+
+  @Test
+  void aNestedClaimIsFoundBelowANameWithDots() throws Exception {
+    tokens = OpenIdTokens.open(issuer.options("kubernetes.io.serviceaccount.name"), nanos::get);
+    tokens.settled().join();
+    String token =
+        issuer.token(
+            "ann",
+            List.of(),
+            claims -> {
+              claims.setClaim("kubernetes", Map.of("version", "1"));
+              claims.setClaim("kubernetes.io", Map.of("serviceaccount", Map.of("name", "shop")));
+            });
+    assertEquals("oidc:shop", verify(token).orElseThrow().name());
+  }
+
+  @Test
+  void keysAreFetchedWithTheCurrentContentOfTheTokenFile(@TempDir Path folder) throws Exception {
+    issuer.requiredToken = Optional.of("first");
+    tokens = OpenIdTokens.open(issuer.options(), nanos::get);
+    tokens.settled().join();
+    assertFalse(verify(issuer.token("ann")).isPresent());
+
+    Path file = Files.writeString(folder.resolve("token"), "\uFEFFfirst\r\n");
+    tokens = OpenIdTokens.open(issuer.options("sub", Optional.of(file)), nanos::get);
+    tokens.settled().join();
+    assertTrue(verify(issuer.token("ann")).isPresent());
+
+    issuer.requiredToken = Optional.of("second");
+    Files.writeString(file, "second");
+    issuer.changeKey();
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
+    String token = issuer.token("ann");
+    tokens.isAhead(token);
+    tokens.settled().join();
+    assertTrue(verify(token).isPresent());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Bearer hidden", "hidden\nhidden", "h\0i\0d\0"})
+  void anUnusableTokenFileIsRejectedWithoutItsContent(String content, @TempDir Path folder)
+      throws Exception {
+    Path file = Files.writeString(folder.resolve("token"), content);
+    OpenIdOptions options = issuer.options("sub", Optional.of(file));
+    String message =
+        assertThrows(StartupException.class, () -> OpenIdTokens.open(options, nanos::get))
+            .getMessage();
+    assertTrue(message.startsWith("--oidc-token-file=" + file + ": expected one"), message);
+    assertFalse(message.contains("hidden"), message);
+  }
+
+  @Test
+  void theLogNamesTheFlagWhenTheIssuerRequiresAToken() {
+    issuer.requiredToken = Optional.of("first");
+    List<LogRecord> records = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(OpenIdKeys.class.getName());
+    log.setFilter(records::add);
+    try {
+      OpenIdTokens.open(issuer.options(), nanos::get).settled().join();
+    } finally {
+      log.setFilter(null);
+    }
+    List<String> lines =
+        records.stream()
+            .map(LogRecord::getMessage)
+            .filter(line -> line.contains(issuer.address() + " ("))
+            .toList();
+    assertEquals(1, lines.size(), lines::toString);
+    assertTrue(
+        lines.get(0).contains("401; if the issuer requires a bearer token, set --oidc-token-file"),
+        lines::toString);
+    assertFalse(lines.get(0).contains("Exception"), lines::toString);
+  }
+
   @Test
   void anAnswerThatStallsIsGivenUp() throws Exception {
     issuer.changeKey();
@@ -260,7 +370,8 @@ class OpenIdTokensTest {
             options.userPrefix(),
             options.groupsClaim(),
             options.rolesByGroup(),
-            options.authority());
+            options.authority(),
+            options.tokenFile());
     StartupException refusal =
         assertThrows(StartupException.class, () -> OpenIdTokens.open(open, nanos::get));
     assertTrue(refusal.getMessage().contains("https://"), refusal::getMessage);

@@ -7,11 +7,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.PublicJsonWebKey;
@@ -33,6 +35,12 @@ public final class TestIssuer implements AutoCloseable {
   volatile int status = 200;
   volatile boolean stallsAfterHeaders;
 
+  /** The former key, if it is still published. */
+  volatile Optional<PublicJsonWebKey> formerKey = Optional.empty();
+
+  /** The bearer token without which requests get 401, if any. */
+  volatile Optional<String> requiredToken = Optional.empty();
+
   /** Begins with one key. */
   public TestIssuer() throws IOException, JoseException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -41,7 +49,10 @@ public final class TestIssuer implements AutoCloseable {
     serve(
         "/.well-known/openid-configuration",
         () -> "{\"issuer\":\"" + name + "\",\"jwks_uri\":\"" + address() + "/keys\"}");
-    serve("/keys", () -> new JsonWebKeySet(key).toJson());
+    serve(
+        "/keys",
+        () ->
+            new JsonWebKeySet(Stream.concat(formerKey.stream(), Stream.of(key)).toList()).toJson());
     server.start();
   }
 
@@ -54,7 +65,10 @@ public final class TestIssuer implements AutoCloseable {
         path,
         exchange -> {
           byte[] text = page.text().getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(status, text.length);
+          String sent = exchange.getRequestHeaders().getFirst("Authorization");
+          boolean allowed =
+              requiredToken.map(token -> ("Bearer " + token).equals(sent)).orElse(true);
+          exchange.sendResponseHeaders(allowed ? status : 401, text.length);
           if (stallsAfterHeaders) {
             exchange.getResponseBody().flush();
             return;
@@ -81,6 +95,10 @@ public final class TestIssuer implements AutoCloseable {
   }
 
   OpenIdOptions options(String userClaim) {
+    return options(userClaim, Optional.empty());
+  }
+
+  OpenIdOptions options(String userClaim, Optional<Path> tokenFile) {
     return new OpenIdOptions(
         address(),
         CLIENT,
@@ -89,7 +107,8 @@ public final class TestIssuer implements AutoCloseable {
         "realm.groups",
         Map.of(
             "team", List.of("shop"), "admins", List.of("root"), "leads", List.of("shop", "audit")),
-        Optional.empty());
+        Optional.empty(),
+        tokenFile);
   }
 
   /** A good token for an hour. */

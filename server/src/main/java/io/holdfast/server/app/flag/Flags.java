@@ -317,6 +317,14 @@ public final class Flags {
           PATH,
           "",
           "CA certificates that verify the OIDC issuer. Defaults to the JVM's trust store.");
+  public static final Flag OIDC_TOKEN_FILE =
+      used(
+          Group.SECURITY,
+          "oidc-token-file",
+          PATH,
+          "",
+          "File with a bearer token for fetching the OIDC issuer's keys, which a Kubernetes API"
+              + " server requires. Read again for each fetch.");
   public static final Flag ENCRYPTION_KEY_FILE =
       used(
           Group.SECURITY,
@@ -343,6 +351,14 @@ public final class Flags {
           "*",
           "Origins that browsers may call from (CORS), as https://host:port. With the default, *,"
               + " cross-origin POST requests are still rejected.");
+  public static final Flag PUBLIC_URLS =
+      used(
+          Group.SECURITY,
+          "public-urls",
+          new FlagType.Text("url,..."),
+          "",
+          "URLs at which browsers reach this member through a reverse proxy. Requests from their"
+              + " origins are not treated as cross-origin.");
   public static final Flag HOST_WHITELIST =
       used(
           Group.SECURITY,
