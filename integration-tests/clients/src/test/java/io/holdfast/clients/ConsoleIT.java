@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
+import io.holdfast.harness.Ports;
 import io.holdfast.harness.Programs;
 import io.holdfast.harness.Programs.Outcome;
 import io.holdfast.harness.fault.Needs;
@@ -38,6 +39,7 @@ class ConsoleIT {
   private static Optional<Path> browser;
   private static Path visitor;
   private static Cluster cluster;
+  private static int proxyPort;
 
   @BeforeAll
   static void start() throws IOException {
@@ -56,11 +58,12 @@ class ConsoleIT {
       }
     }
     run("npm", "--prefix", visitor, "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+    proxyPort = Ports.free(1).get(0);
     cluster =
         new Cluster.Plan(Flavor.HOLDFAST, 3, directory)
             .ownFlags(
                 index -> List.of("--audit-log=" + directory.resolve("audit-" + index + ".log")))
-            .flags("--bcrypt-cost=4")
+            .flags("--bcrypt-cost=4", "--public-urls=" + proxyUrl())
             .start();
     cluster.awaitLeader(PATIENCE);
   }
@@ -81,6 +84,14 @@ class ConsoleIT {
   @Test
   void keysAreEditedImportedPromotedAndRestored() {
     visit("keys");
+  }
+
+  @Test
+  void itWorksUnderAPathPrefixBehindNginx(@TempDir Path folder) throws Exception {
+    assumeTrue(Needs.programs("nginx"));
+    try (Nginx proxy = Nginx.start(folder, proxyPort, memberAddress())) {
+      visit("proxy", proxyUrl(), "");
+    }
   }
 
   @Test
@@ -107,8 +118,19 @@ class ConsoleIT {
   }
 
   private static void visit(String script, String argument) {
-    String url = "http://" + cluster.member(0).endpoint().replaceFirst("^.*//", "");
+    visit(script, "http://" + memberAddress(), argument);
+  }
+
+  private static void visit(String script, String url, String argument) {
     run("node", visitor.resolve(script + ".mjs"), url, browser.orElseThrow(), visitor, argument);
+  }
+
+  private static String memberAddress() {
+    return cluster.member(0).endpoint().replaceFirst("^.*//", "");
+  }
+
+  private static String proxyUrl() {
+    return "http://127.0.0.1:" + proxyPort + "/holdfast";
   }
 
   private static void run(Object... command) {

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -38,6 +40,9 @@ public final class ServerOptionsReader {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,18}");
   private static final Pattern VERSION = Pattern.compile("3\\.\\d{1,3}\\.\\d{1,3}");
   private static final Pattern ORIGIN = Pattern.compile("https?://[^/?#@,\\s]+");
+  private static final Pattern PUBLIC_URL =
+      Pattern.compile(
+          "(https?://(?:[a-z0-9._-]+|\\[[0-9a-f:]+])(?::[1-9]\\d{0,4})?)(?:/[^?#\\s]*)?");
   private static final String DATA_DIR_SUFFIX = ".holdfast";
 
   private final FlagValues values;
@@ -357,7 +362,24 @@ public final class ServerOptionsReader {
       }
       origins.add(AccessControl.normal(origin));
     }
-    return new AccessControl(origins, Set.copyOf(values.words(Flags.HOST_WHITELIST)));
+    return new AccessControl(
+        origins, Set.copyOf(values.words(Flags.HOST_WHITELIST)), publicOrigins());
+  }
+
+  private Set<String> publicOrigins() {
+    Set<String> origins = new LinkedHashSet<>();
+    for (String url : values.words(Flags.PUBLIC_URLS)) {
+      // Browsers send the origin in lower case.
+      Matcher parts = PUBLIC_URL.matcher(url.toLowerCase(Locale.ROOT));
+      if (!parts.matches()) {
+        throw values.unusable(
+            Flags.PUBLIC_URLS,
+            "expected URLs such as https://config.example/holdfast, with an ASCII host name and"
+                + " without wildcards, a user or a query");
+      }
+      origins.add(AccessControl.normal(parts.group(1)));
+    }
+    return origins;
   }
 
   private String reportedEtcdVersion() {

@@ -19,20 +19,30 @@ import java.util.regex.Pattern;
  *
  * @param origins such as {@code https://console.example}; one star for all
  * @param hosts names and addresses without a port; one star for all
+ * @param publicOrigins the member's own origins behind a reverse proxy: {@code --public-urls}
  */
-public record AccessControl(Set<String> origins, Set<String> hosts) {
+public record AccessControl(Set<String> origins, Set<String> hosts, Set<String> publicOrigins) {
   private static final String ALL = "*";
   private static final Pattern WITHOUT_PORT =
       Pattern.compile("(https?)://(?:\\[[^\\]]+]|[^\\[\\]:/?#@]+)");
   private static final int FIRST = Integer.MIN_VALUE;
   private static final int STATUS_MISDIRECTED = 421;
+  private static final String ETCD_METHODS = "POST, GET, OPTIONS, PUT, DELETE";
+  private static final String ETCD_HEADERS = "accept, content-type, authorization";
+  private static final String REQUEST_HEADERS =
+      ETCD_HEADERS + ", if-match, if-none-match, last-event-id, grpc-timeout";
+  private static final String RESPONSE_HEADERS =
+      "accept-patch, allow, etag, link, retry-after, www-authenticate, holdfast-create-revision,"
+          + " holdfast-ignored-fields, holdfast-lease, holdfast-mod-revision, holdfast-revision,"
+          + " holdfast-version";
 
   /** Everybody, everywhere: etcd's default. */
-  public static final AccessControl OPEN = new AccessControl(Set.of(ALL), Set.of(ALL));
+  public static final AccessControl OPEN = new AccessControl(Set.of(ALL), Set.of(ALL), Set.of());
 
   public AccessControl {
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
+    publicOrigins = Set.copyOf(publicOrigins);
   }
 
   public void addTo(Router router) {
@@ -60,11 +70,17 @@ public record AccessControl(Set<String> origins, Set<String> hosts) {
       return;
     }
     String origin = request.getHeader("Origin");
-    if (origins.contains(ALL)) {
-      allow(response, ALL);
-    } else if (origin != null && origins.contains(normal(origin))) {
-      allow(response, origin);
+    boolean named = origin != null && !origin.equals(ALL) && origins.contains(normal(origin));
+    if (named) {
+      allow(response, origin, ETCD_METHODS + ", PATCH", REQUEST_HEADERS);
+      response.putHeader("Access-Control-Expose-Headers", RESPONSE_HEADERS);
+    } else if (origins.contains(ALL)) {
+      allow(response, ALL, ETCD_METHODS, ETCD_HEADERS);
+    }
+    if (!origins.stream().allMatch(ALL::equals)) {
       response.putHeader("Vary", "Origin");
+    }
+    if (named || (origin != null && publicOrigins.contains(normal(origin)))) {
       // What comes behind refuses pages of other origins. This one counts as the member's own.
       request.headers().remove("Origin");
     }
@@ -77,7 +93,7 @@ public record AccessControl(Set<String> origins, Set<String> hosts) {
 
   /**
    * Whether a request comes from a page that must not act with the rights of its visitor: one that
-   * is neither the member's own nor named by {@code --cors}.
+   * is neither the member's own nor named by {@code --cors} or {@code --public-urls}.
    */
   public static boolean isOfAnotherOrigin(HttpServerRequest request) {
     String origin = request.getHeader(HttpHeaders.ORIGIN);
@@ -101,11 +117,12 @@ public record AccessControl(Set<String> origins, Set<String> hosts) {
     return called.port() < 0 ? called.host() : called.host() + ":" + called.port();
   }
 
-  private static void allow(HttpServerResponse response, String origin) {
+  private static void allow(
+      HttpServerResponse response, String origin, String methods, String headers) {
     response
-        .putHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
+        .putHeader("Access-Control-Allow-Methods", methods)
         .putHeader("Access-Control-Allow-Origin", origin)
-        .putHeader("Access-Control-Allow-Headers", "accept, content-type, authorization");
+        .putHeader("Access-Control-Allow-Headers", headers);
   }
 
   /** An origin with its port: browsers leave the usual one out, and etcd's flag asks for it. */

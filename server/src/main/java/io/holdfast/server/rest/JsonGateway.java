@@ -193,7 +193,7 @@ final class JsonGateway {
           new Refusal(
               403,
               Status.PERMISSION_DENIED.withDescription(
-                  "cross-origin request rejected; to allow the origin, add it to --cors")));
+                  "cross-origin request rejected; to allow the origin, add it to --cors, or to --public-urls if it is a reverse proxy")));
     }
     return Optional.empty();
   }

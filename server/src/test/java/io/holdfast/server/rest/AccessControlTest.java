@@ -8,9 +8,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +41,8 @@ class AccessControlTest {
         listen(
             new AccessControl(
                 Set.of("https://console.example:443", "http://good.example:8080"),
-                Set.of("ok.example", "127.0.0.1")));
+                Set.of("ok.example", "127.0.0.1"),
+                Set.of()));
   }
 
   private static int listen(AccessControl access) throws Exception {
@@ -101,10 +105,73 @@ class AccessControlTest {
     }
   }
 
+  @Test
+  void namedOriginsMayUseTheWholeRestApi() throws Exception {
+    HttpResponse<String> answer =
+        browser(guarded).get("/page", "Origin", "https://console.example");
+    assertLists(answer, "Access-Control-Allow-Methods", "GET", "PUT", "POST", "PATCH", "DELETE");
+    assertLists(
+        answer, "Access-Control-Allow-Headers", "if-match", "if-none-match", "last-event-id");
+    assertLists(
+        answer,
+        "Access-Control-Expose-Headers",
+        "etag",
+        "link",
+        "holdfast-revision",
+        "retry-after");
+  }
+
+  @Test
+  void anOriginThatIsNamedBesideTheStarReachesTheStore() throws Exception {
+    int port =
+        listen(
+            new AccessControl(Set.of("*", "https://console.example:443"), Set.of("*"), Set.of()));
+    assertEquals(503, statusFor(port, "Origin", "https://console.example"));
+    assertEquals(403, statusFor(port, "Origin", "https://evil.example"));
+  }
+
+  @Test
+  void onlyAPublicUrlMakesAProxyTheMembersOwnOrigin() throws Exception {
+    int port =
+        listen(new AccessControl(Set.of("*"), Set.of("*"), Set.of("https://proxy.example:443")));
+    assertEquals(503, statusFor(port, "Origin", "https://proxy.example"));
+    assertEquals(403, statusFor(open, "Origin", "https://proxy.example"));
+    assertEquals(403, statusFor(port, "Origin", "http://proxy.example"));
+    assertEquals(403, statusFor(port, "Origin", "*"));
+    assertEquals(
+        403,
+        statusFor(
+            port,
+            "Origin",
+            "https://evil.example",
+            "X-Forwarded-Host",
+            "evil.example",
+            "Forwarded",
+            "host=evil.example;proto=https"));
+  }
+
+  private static HttpProbe browser(int port) throws IOException {
+    // By address, since the name localhost is not among the allowed hosts.
+    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    return new HttpProbe(new InetSocketAddress(loopback, port));
+  }
+
+  /** 503 for a request that is let through, since there is no store. */
+  private static int statusFor(int port, String... headers) throws Exception {
+    int status = browser(port).get("/api/v1/keys", headers).statusCode();
+    assertEquals(status, browser(port).post("/v3/kv/range", "{}", headers).statusCode());
+    return status;
+  }
+
+  private static void assertLists(HttpResponse<String> answer, String header, String... items) {
+    List<String> listed = List.of(answer.headers().firstValue(header).orElse("").split(", ", -1));
+    assertTrue(listed.containsAll(List.of(items)), header + ": " + listed);
+  }
+
   @ParameterizedTest
   @CsvSource({"https://console.example, 503", "https://evil.example, 403"})
   void onlyNamedPagesReachTheStore(String origin, int status) throws Exception {
-    HttpProbe browser = new HttpProbe(new InetSocketAddress("127.0.0.1", guarded));
+    HttpProbe browser = browser(guarded);
     // There is no store yet: who may ask is told so.
     assertEquals(
         status, browser.post("/v3/kv/range", "{}", "Origin", origin).statusCode(), "as JSON");
@@ -154,7 +221,7 @@ class AccessControlTest {
 
   private static String ask(int port, String method, String host, String origin)
       throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", port)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(20_000);
       String request =
           method

@@ -236,7 +236,7 @@ public final class ApiV1 {
           "Cross-origin request rejected",
           "If you trust the origin "
               + request.getHeader(HttpHeaders.ORIGIN)
-              + ", add it to --cors.");
+              + ", add it to --cors. If it is a reverse proxy for this member, add it to --public-urls.");
     }
   }
 

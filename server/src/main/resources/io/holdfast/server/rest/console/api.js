@@ -12,13 +12,16 @@ class Refusal extends Error {
   }
 }
 
-const TOKEN = 'holdfast-token';
+/** The path at which a reverse proxy serves this member; empty without one. */
+const PREFIX = new URL('..', import.meta.url).pathname.slice(0, -1);
+// Clusters behind one proxy share the origin's storage.
+const TOKEN = `holdfast-token${PREFIX}`;
 const KEYS_MAX = 10_000;
 
 async function send(path, options, token) {
   const headers = {...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
   // no-store: values must not stay in the browser's cache on disk.
-  const answer = await fetch(path, {...options, headers, cache: 'no-store'}).catch(() => {
+  const answer = await fetch(location.origin + PREFIX + path, {...options, headers, cache: 'no-store'}).catch(() => {
     throw new Refusal(503, {title: 'The member is unreachable.'});
   });
   if (!answer.ok) {
