@@ -111,7 +111,13 @@ class AccessControlTest {
         browser(guarded).get("/page", "Origin", "https://console.example");
     assertLists(answer, "Access-Control-Allow-Methods", "GET", "PUT", "POST", "PATCH", "DELETE");
     assertLists(
-        answer, "Access-Control-Allow-Headers", "if-match", "if-none-match", "last-event-id");
+        answer,
+        "Access-Control-Allow-Headers",
+        "if-match",
+        "if-none-match",
+        "last-event-id",
+        "holdfast-override-schema",
+        "holdfast-emergency");
     assertLists(
         answer,
         "Access-Control-Expose-Headers",
