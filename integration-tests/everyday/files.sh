@@ -259,6 +259,9 @@ rollouts_with_other_features() {
   hold approval require config/shop
   ends 1 ctl put config/shop,prod/pool/size 1
   expect 'approval required' "$said"
+  echo pool.size=1 >small.properties
+  ends 0 hold import config/shop,prod small.properties --dry-run
+  expect 'warning: config/shop/ requires approval' "$said"
   ends 0 hold draft create first --application shop --set pool.size=20 --set db.password=canary --unset old --user ann:geheim
   expect '^\+ \*\*\*$' "$said"
   expect '^config/shop/pool/size$' "$said"

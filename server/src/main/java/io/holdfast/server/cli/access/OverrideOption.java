@@ -18,7 +18,7 @@ public final class OverrideOption {
               + " audited.")
   private boolean emergency;
 
-  boolean isEmergency() {
+  public boolean isEmergency() {
     return emergency;
   }
 

@@ -86,6 +86,9 @@ final class Undertaking {
     changes.show();
     Consumer<String> notes = note -> Notes.print(spec, note);
     SchemaPreview preview = SchemaPreview.of(store, changes, notes);
+    if (dryRun && !override.isEmergency()) {
+      ApprovalPreview.warnings(store, changes).forEach(notes);
+    }
     preview.report(override.isGiven(), notes);
     return preview.checked();
   }
