@@ -100,6 +100,11 @@ final class LiveStore implements AutoCloseable {
     properties.setProperty("watchReturn", "3s");
     properties.setProperty("backoffMin", "1s");
     properties.setProperty("backoffMax", "10s");
+    if (settings.report().isPresent()) {
+      // Each instance renews a lease, and there may be thousands.
+      properties.setProperty("batchRenewals", "true");
+      properties.setProperty("stickyHost", "true");
+    }
     settings.driverProperties().forEach(properties::setProperty);
     this.connection = connect(settings, properties);
     this.endpoints = String.join(", ", connection.endpoints());

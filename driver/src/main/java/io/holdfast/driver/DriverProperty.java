@@ -230,7 +230,22 @@ public enum DriverProperty {
       Kind.BOOLEAN,
       "false",
       "Whether writes are applied without the approval that their prefix requires. This requires"
-          + " the privilege `emergency-write`, and is audited.");
+          + " the privilege `emergency-write`, and is audited."),
+  /** {@code batchRenewals}. */
+  BATCH_RENEWALS(
+      "batchRenewals",
+      Kind.BOOLEAN,
+      "false",
+      "Whether leases with a TTL of 10 s or more are renewed on one stream, where a member may"
+          + " delay a renewal by up to 1 s to process it with those of other clients. With many"
+          + " leases, this saves most of the members' CPU time. etcd does not delay them."),
+  /** {@code stickyHost}. */
+  STICKY_HOST(
+      "stickyHost",
+      Kind.BOOLEAN,
+      "false",
+      "Whether `loadBalanceHosts` picks one member at random, and keeps it until it fails or a"
+          + " request times out. With thousands of clients, each then needs only one connection.");
 
   /** What a property's value looks like. */
   public enum Kind {

@@ -17,12 +17,13 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All endpoints of a connection, taken in turn; those that failed lately are passed over.
+ * All endpoints of a connection, taken in turn or kept; those that failed lately are passed over.
  *
  * <p>Beside those that the connection was given there may be the members' own addresses, which are
  * preferred once they have answered.
@@ -38,12 +39,16 @@ final class EndpointPool {
   private final DriverThreads threads;
   private final TargetServerType target;
   private final boolean inTurn;
+  private final boolean sticky;
   private final AtomicInteger turn = new AtomicInteger();
   private final List<Endpoint> left = new ArrayList<>();
   private List<SrvRecord> given;
   private Set<HostAndPort> members = Set.of();
   private boolean closed;
   private volatile List<Candidate> candidates = List.of();
+
+  /** With {@code stickyHost}, the endpoint in use; null before the first request. */
+  private final AtomicReference<Endpoint> kept = new AtomicReference<>();
 
   /** Since when requests have waited for the first endpoint; 0 while none has. */
   private volatile long lackingNanos;
@@ -78,6 +83,7 @@ final class EndpointPool {
     this.threads = threads;
     this.target = settings.targetServerType();
     this.inTurn = settings.loadBalanceHosts();
+    this.sticky = settings.isSticky();
     this.given = settings.endpoints().stream().map(SrvRecord::of).toList();
     arrange();
   }
@@ -174,6 +180,10 @@ final class EndpointPool {
     if (equals == 0) {
       return soonest(present, nowNanos);
     }
+    Endpoint before = kept.get();
+    if (before != null && before.waitNanos(nowNanos) <= 0 && rankOf(before) == best) {
+      return new Choice(before, 0);
+    }
     int passed = !inTurn ? 0 : alike ? turn(equals) : ThreadLocalRandom.current().nextInt(weight);
     Endpoint chosen = null;
     for (Candidate candidate : present) {
@@ -185,12 +195,48 @@ final class EndpointPool {
         }
       }
     }
+    if (sticky) {
+      kept.compareAndSet(before, chosen);
+    }
     // None if the last one has failed in this moment.
     return chosen == null ? soonest(present, nowNanos) : new Choice(chosen, 0);
   }
 
   private int turn(int places) {
-    return Math.floorMod(turn.getAndIncrement(), places);
+    return sticky
+        ? ThreadLocalRandom.current().nextInt(places)
+        : Math.floorMod(turn.getAndIncrement(), places);
+  }
+
+  private int rankOf(Endpoint endpoint) {
+    for (Candidate candidate : candidates) {
+      if (candidate.endpoint().equals(endpoint)) {
+        return candidate.rank(target);
+      }
+    }
+    return Integer.MAX_VALUE;
+  }
+
+  /** Whether a stream may stay there: no endpoint that is in order ranks better. */
+  boolean isPreferred(Endpoint endpoint) {
+    long nowNanos = System.nanoTime();
+    if (survey != null) {
+      survey.used(nowNanos);
+    }
+    int rank = rankOf(endpoint);
+    return rank != Integer.MAX_VALUE
+        && !isExcluded(endpoint)
+        && candidates.stream()
+            .noneMatch(
+                other -> other.endpoint().waitNanos(nowNanos) <= 0 && other.rank(target) < rank);
+  }
+
+  /** A request got no response there. Without this, a frozen member would be kept forever. */
+  void timedOut(Endpoint endpoint) {
+    List<Endpoint> others = all().stream().filter(other -> !other.equals(endpoint)).toList();
+    if (sticky && !others.isEmpty()) {
+      kept.compareAndSet(endpoint, others.get(turn(others.size())));
+    }
   }
 
   private Choice soonest(List<Candidate> present, long nowNanos) {

@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  *
  * <p>The deadline counts from when a renewal was <em>sent</em>: the server cannot have begun the
  * new period earlier. A renewal is due after a third of the time to live, so that two may fail; one
- * that fails is tried again at once, on every endpoint, until the deadline.
+ * that fails is tried again at once, on every endpoint, until the deadline. With {@code
+ * batchRenewals}, a renewal is sent earlier by the time for which the member may delay it.
  */
 final class ManagedLease implements Lease {
   private static final int RENEWALS_PER_TTL = 3;
@@ -84,7 +85,7 @@ final class ManagedLease implements Lease {
               ManagedLease lease =
                   new ManagedLease(
                       caller, requests, listener, onEnd, granted.getID(), grantedTtl, sentNanos);
-              lease.renewAfter(grantedTtl.toNanos() / RENEWALS_PER_TTL);
+              lease.renewWhenDue(grantedTtl);
               return lease;
             });
   }
@@ -109,18 +110,28 @@ final class ManagedLease implements Lease {
     return state == State.ALIVE && deadlineNanos - System.nanoTime() > 0;
   }
 
-  private synchronized void renewAfter(long nanos) {
+  private void renewWhenDue(Duration granted) {
+    boolean batched = requests.renewals().serves(granted);
+    renewAfter(granted.toNanos() / RENEWALS_PER_TTL - delayNanos(batched), batched);
+  }
+
+  private static long delayNanos(boolean batched) {
+    return batched ? RenewalStream.DELAY.toNanos() : 0;
+  }
+
+  private synchronized void renewAfter(long nanos, boolean batched) {
     if (state != State.ALIVE) {
       return;
     }
     try {
-      nextRenewal = caller.threads().timer().schedule(this::renew, nanos, TimeUnit.NANOSECONDS);
+      nextRenewal =
+          caller.threads().timer().schedule(() -> renew(batched), nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       state = State.ENDED;
     }
   }
 
-  private void renew() {
+  private void renew(boolean batched) {
     long sentNanos = System.nanoTime();
     long remainingNanos;
     synchronized (this) {
@@ -136,15 +147,17 @@ final class ManagedLease implements Lease {
     long timeoutNanos =
         Math.max(
             RENEWAL_TIMEOUT_MIN.toNanos(),
-            Math.min(remainingNanos, caller.settings().requestTimeout().toNanos()));
-    requests
-        .keepLeaseAlive(id, Duration.ofNanos(timeoutNanos))
+            Math.min(
+                remainingNanos,
+                caller.settings().requestTimeout().toNanos() + delayNanos(batched)));
+    Duration timeout = Duration.ofNanos(timeoutNanos);
+    (batched ? requests.keepLeaseAliveInBatch(id, timeout) : requests.keepLeaseAlive(id, timeout))
         .whenComplete((response, failure) -> renewed(sentNanos, response, failure));
   }
 
   private void renewed(long sentNanos, LeaseKeepAliveResponse response, Throwable failure) {
     if (failure != null) {
-      renewAfter(Math.max(0, pauseAfterFailureNanos()));
+      renewAfter(Math.max(0, pauseAfterFailureNanos()), false);
       return;
     }
     if (response.getTTL() <= 0) {
@@ -154,7 +167,7 @@ final class ManagedLease implements Lease {
     synchronized (this) {
       deadlineNanos = sentNanos + TimeUnit.SECONDS.toNanos(response.getTTL());
     }
-    renewAfter(TimeUnit.SECONDS.toNanos(response.getTTL()) / RENEWALS_PER_TTL);
+    renewWhenDue(Duration.ofSeconds(response.getTTL()));
   }
 
   /** A short pause, but never past the deadline, which has to be noticed in time. */

@@ -33,11 +33,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Every request of the protocol that the driver makes; answers complete on transport threads. */
 final class Requests {
   private final Caller caller;
   private final Wire wire;
+  private final RenewalStream renewals;
 
   /** The endpoint of every request; empty if there are several. */
   private final String onlyEndpoint;
@@ -45,6 +47,7 @@ final class Requests {
   Requests(Caller caller, Wire wire) {
     this.caller = caller;
     this.wire = wire;
+    this.renewals = new RenewalStream(caller);
     this.onlyEndpoint = caller.endpoints().size() == 1 ? caller.endpoints().names().get(0) : "";
   }
 
@@ -60,9 +63,14 @@ final class Requests {
       Q request,
       Caller.Kind kind,
       Duration timeout) {
+    return observed(name, () -> caller.call(method, request, kind, timeout));
+  }
+
+  private <A> CompletableFuture<A> observed(
+      RequestName name, Supplier<CompletableFuture<A>> request) {
     ObservedRequest observed = Observers.begin(name, onlyEndpoint);
     try {
-      return observed.until(caller.call(method, request, kind, timeout));
+      return observed.until(request.get());
     } catch (RuntimeException | Error unsent) {
       observed.ended(unsent);
       throw unsent;
@@ -172,12 +180,39 @@ final class Requests {
 
   /** One renewal on a stream of its own, so that each may go to another endpoint. */
   CompletableFuture<LeaseKeepAliveResponse> keepLeaseAlive(long id, Duration timeout) {
-    return call(
+    return observed(RequestName.KEEP_ALIVE, () -> renewAlone(id, timeout));
+  }
+
+  /** The same, with its first attempt on the stream. On the timer's thread. */
+  CompletableFuture<LeaseKeepAliveResponse> keepLeaseAliveInBatch(long id, Duration timeout) {
+    long beginNanos = System.nanoTime();
+    return observed(
         RequestName.KEEP_ALIVE,
+        () ->
+            renewals
+                .renew(id, timeout)
+                .<CompletableFuture<LeaseKeepAliveResponse>>map(
+                    first ->
+                        first.orElse(
+                            failure -> {
+                              Duration left = timeout.minusNanos(System.nanoTime() - beginNanos);
+                              return left.isNegative()
+                                  ? CompletableFuture.failedFuture(failure)
+                                  : renewAlone(id, left);
+                            }))
+                .orElseGet(() -> renewAlone(id, timeout)));
+  }
+
+  private CompletableFuture<LeaseKeepAliveResponse> renewAlone(long id, Duration timeout) {
+    return caller.call(
         LeaseGrpc.getLeaseKeepAliveMethod(),
         LeaseKeepAliveRequest.newBuilder().setID(id).build(),
         Caller.Kind.REPEATABLE,
         timeout);
+  }
+
+  RenewalStream renewals() {
+    return renewals;
   }
 
   /** Repeatable: a lease that is gone cannot be revoked again. */

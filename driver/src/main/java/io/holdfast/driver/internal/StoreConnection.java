@@ -142,7 +142,7 @@ public final class StoreConnection implements Connection {
   }
 
   CompletableFuture<Lease> grant(Duration ttl, LeaseListener listener) {
-    return ManagedLease.grant(caller, requests, ttl, listener, leases::remove)
+    return ManagedLease.grant(caller, requests, ttl, listener, this::forget)
         .thenApply(
             lease -> {
               leases.add(lease);
@@ -151,6 +151,12 @@ public final class StoreConnection implements Connection {
               }
               return lease;
             });
+  }
+
+  private void forget(ManagedLease ended) {
+    if (leases.remove(ended) && leases.isEmpty()) {
+      requests.renewals().release();
+    }
   }
 
   @Override

@@ -242,7 +242,11 @@ final class UnaryCall<Q, A> {
     if (next == Failure.Next.ELSEWHERE) {
       attempt.endpoint.failed(System.nanoTime());
     }
-    if (unexecuted && status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+    boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+    if (late) {
+      caller.endpoints().timedOut(attempt.endpoint);
+    }
+    if (unexecuted && late) {
       giveUp();
     } else if (!unexecuted && kind == Caller.Kind.ONCE) {
       fail(status, true);

@@ -1,5 +1,7 @@
 package io.holdfast.driver.internal;
 
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -53,7 +55,11 @@ final class FakeStore implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** The header of the call that is being handled; empty without one. */
+  static final Context.Key<String> RENEWAL_DELAY = Context.key("delay");
+
   final int port;
+  private final AtomicInteger nextLease = new AtomicInteger(7);
   final AtomicInteger puts = new AtomicInteger();
   final AtomicInteger ranges = new AtomicInteger();
   final BlockingQueue<Opened> watches = new LinkedBlockingQueue<>();
@@ -198,7 +204,12 @@ final class FakeStore implements AutoCloseable {
   private final class Leases extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> answer) {
-      reply(answer, LeaseGrantResponse.newBuilder().setID(7).setTTL(request.getTTL()).build());
+      reply(
+          answer,
+          LeaseGrantResponse.newBuilder()
+              .setID(nextLease.getAndIncrement())
+              .setTTL(request.getTTL())
+              .build());
     }
 
     @Override
@@ -221,7 +232,13 @@ final class FakeStore implements AutoCloseable {
       if (wanted != null) {
         leaderRequired.add(call.getMethodDescriptor().getBareMethodName() + "=" + wanted);
       }
-      return next.startCall(call, headers);
+      String delay =
+          headers.get(Metadata.Key.of("holdfast-renewal-delay", Metadata.ASCII_STRING_MARSHALLER));
+      return Contexts.interceptCall(
+          Context.current().withValue(RENEWAL_DELAY, delay == null ? "" : delay),
+          call,
+          headers,
+          next);
     }
   }
 

@@ -10,6 +10,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.holdfast.server.grpc.audit.AuditGate;
+import io.holdfast.server.grpc.lease.RenewalBatches;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.grpc.memory.MemoryGate;
 import io.holdfast.server.memory.MemoryBudget;
@@ -123,6 +124,8 @@ public final class ClientApi implements AutoCloseable {
         readable = ServerInterceptors.intercept(readable, new SnapshotForms());
       } else if (service instanceof ClusterGrpcService) {
         readable = ServerInterceptors.intercept(readable, ClusterGrpcService::noteReadOnly);
+      } else if (service instanceof LeaseGrpcService) {
+        readable = ServerInterceptors.intercept(readable, RenewalBatches::noteDelay);
       } else if (service instanceof KvGrpcService || service instanceof RolloutsGrpcService) {
         readable = ServerInterceptors.intercept(readable, KvGrpcService::noteOverride);
       }

@@ -14,13 +14,18 @@ import io.holdfast.api.etcdserverpb.LeaseRevokeResponse;
 import io.holdfast.api.etcdserverpb.LeaseStatus;
 import io.holdfast.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.holdfast.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.holdfast.server.grpc.lease.RenewalBatches;
 import io.holdfast.server.service.LeaseService;
 import io.holdfast.server.service.Response;
 import java.util.concurrent.CompletionStage;
 
 /** {@code etcdserverpb.Lease}. */
 final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
+  /** The renewals of one stream that may wait for a batch. The last one starts it. */
+  private static final int BATCHED_MAX = 32;
+
   private final LeaseService leases;
+  private final RenewalBatches batches = new RenewalBatches();
 
   LeaseGrpcService(LeaseService leases) {
     this.leases = leases;
@@ -85,29 +90,41 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
 
   /**
    * One stream of renewals. They are handled one at a time: the next request is taken from the
-   * connection when the one before is answered, which keeps the order and bounds what waits.
+   * connection when the one before is answered, which keeps the order and bounds what waits. A
+   * client that allows a delay may have several in a batch, and gets the responses in any order.
    */
   private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> observer;
-    private boolean renewing;
+    private final Credential credential = Credential.current();
+    private final long delayMillis = RenewalBatches.allowedDelayMillis();
+    private int renewing;
     private boolean ended;
+    private boolean failed;
 
     KeepAliveStream(ServerCallStreamObserver<LeaseKeepAliveResponse> observer) {
       this.observer = observer;
       observer.disableAutoRequest();
       observer.setOnCancelHandler(this::end);
-      observer.request(1);
+      observer.request(delayMillis > 0 ? BATCHED_MAX : 1);
     }
 
     @Override
     public void onNext(LeaseKeepAliveRequest request) {
+      boolean full;
       synchronized (this) {
-        renewing = true;
+        full = ++renewing == BATCHED_MAX;
       }
       long id = request.getID();
       CompletionStage<Response<Long>> renewal;
       try {
-        renewal = leases.as(Credential.current().callerOfLasting()).keepAlive(id);
+        // The driver makes no other calls for hours. These keep its token valid, or make it get
+        // another now, and not when a rollout has thousands of instances call at once.
+        renewal =
+            delayMillis > 0
+                ? batches
+                    .join(full ? 0 : delayMillis)
+                    .thenCompose(due -> leases.as(credential.caller()).keepAlive(id))
+                : leases.as(credential.callerOfLasting()).keepAlive(id);
       } catch (RuntimeException e) {
         fail(e);
         return;
@@ -128,22 +145,23 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     }
 
     private synchronized void answer(LeaseKeepAliveResponse response) {
-      renewing = false;
-      if (observer.isCancelled()) {
+      renewing--;
+      if (failed || observer.isCancelled()) {
         return;
       }
       observer.onNext(response);
-      if (ended) {
-        observer.onCompleted();
-      } else {
+      if (!ended) {
         observer.request(1);
+      } else if (renewing == 0) {
+        observer.onCompleted();
       }
     }
 
     private synchronized void fail(Throwable failure) {
-      if (!observer.isCancelled()) {
+      if (!failed && !observer.isCancelled()) {
         observer.onError(Failures.of(failure));
       }
+      failed = true;
     }
 
     private synchronized void end() {
@@ -159,7 +177,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     @Override
     public synchronized void onCompleted() {
       ended = true;
-      if (!renewing) {
+      if (renewing == 0) {
         observer.onCompleted();
       }
     }

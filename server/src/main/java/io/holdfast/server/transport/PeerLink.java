@@ -57,6 +57,7 @@ final class PeerLink {
   private final LongPredicate heard;
   private final PeerTraffic traffic = new PeerTraffic();
   private final CommitHold commits = new CommitHold();
+  private final LeaseCalls leases = new LeaseCalls(this::channel);
   private final EventLoop eventLoop;
   private final BurstLog changes =
       new BurstLog(line -> LOGGER.log(System.Logger.Level.INFO, line), CHANGES_LOGGED_PER_MINUTE);
@@ -131,6 +132,10 @@ final class PeerLink {
    */
   synchronized Optional<ManagedChannel> anyChannel() {
     return Optional.ofNullable(channel);
+  }
+
+  LeaseCalls leases() {
+    return leases;
   }
 
   PeerTraffic traffic() {

@@ -291,37 +291,11 @@ final class PeerServer {
   }
 
   private void keepAlive(PeerLeaseRequest request, StreamObserver<PeerLeaseResponse> answer) {
-    member
-        .leases()
-        .keepAlive(request.getLeaseId())
-        .whenComplete(
-            (ttl, failure) -> {
-              if (failure == null) {
-                answer.onNext(
-                    PeerLeaseResponse.newBuilder()
-                        .setFound(ttl > 0)
-                        .setRemainingSeconds(ttl)
-                        .build());
-                answer.onCompleted();
-              } else {
-                answer.onError(PeerCalls.status(failure).asRuntimeException());
-              }
-            });
+    LeaseCalls.answerKeepAlive(member.leases(), request, answer);
   }
 
   private void timeToLive(PeerLeaseRequest request, StreamObserver<PeerLeaseResponse> answer) {
-    member
-        .leases()
-        .timeToLive(request.getLeaseId(), request.getKeys())
-        .whenComplete(
-            (times, failure) -> {
-              if (failure == null) {
-                answer.onNext(LeaseCalls.response(times));
-                answer.onCompleted();
-              } else {
-                answer.onError(PeerCalls.status(failure).asRuntimeException());
-              }
-            });
+    LeaseCalls.answerTimeToLive(member.leases(), request, answer);
   }
 
   private void members(PeerMembersRequest request, StreamObserver<PeerMembersResponse> answer) {

@@ -239,7 +239,8 @@ public final class PeerTransport implements Peers {
 
   @Override
   public LeaseAuthority leaseAuthority(long leaderId) {
-    return new LeaseCalls(() -> channel(leaderId));
+    PeerLink link = links.get(leaderId);
+    return link == null ? new LeaseCalls(Optional::empty) : link.leases();
   }
 
   @Override

@@ -203,6 +203,14 @@ public final class Settings {
     return Boolean.parseBoolean(values.get(DriverProperty.EMERGENCY));
   }
 
+  public boolean batchesRenewals() {
+    return Boolean.parseBoolean(values.get(DriverProperty.BATCH_RENEWALS));
+  }
+
+  public boolean isSticky() {
+    return loadBalanceHosts() && Boolean.parseBoolean(values.get(DriverProperty.STICKY_HOST));
+  }
+
   public boolean loadBalanceHosts() {
     return Boolean.parseBoolean(values.get(DriverProperty.LOAD_BALANCE_HOSTS));
   }

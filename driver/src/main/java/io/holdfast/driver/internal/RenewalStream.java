@@ -1,0 +1,164 @@
+package io.holdfast.driver.internal;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.holdfast.api.etcdserverpb.LeaseGrpc;
+import io.holdfast.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.holdfast.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.holdfast.driver.internal.observe.Answer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The stream on which a connection with {@code batchRenewals} renews its leases. It tries each
+ * renewal once: retries, failover and authentication are left to {@link UnaryCall}.
+ *
+ * <p>Requests are sent on the timer's thread. No lock is held, because the transport calls back
+ * under its own.
+ */
+final class RenewalStream {
+  /** For how long a member may delay a renewal. */
+  static final Duration DELAY = Duration.ofSeconds(1);
+
+  private static final Metadata.Key<String> DELAY_HEADER =
+      Metadata.Key.of("holdfast-renewal-delay", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Duration TTL_MIN = Duration.ofSeconds(10);
+
+  private final Caller caller;
+  private volatile Optional<Call> current = Optional.empty();
+
+  RenewalStream(Caller caller) {
+    this.caller = caller;
+  }
+
+  /** Whether such a lease is renewed here. */
+  boolean serves(Duration ttl) {
+    return caller.settings().batchesRenewals() && ttl.compareTo(TTL_MIN) >= 0;
+  }
+
+  /** Empty if there is no token or usable endpoint at the moment. On the timer's thread. */
+  Optional<Answer<LeaseKeepAliveResponse>> renew(long id, Duration timeout) {
+    current.filter(call -> !caller.endpoints().isPreferred(call.endpoint)).ifPresent(Call::leave);
+    if (current.filter(call -> !call.ended).isEmpty()) {
+      current = open();
+    }
+    Duration attempt =
+        Collections.min(List.of(timeout, caller.settings().attemptTimeout().plus(DELAY)));
+    return current.map(call -> call.renew(id, attempt));
+  }
+
+  private Optional<Call> open() {
+    EndpointPool.Choice choice = caller.endpoints().choose(System.nanoTime());
+    CompletableFuture<Optional<String>> token = caller.token();
+    boolean usable =
+        choice.waitNanos() <= 0
+            && !caller.endpoints().isExcluded(choice.endpoint())
+            && token.isDone()
+            && !token.isCompletedExceptionally();
+    return usable ? Optional.of(new Call(choice.endpoint()).start(token.join())) : Optional.empty();
+  }
+
+  /** Ends the stream; the next renewal opens another. On any thread. */
+  void release() {
+    current.ifPresent(Call::leave);
+  }
+
+  private final class Call extends ClientCall.Listener<LeaseKeepAliveResponse> {
+    private final Endpoint endpoint;
+    private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
+    private final Map<Long, Answer<LeaseKeepAliveResponse>> pending = new ConcurrentHashMap<>();
+    private volatile boolean ended;
+
+    Call(Endpoint endpoint) {
+      this.endpoint = endpoint;
+      this.call =
+          endpoint.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+    }
+
+    Call start(Optional<String> token) {
+      Metadata headers = new Metadata();
+      headers.put(DELAY_HEADER, Long.toString(DELAY.toMillis()));
+      token.ifPresent(text -> headers.put(Caller.TOKEN, text));
+      call.start(this, headers);
+      call.request(1);
+      return this;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Cancelling throws nothing.
+    Answer<LeaseKeepAliveResponse> renew(long id, Duration timeout) {
+      Answer<LeaseKeepAliveResponse> answer = new Answer<>();
+      pending.put(id, answer);
+      try {
+        Future<?> watchdog =
+            caller
+                .threads()
+                .timer()
+                .schedule(this::timedOut, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        answer.whenComplete((response, failure) -> watchdog.cancel(false));
+        call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+      } catch (RejectedExecutionException closed) {
+        ended = true;
+      }
+      if (ended) {
+        end(Status.CANCELLED);
+      }
+      return answer;
+    }
+
+    private void timedOut() {
+      endpoint.failed(System.nanoTime());
+      caller.endpoints().timedOut(endpoint);
+      end(Status.DEADLINE_EXCEEDED);
+      call.cancel("timed out", null);
+    }
+
+    /** A call must be cancelled on the thread that sends. */
+    void leave() {
+      end(Status.CANCELLED);
+      try {
+        caller.threads().timer().execute(() -> call.cancel("no longer needed", null));
+      } catch (RejectedExecutionException closed) {
+        // The connection is being closed, which cancels its calls.
+      }
+    }
+
+    @Override
+    public void onMessage(LeaseKeepAliveResponse response) {
+      endpoint.heard();
+      endpoint.succeeded();
+      call.request(1);
+      Answer<LeaseKeepAliveResponse> answer = pending.remove(response.getID());
+      if (answer != null) {
+        answer.complete(response, endpoint.name());
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (!ended && Failure.of(status).next() == Failure.Next.ELSEWHERE) {
+        endpoint.failed(System.nanoTime());
+      }
+      end(status);
+    }
+
+    private void end(Status status) {
+      ended = true;
+      for (Long id : pending.keySet()) {
+        Answer<LeaseKeepAliveResponse> answer = pending.remove(id);
+        if (answer != null) {
+          answer.completeExceptionally(Caller.failure(status, endpoint.name()));
+        }
+      }
+    }
+  }
+}
