@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * A key that exists while an instance is to run with the changes of a draft:
  *
  * <pre>
- * holdfast/rollouts/chosen/APPLICATION/INSTANCE/RUN = DRAFT CHECK NAME
+ * holdfast/rollouts/chosen/APPLICATION/INSTANCE/RUN = DRAFT CHECK NAME SPREAD INSTANCE_NAME
  * </pre>
  *
  * @param instance the random ID in the instance's report
@@ -16,9 +16,18 @@ import java.util.regex.Pattern;
  * @param draft the ID by which the changes are read
  * @param check each new number asks the instance to run its readiness checks, and to report it
  * @param name the rollout's name, for messages
+ * @param spreadMillis the time over which the instances are to spread their reports of success
+ * @param instanceName from its report, to name it once that is gone; may be empty
  */
 public record Assignment(
-    String application, String instance, String run, String draft, int check, String name) {
+    String application,
+    String instance,
+    String run,
+    String draft,
+    int check,
+    String name,
+    int spreadMillis,
+    String instanceName) {
   public static final String PREFIX = "holdfast/rollouts/chosen/";
 
   /** The form of the IDs of instances, runs and drafts. */
@@ -27,8 +36,11 @@ public record Assignment(
   private static final Pattern KEY =
       Pattern.compile(PREFIX + "(.+)/(" + ID + ")/(" + ID + ")", Pattern.DOTALL);
 
-  /** A later release may add fields. */
-  private static final Pattern VALUE = Pattern.compile("(" + ID + ") (\\d{1,9}) (\\S+)(?: .*)?");
+  /** An earlier release writes three fields, and a later one may add some. */
+  private static final Pattern VALUE =
+      Pattern.compile("(" + ID + ") (\\d{1,9}) (\\S+)(?: (\\d{1,6}) (\\S*))?(?: .*)?");
+
+  private static final Pattern BLANK = Pattern.compile("\\s", Pattern.UNICODE_CHARACTER_CLASS);
 
   /** What the keys of one instance start with. */
   public static String prefixOf(String application, String instance) {
@@ -47,7 +59,9 @@ public record Assignment(
                 place.group(3),
                 content.group(1),
                 Integer.parseInt(content.group(2)),
-                content.group(3)))
+                content.group(3),
+                content.group(4) == null ? 0 : Integer.parseInt(content.group(4)),
+                content.group(5) == null ? "" : content.group(5)))
         : Optional.empty();
   }
 
@@ -56,6 +70,14 @@ public record Assignment(
   }
 
   public String value() {
-    return draft + " " + check + " " + name;
+    return draft
+        + " "
+        + check
+        + " "
+        + name
+        + " "
+        + spreadMillis
+        + " "
+        + BLANK.matcher(instanceName).replaceAll("_");
   }
 }

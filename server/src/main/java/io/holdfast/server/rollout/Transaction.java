@@ -74,6 +74,7 @@ public final class Transaction {
   }
 
   public Transaction assign(Rollout rollout, List<Instance> instances) {
+    int spreadMillis = rollout.run().spreadMillis(instances.size());
     for (Instance instance : instances) {
       Assignment assignment =
           new Assignment(
@@ -82,7 +83,9 @@ public final class Transaction {
               rollout.run().id(),
               rollout.draft().id(),
               rollout.run().check(),
-              rollout.name());
+              rollout.name(),
+              spreadMillis,
+              instance.name());
       put(Key.of(assignment.key()), utf8(assignment.value()));
     }
     return this;

@@ -146,8 +146,20 @@ class RolloutsTest {
 
   @Test
   void aVanishedInstanceRollsBack() {
-    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf(bakeOnOne().instance()))));
-    assertTrue(reasonOfRollback().contains("1 of 1 chosen instances stopped"));
+    String canary = bakeOnOne().instance();
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf(canary))));
+    assertEquals(
+        "stage 1 (1): 1 of 1 chosen instances stopped or lost their lease: pod-" + canary,
+        reasonOfRollback());
+  }
+
+  @Test
+  void theStartChoosesTheFirstStageAndSpreadsItsReports() {
+    Rollout started =
+        rollouts.start(name, new Plan("3,100%", Duration.ofHours(1), Duration.ofHours(1)));
+    assertEquals(3, started.run().orElseThrow().chosen());
+    assertEquals(
+        List.of(9, 9, 9), reports.assignments().stream().map(Assignment::spreadMillis).toList());
   }
 
   @Test

@@ -125,7 +125,7 @@ public final class Participant implements AutoCloseable {
     byRun.forEach(
         (run, assignment) -> {
           if (trials.containsKey(run)) {
-            trials.get(run).ask(assignment.check());
+            trials.get(run).ask(assignment);
           } else {
             Trial trial = new Trial(context, assignment, List.copyOf(ended));
             trials.put(run, trial);

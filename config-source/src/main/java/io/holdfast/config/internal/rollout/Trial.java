@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 final class Trial {
   private static final System.Logger LOG = System.getLogger(Trial.class.getName());
-  private static final long ROUND_MILLIS = 1000;
+  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 2000;
   private static final long QUIET_POLL_MILLIS = 5;
@@ -47,13 +47,28 @@ final class Trial {
       ReadinessProbe probe,
       Runnable onResult) {}
 
+  /**
+   * A request for a check.
+   *
+   * @param reportNanos from when a success is reported: at random in the second half of the spread,
+   *     which leaves the first half to the instances that still read the change
+   */
+  private record Check(int number, long reportNanos) {
+    static Check of(Assignment assignment) {
+      long half = TimeUnit.MILLISECONDS.toNanos(assignment.spreadMillis()) / 2;
+      return new Check(
+          assignment.check(),
+          System.nanoTime() + half + ThreadLocalRandom.current().nextLong(half + 1));
+    }
+  }
+
   private final Context context;
   private final Candidate candidate;
   private final Assignment assignment;
   private final Thread thread;
   private final Semaphore asked = new Semaphore(0);
   private final CountDownLatch finished = new CountDownLatch(1);
-  private volatile int check;
+  private volatile Check check;
   private volatile Optional<RunResult> result = Optional.empty();
 
   /** Guarded by this. */
@@ -70,7 +85,7 @@ final class Trial {
     this.context = context;
     this.candidate = context.candidate();
     this.assignment = assignment;
-    this.check = assignment.check();
+    this.check = Check.of(assignment);
     this.thread = context.probe().thread(() -> run(earlier), "holdfast-config-rollout");
   }
 
@@ -78,10 +93,10 @@ final class Trial {
     thread.start();
   }
 
-  /** Has the checks run for this number, if it is a new one. */
-  void ask(int number) {
-    if (check != number) {
-      check = number;
+  /** Has the checks run for the assignment's number, if it is a new one. */
+  void ask(Assignment latest) {
+    if (check.number != latest.check()) {
+      check = Check.of(latest);
       asked.release();
     }
   }
@@ -208,23 +223,28 @@ final class Trial {
       stopIfEnded();
       asked.drainPermits();
       // Before the checks: their result answers no number that arrives while they run.
-      int number = check;
+      Check wanted = check;
       Map<ReadinessCheck, Optional<String>> problems = context.probe().run();
       verdict.applied(candidate.outcome());
       if (!candidate.isOverlaid()) {
         verdict.fail("the change is not applied: the application has too many keys");
       }
       verdict.checked(problems);
-      publish(
-          new RunResult(assignment.run(), number, verdict.ready(), verdict.failure(), unaffected));
-      if (asked.tryAcquire(ROUND_MILLIS, TimeUnit.MILLISECONDS)) {
+      long earlyNanos = verdict.failure().isPresent() ? 0 : wanted.reportNanos - System.nanoTime();
+      if (earlyNanos <= 0) {
+        publish(
+            new RunResult(
+                assignment.run(), wanted.number, verdict.ready(), verdict.failure(), unaffected));
+      }
+      long pauseNanos = earlyNanos > 0 ? Math.min(earlyNanos, ROUND_NANOS) : ROUND_NANOS;
+      if (asked.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
         LOG.log(Level.DEBUG, "the rollout {0} asks for a readiness check", assignment.name());
       }
     }
   }
 
   private void refuse(String reason) {
-    publish(new RunResult(assignment.run(), check, false, Optional.of(reason), false));
+    publish(new RunResult(assignment.run(), check.number, false, Optional.of(reason), false));
   }
 
   private void publish(RunResult next) {

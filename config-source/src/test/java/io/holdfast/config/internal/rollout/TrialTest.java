@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** One assignment, with a store and an application that do as the test says. */
 @Tag("unit")
 class TrialTest {
+  private int spreadMillis;
   private static final Overlay COMPLETED = new Overlay(List.of(), OptionalLong.of(42));
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
@@ -104,7 +105,7 @@ class TrialTest {
         new Trial(
             new Trial.Context(
                 this::read, application, probe, () -> results.add(trial.result().orElseThrow())),
-            new Assignment("shop", "1", "2", "3", 0, "bigger"),
+            assignment(0, spreadMillis),
             List.of());
     trial.start();
   }
@@ -137,8 +138,12 @@ class TrialTest {
   }
 
   private RunResult answerTo(int number) throws InterruptedException {
-    trial.ask(number);
+    trial.ask(assignment(number, 0));
     return result(result -> result.check() == number);
+  }
+
+  private static Assignment assignment(int check, int spreadMillis) {
+    return new Assignment("shop", "1", "2", "3", check, "bigger", spreadMillis, "");
   }
 
   @Test
@@ -196,6 +201,22 @@ class TrialTest {
   }
 
   @Test
+  void aSuccessWaitsForItsTurnAndAFailureDoesNot() throws Exception {
+    AtomicInteger rounds = new AtomicInteger();
+    check("pool", () -> rounds.incrementAndGet() <= 2);
+    spreadMillis = 900_000;
+    start();
+    assertEquals(Optional.of("the readiness check pool is down"), result(any -> true).failure());
+  }
+
+  @Test
+  void aSuccessIsReportedWhenItsTurnHasCome() throws Exception {
+    spreadMillis = 100;
+    start();
+    assertEquals(new RunResult("2", 0, true, Optional.empty(), false), result(any -> true));
+  }
+
+  @Test
   void aNumberIsNotAnsweredByACheckThatStartedBeforeIt() throws Exception {
     Semaphore entered = new Semaphore(0);
     Semaphore proceed = new Semaphore(1);
@@ -211,7 +232,7 @@ class TrialTest {
     start();
     entered.acquire(2);
     up.set(false);
-    trial.ask(1);
+    trial.ask(assignment(1, 0));
     proceed.release(Integer.MAX_VALUE);
     assertFalse(answerTo(1).ready());
     assertEquals(new RunResult("2", 0, true, Optional.empty(), false), results.get(0));

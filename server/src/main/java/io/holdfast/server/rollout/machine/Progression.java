@@ -7,26 +7,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Decides the next step of a run. */
 public final class Progression {
   /** How often a long bake is recorded. A new leader repeats what was not. */
   public static final long BAKE_RECORDED_EVERY_MILLIS = 30_000;
 
+  private static final int NAMES_MAX = 3;
+
   private final Run run;
   private final List<Instance> eligible;
-  private final Set<String> chosenIds;
+  private final Map<String, String> assigned;
   private final List<Instance> chosen;
   private final long elapsedMillis;
 
-  private Progression(Run run, List<Instance> eligible, Set<String> ids, long elapsedMillis) {
+  private Progression(
+      Run run, List<Instance> eligible, Map<String, String> assigned, long elapsedMillis) {
     this.run = run;
     this.eligible = eligible;
-    this.chosenIds = ids;
-    this.chosen = eligible.stream().filter(one -> ids.contains(one.id())).toList();
+    this.assigned = assigned;
+    this.chosen = eligible.stream().filter(one -> assigned.containsKey(one.id())).toList();
     this.elapsedMillis = elapsedMillis;
   }
 
@@ -34,13 +35,13 @@ public final class Progression {
    * Returns the next step.
    *
    * @param eligible the instances that can take part and read a changed layer, each once
-   * @param chosenIds the instances that have an assignment
+   * @param assigned the names of the instances that have an assignment, by their IDs
    * @param elapsedMillis for how long this leader has seen the run unchanged, on its monotonic
    *     clock
    */
   public static Step next(
-      Run run, List<Instance> eligible, Set<String> chosenIds, long elapsedMillis) {
-    return new Progression(run, eligible, chosenIds, elapsedMillis).next();
+      Run run, List<Instance> eligible, Map<String, String> assigned, long elapsedMillis) {
+    return new Progression(run, eligible, assigned, elapsedMillis).next();
   }
 
   private Step next() {
@@ -63,14 +64,28 @@ public final class Progression {
         return Optional.of("instance " + instance.name() + ": " + failure);
       }
     }
-    if (chosenIds.size() < run.chosen()) {
+    if (assigned.size() < run.chosen()) {
       return Optional.of("the assignments of its instances were deleted");
     }
-    int gone = chosenIds.size() - chosen.size();
-    return gone == 0
-        ? Optional.empty()
-        : Optional.of(
-            gone + " of " + run.chosen() + " chosen instances stopped or lost their lease");
+    return assigned.size() == chosen.size() ? Optional.empty() : Optional.of(describeGone());
+  }
+
+  private String describeGone() {
+    Map<String, String> gone = new HashMap<>(assigned);
+    chosen.forEach(one -> gone.remove(one.id()));
+    String text =
+        gone.size() + " of " + run.chosen() + " chosen instances stopped or lost their lease";
+    List<String> names = gone.values().stream().filter(name -> !name.isEmpty()).sorted().toList();
+    return names.isEmpty() ? text : text + ": " + listed(names);
+  }
+
+  private static String listed(List<String> names) {
+    return names.size() <= NAMES_MAX
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, NAMES_MAX))
+            + " and "
+            + (names.size() - NAMES_MAX)
+            + " more";
   }
 
   private Step choose() {
@@ -90,7 +105,7 @@ public final class Progression {
     Map<String, Long> ranks = new HashMap<>();
     matching.forEach(one -> ranks.put(one.id(), rank(one)));
     return matching.stream()
-        .filter(one -> !chosenIds.contains(one.id()))
+        .filter(one -> !assigned.containsKey(one.id()))
         .sorted(Comparator.comparing(one -> ranks.get(one.id())))
         .limit(countMax)
         .toList();
@@ -131,14 +146,9 @@ public final class Progression {
     if (!isOverdue()) {
       return Optional.of(new Step.Wait());
     }
-    String names = silent.stream().limit(3).map(Instance::name).collect(Collectors.joining(", "));
+    String names = listed(silent.stream().map(Instance::name).toList());
     return Optional.of(
-        rollBack(
-            "no report within "
-                + run.reportTimeoutMillis() / 1000
-                + " s from "
-                + names
-                + (silent.size() > 3 ? " and " + (silent.size() - 3) + " more" : "")));
+        rollBack("no report within " + run.reportTimeoutMillis() / 1000 + " s from " + names));
   }
 
   private Step bake() {

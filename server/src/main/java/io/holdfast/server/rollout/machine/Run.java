@@ -21,6 +21,7 @@ public record Run(
     int check,
     long bakedMillis,
     int chosen) {
+  private static final long SPREAD_MILLIS_EACH = 3;
 
   /** What a stage waits for, in this order. */
   public enum Phase {
@@ -41,6 +42,14 @@ public record Run(
 
   public Stage current() {
     return stages.get(stage);
+  }
+
+  /**
+   * The time over which so many instances are to spread their reports of success. Written all at
+   * once, these would delay the instances that still read the change, and time out.
+   */
+  public int spreadMillis(int instances) {
+    return (int) Math.min(SPREAD_MILLIS_EACH * instances, reportTimeoutMillis / 4);
   }
 
   /** A confirmation from before a pause is too old afterwards, so it is asked for again. */

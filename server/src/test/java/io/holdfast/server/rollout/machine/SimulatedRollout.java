@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 
 /**
  * One rollout among instances that come, go, lag, freeze and fail, with leaders that change and
@@ -167,7 +167,8 @@ final class SimulatedRollout {
     }
     List<Instance> reports = pods.stream().filter(Pod::hasReport).map(Pod::report).toList();
     Step step =
-        Progression.next(run, reports, Set.copyOf(assignments.keySet()), now - leaderSeesSince);
+        Progression.next(
+            run, reports, Maps.toMap(assignments.keySet(), id -> id), now - leaderSeesSince);
     if (!(step instanceof Step.Wait)) {
       long delay = random.nextInt(10) == 0 ? random.nextInt(8_000) : 0;
       proposals.add(new Proposal(step, version, now + delay, reports));

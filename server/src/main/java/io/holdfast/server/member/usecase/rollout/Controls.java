@@ -10,11 +10,14 @@ import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
+import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.RolloutService.Name;
 import io.holdfast.server.service.RolloutService.Requester;
 import java.util.List;
+import java.util.Map;
 
 /** Starts, pauses, promotes and aborts rollouts. */
 record Controls(Steps steps, ApprovalGate gate) {
@@ -49,7 +52,11 @@ record Controls(Steps steps, ApprovalGate gate) {
       started = started.ended(Rollout.State.COMPLETED, "", now);
       transaction.changeAll(changes).markCompleted(draft.draft());
     } else {
-      checkCanBeStaged(reader, started);
+      List<Instance> eligible = eligibleInstances(reader, started);
+      if (Progression.next(run, eligible, Map.of(), 0) instanceof Step.Proceed first) {
+        started = started.at(first.run(), now);
+        transaction.assign(started, first.assigned());
+      }
       transaction.activate(started);
     }
     return steps
@@ -72,7 +79,8 @@ record Controls(Steps steps, ApprovalGate gate) {
     return millis == 0 ? DEFAULT_REPORT_TIMEOUT_MILLIS : millis;
   }
 
-  private static void checkCanBeStaged(RolloutReader reader, Rollout rollout) {
+  /** Fails unless every stage has an instance. */
+  private static List<Instance> eligibleInstances(RolloutReader reader, Rollout rollout) {
     reader
         .activeOf(rollout.target())
         .ifPresent(
@@ -105,6 +113,7 @@ record Controls(Steps steps, ApprovalGate gate) {
             "no instance to try it on: none has the labels " + Texts.shortened(stage.selector()));
       }
     }
+    return eligible;
   }
 
   private static Stored active(RolloutReader reader, Permissions permissions, Name name) {

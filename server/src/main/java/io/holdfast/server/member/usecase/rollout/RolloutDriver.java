@@ -18,6 +18,7 @@ import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Progression;
+import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.service.RolloutService.Figures;
@@ -43,6 +44,9 @@ final class RolloutDriver {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CONFLICT_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long REREAD_NANOS_EACH = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long REREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
   /** A promotion that is refused for one of these would be refused again. */
   private static final Set<EtcdError> FINAL_REFUSALS =
       EnumSet.of(
@@ -60,6 +64,7 @@ final class RolloutDriver {
     long sinceNanos;
     long notBeforeNanos;
     long conflictCheckNanos;
+    long rereadNanos;
     long seenChanges = -1;
     long seenTargets = -1;
     boolean busy;
@@ -68,13 +73,14 @@ final class RolloutDriver {
     Optional<Inputs> inputs = Optional.empty();
   }
 
-  private record Inputs(List<Instance> eligible, Set<String> chosen) {
+  private record Inputs(List<Instance> eligible, Map<String, String> chosen) {
     static Inputs of(RolloutReader reader, Rollout rollout) {
       return new Inputs(
           reader.instances(rollout).stream().filter(Instance::isEligible).toList(),
           reader.assignments(rollout).stream()
-              .map(Assignment::instance)
-              .collect(Collectors.toSet()));
+              .collect(
+                  Collectors.toMap(
+                      Assignment::instance, Assignment::instanceName, (one, other) -> one)));
     }
 
     Step next(Rollout rollout, long elapsedMillis) {
@@ -153,11 +159,19 @@ final class RolloutDriver {
       if (one.stored == null || one.stored.modRevision() != stored.modRevision()) {
         one.stored = stored;
         one.sinceNanos = now;
-        one.notBeforeNanos = now;
+        Run run = stored.rollout().run();
+        one.notBeforeNanos =
+            now + (run.phase() == Run.Phase.DELIVERING ? pauseNanos(run.chosen()) : 0);
+        one.rereadNanos = now;
         one.inputs = Optional.empty();
       }
       stepIfDue(one, now);
     }
+  }
+
+  /** Each look reads every report, so with many instances it is not taken at every tick. */
+  private static long pauseNanos(int instances) {
+    return Math.min(REREAD_NANOS_MAX, instances * REREAD_NANOS_EACH);
   }
 
   private static Figures count(List<Rollout> all) {
@@ -188,7 +202,8 @@ final class RolloutDriver {
         one.inputs
             .filter(inputs -> inputs.next(stored.rollout(), elapsedMillis) instanceof Step.Wait)
             .isPresent();
-    if (waits && changes == one.seenChanges && !conflicts) {
+    boolean changed = changes != one.seenChanges && nowNanos - one.rereadNanos >= 0;
+    if (waits && !changed && !conflicts) {
       return;
     }
     one.busy = true;
@@ -203,6 +218,8 @@ final class RolloutDriver {
                   return;
                 }
                 one.seenChanges = changes;
+                int reports = one.inputs.map(inputs -> inputs.eligible.size()).orElse(0);
+                one.rereadNanos = member.nanoTime() + pauseNanos(reports);
                 if (conflicts) {
                   one.seenTargets = targets;
                   one.conflictCheckNanos = member.nanoTime() + CONFLICT_CHECK_NANOS;
