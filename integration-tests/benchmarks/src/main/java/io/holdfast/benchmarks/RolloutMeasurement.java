@@ -16,14 +16,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * What reporting instances cost an idle store, and how long a stage takes to reach them. Each is a
- * ConfigSource with a connection and a lease of its own. Needs a class path without CDI.
+ * What reporting instances cost an idle store, and how long a stage takes to reach them. Each has a
+ * connection and a lease of its own, and is a ConfigSource or a {@link ProtocolInstance}. Needs a
+ * class path without CDI.
  */
 public final class RolloutMeasurement {
   private static final double IDLE_CORES_MAX = 0.1;
@@ -36,7 +40,9 @@ public final class RolloutMeasurement {
 
   private final Connection connection;
   private final Rollouts rollouts;
-  private final List<ConfigSource> sources = new ArrayList<>();
+
+  /** For each instance, its present value. */
+  private final List<Supplier<String>> sources = new ArrayList<>();
 
   /** The library keeps a connection for each class loader, for as long as that is in use. */
   private final List<ClassLoader> loaders = new ArrayList<>();
@@ -51,8 +57,8 @@ public final class RolloutMeasurement {
   /**
    * Prints a row for each measurement, and exits with 1 if a target is missed.
    *
-   * @param arguments the store's URL, the number of instances, the seconds of warm-up before the
-   *     idle store is measured, and the process ID of each member
+   * @param arguments the store's URL, the number of instances, how many of them are ConfigSources,
+   *     the seconds of warm-up before the idle store is measured, and the process ID of each member
    */
   public static void main(String[] arguments) throws InterruptedException {
     System.setProperty("holdfast.config.url", arguments[0]);
@@ -60,29 +66,38 @@ public final class RolloutMeasurement {
     System.setProperty("holdfast.config.report", "true");
     List<ProcessHandle> members =
         Stream.of(arguments)
-            .skip(3)
+            .skip(4)
             .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
             .toList();
     boolean met;
     try (Connection connection = Drivers.connect(arguments[0] + "?requestTimeout=1m")) {
       RolloutMeasurement measurement = new RolloutMeasurement(connection);
-      measurement.startInstances(Integer.parseInt(arguments[1]));
-      TimeUnit.SECONDS.sleep(Long.parseLong(arguments[2]));
-      met = measurement.idle(members);
+      long warmUpSeconds = Long.parseLong(arguments[3]);
+      measurement.idleCores(members, warmUpSeconds);
+      measurement.startInstances(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
+      met = measurement.idleCores(members, warmUpSeconds) < IDLE_CORES_MAX;
       met &= measurement.stage(10);
       met &= measurement.stage(100);
     }
     System.exit(met ? 0 : 1);
   }
 
-  private void startInstances(int count) throws InterruptedException {
+  private void startInstances(int count, int real) throws InterruptedException {
     connection.put(KEY, "stored");
-    for (int instance = 0; instance < count; instance++) {
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    List<String> endpoints = connection.endpoints();
+    while (sources.size() < count - real) {
+      sources.add(
+          new ProtocolInstance(endpoints.get(sources.size() % endpoints.size()), timer)::value);
+    }
+    while (sources.size() < count) {
       ClassLoader loader = new URLClassLoader(new URL[0], getClass().getClassLoader());
       loaders.add(loader);
-      new HoldfastConfigSourceProvider().getConfigSources(loader).forEach(sources::add);
+      for (ConfigSource source : new HoldfastConfigSourceProvider().getConfigSources(loader)) {
+        sources.add(() -> source.getValue("size"));
+      }
     }
-    awaitReports(loaders.size(), report -> report.contains("\"id\":"));
+    awaitReports(count, report -> report.contains("\"id\":"));
   }
 
   private void awaitReports(int count, Predicate<String> wanted) throws InterruptedException {
@@ -103,7 +118,9 @@ public final class RolloutMeasurement {
     TimeUnit.MILLISECONDS.sleep(millis);
   }
 
-  private boolean idle(List<ProcessHandle> members) throws InterruptedException {
+  private double idleCores(List<ProcessHandle> members, long warmUpSeconds)
+      throws InterruptedException {
+    TimeUnit.SECONDS.sleep(warmUpSeconds);
     long[] before = members.stream().mapToLong(RolloutMeasurement::cpuNanos).toArray();
     long begin = System.nanoTime();
     TimeUnit.SECONDS.sleep(IDLE_SECONDS);
@@ -118,7 +135,7 @@ public final class RolloutMeasurement {
     System.out.printf(
         "idle store with %d reporting instances: %.3f cores (by member: %s)%n",
         sources.size(), total, String.join(", ", each));
-    return total < IDLE_CORES_MAX;
+    return total;
   }
 
   private static long cpuNanos(ProcessHandle process) {
@@ -128,19 +145,23 @@ public final class RolloutMeasurement {
   /** As many rounds for warm-up as are measured. */
   private boolean stage(int percent) throws InterruptedException {
     int chosen = (sources.size() * percent + 99) / 100;
+    List<Long> first = round(percent, chosen);
     List<Long> nanos = new ArrayList<>();
-    for (int round = -ROUNDS; round < ROUNDS; round++) {
+    for (int round = 1 - ROUNDS; round < ROUNDS; round++) {
       List<Long> ofRound = round(percent, chosen);
       if (round >= 0) {
         nanos.addAll(ofRound);
       }
     }
-    Collections.sort(nanos);
-    double p99 = nanos.get(nanos.size() * 99 / 100) / 1e6;
     System.out.printf(
-        "a stage of %d instances, from the request to start: p50 %.0f ms, p99 %.0f ms%n",
-        chosen, nanos.get(nanos.size() / 2) / 1e6, p99);
-    return p99 < P99_MILLIS_MAX;
+        "a stage of %d instances, from the request to start: p50 %.0f ms, p99 %.0f ms"
+            + " (first round: p50 %.0f ms, p99 %.0f ms)%n",
+        chosen, millis(nanos, 50), millis(nanos, 99), millis(first, 50), millis(first, 99));
+    return millis(nanos, 99) < P99_MILLIS_MAX;
+  }
+
+  private static double millis(List<Long> nanos, int percentile) {
+    return nanos.stream().sorted().toList().get(nanos.size() * percentile / 100) / 1e6;
   }
 
   /** An overloaded machine loses leases, and that rolls back. */
@@ -157,7 +178,7 @@ public final class RolloutMeasurement {
   private List<Long> round(int percent, int chosen) throws InterruptedException {
     String name = "round-" + drafts++;
     rollouts.create(Draft.of(name, "config/shop/", "", KeyChange.put(KEY, name)));
-    List<ConfigSource> waiting = new ArrayList<>(sources);
+    List<Supplier<String>> waiting = new ArrayList<>(sources);
     List<Long> nanos = new ArrayList<>();
     long begin = System.nanoTime();
     rollouts.start(name, new Plan(percent + "%", Duration.ofHours(1), PATIENCE));
@@ -167,7 +188,7 @@ public final class RolloutMeasurement {
         requireActive(name);
       }
       int before = waiting.size();
-      waiting.removeIf(source -> name.equals(source.getValue("size")));
+      waiting.removeIf(source -> name.equals(source.get()));
       nanos.addAll(Collections.nCopies(before - waiting.size(), System.nanoTime() - begin));
     }
     awaitReports(chosen, report -> report.contains("\"rollouts\":"));
