@@ -153,7 +153,7 @@ final class RenewalStream {
 
     private void end(Status status) {
       ended = true;
-      for (Long id : pending.keySet()) {
+      for (Long id : List.copyOf(pending.keySet())) {
         Answer<LeaseKeepAliveResponse> answer = pending.remove(id);
         if (answer != null) {
           answer.completeExceptionally(Caller.failure(status, endpoint.name()));

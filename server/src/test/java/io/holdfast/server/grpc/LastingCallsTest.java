@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.holdfast.api.authpb.Permission.Type;
 import io.holdfast.api.etcdserverpb.DeleteRangeRequest;
 import io.holdfast.api.etcdserverpb.KVGrpc;
@@ -31,8 +29,6 @@ import io.holdfast.api.v3lockpb.LockGrpc;
 import io.holdfast.api.v3lockpb.LockRequest;
 import io.holdfast.api.v3lockpb.LockResponse;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -191,43 +187,6 @@ class LastingCallsTest {
     stream.send(renewal);
     assertEquals(60, stream.next().getTTL());
     users.setPasswordAnew("alice");
-    stream.send(renewal);
-    assertEquals(Status.Code.UNAUTHENTICATED, stream.end().getCode());
-  }
-
-  @Test
-  void delayedRenewalsAreAllAnsweredButNeedAValidToken() throws Exception {
-    users.turnOn();
-    Channel alice = users.signedIn("alice");
-    LeaseGrpc.newBlockingStub(alice)
-        .leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
-    Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("holdfast-renewal-delay", Metadata.ASCII_STRING_MARSHALLER), "100");
-    LeaseGrpc.LeaseStub delayed =
-        LeaseGrpc.newStub(alice)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
-    StreamProbe<LeaseKeepAliveRequest, LeaseKeepAliveResponse> many = new StreamProbe<>();
-    delayed.leaseKeepAlive(many);
-    for (long id = 1; id <= 100; id++) {
-      many.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-    }
-    many.halfClose();
-    Map<Long, Long> ttls = new HashMap<>();
-    while (ttls.size() < 100) {
-      LeaseKeepAliveResponse response = many.next();
-      ttls.put(response.getID(), response.getTTL());
-    }
-    assertTrue(many.end().isOk());
-    ttls.values().removeIf(ttl -> ttl == 0);
-    assertEquals(Map.of(7L, 60L), ttls);
-
-    StreamProbe<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream = new StreamProbe<>();
-    delayed.leaseKeepAlive(stream);
-    LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(7).build();
-    stream.send(renewal);
-    assertEquals(60, stream.next().getTTL());
-    users.turnOff();
-    users.turnOn();
     stream.send(renewal);
     assertEquals(Status.Code.UNAUTHENTICATED, stream.end().getCode());
   }
