@@ -157,7 +157,7 @@ class RolloutsTest {
   void theStartChoosesTheFirstStageAndSpreadsItsReports() {
     Rollout started =
         rollouts.start(name, new Plan("3,100%", Duration.ofHours(1), Duration.ofHours(1)));
-    assertEquals(3, started.run().orElseThrow().chosen());
+    assertEquals(Rollout.Phase.CHOOSING, started.run().orElseThrow().phase());
     assertEquals(
         List.of(9, 9, 9), reports.assignments().stream().map(Assignment::spreadMillis).toList());
   }

@@ -51,17 +51,29 @@ record Controls(Steps steps, ApprovalGate gate) {
     if (stages.isEmpty()) {
       started = started.ended(Rollout.State.COMPLETED, "", now);
       transaction.changeAll(changes).markCompleted(draft.draft());
+      transaction.store(started, stored.modRevision());
     } else {
-      List<Instance> eligible = eligibleInstances(reader, started);
-      if (Progression.next(run, eligible, Map.of(), 0) instanceof Step.Proceed first) {
-        started = started.at(first.run(), now);
-        transaction.assign(started, first.assigned());
-      }
-      transaction.activate(started);
+      Rollout delivering = withFirstInstances(reader, started, transaction);
+      transaction.activate(delivering).store(delivering, stored.modRevision());
     }
     return steps
-        .write(elevated, transaction.store(started, stored.modRevision()), started)
+        .write(elevated, transaction, started)
         .ifValid(steps.writes(), who, writing.build());
+  }
+
+  /**
+   * Takes the leader's first step, which saves reading all reports again. The response to the start
+   * shows the rollout before it.
+   */
+  private static Rollout withFirstInstances(
+      RolloutReader reader, Rollout started, Transaction transaction) {
+    List<Instance> eligible = eligibleInstances(reader, started);
+    if (Progression.next(started.run(), eligible, Map.of(), 0) instanceof Step.Proceed first) {
+      Rollout delivering = started.at(first.run(), started.updatedMillis());
+      transaction.assign(delivering, first.assigned());
+      return delivering;
+    }
+    return started;
   }
 
   private Permissions withoutApproval(Requester who, Rollout rollout) {
