@@ -244,8 +244,8 @@ public enum DriverProperty {
       "stickyHost",
       Kind.BOOLEAN,
       "false",
-      "Whether `loadBalanceHosts` picks one member at random, and keeps it until it fails or a"
-          + " request times out. With thousands of clients, each then needs only one connection.");
+      "Whether `loadBalanceHosts` picks one member at random, and keeps it for new requests until it"
+          + " fails or one times out. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection.");
 
   /** What a property's value looks like. */
   public enum Kind {

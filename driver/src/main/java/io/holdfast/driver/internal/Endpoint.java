@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
  * One member as a client sees it: its channel, and how long to leave it alone after failures.
@@ -20,6 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class Endpoint {
   private static final int DOUBLINGS_MAX = 16;
+  private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final HostAndPort address;
   private final ChannelFactory factory;
@@ -37,6 +39,8 @@ final class Endpoint {
   private volatile MemberRole role = MemberRole.UNKNOWN;
   private volatile boolean answered;
   private volatile long heardNanos = System.nanoTime();
+  private volatile boolean avoided;
+  private volatile long avoidedUntilNanos;
   private final Runnable onOutage;
 
   /**
@@ -157,6 +161,19 @@ final class Endpoint {
       retired.removeIf(ManagedChannel::isTerminated);
       retired.add(silent);
     }
+  }
+
+  /**
+   * A request has used up its time here, so it could not fail over. For a while, other endpoints
+   * are preferred: taking turns, each retry might come back to this one.
+   */
+  void timedOut(long nowNanos) {
+    avoidedUntilNanos = nowNanos + AVOIDED_NANOS;
+    avoided = true;
+  }
+
+  boolean hasTimedOut(long nowNanos) {
+    return avoided && avoidedUntilNanos - nowNanos > 0;
   }
 
   /** An answer came: the member works. */

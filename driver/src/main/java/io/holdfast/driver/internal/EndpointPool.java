@@ -64,12 +64,13 @@ final class EndpointPool {
    */
   private record Candidate(Endpoint endpoint, SrvRecord given, boolean isMember) {
     /** Lower ones are better. */
-    int rank(TargetServerType target) {
+    int rank(TargetServerType target, long nowNanos) {
       int untried = given != null || endpoint.hasAnswered() ? 0 : 1;
       int stranger = isMember ? 0 : 1;
       int priority = given == null ? 0 : given.priority();
-      return ((untried * ROLES + target.rank(endpoint.role())) * 2 + stranger) * PRIORITIES
-          + priority;
+      int late = endpoint.hasTimedOut(nowNanos) ? 1 : 0;
+      int kind = untried * ROLES + target.rank(endpoint.role());
+      return ((kind * 2 + late) * 2 + stranger) * PRIORITIES + priority;
     }
 
     int weight() {
@@ -163,7 +164,7 @@ final class EndpointPool {
     boolean alike = true;
     for (Candidate candidate : present) {
       if (candidate.endpoint().waitNanos(nowNanos) <= 0) {
-        int rank = candidate.rank(target);
+        int rank = candidate.rank(target, nowNanos);
         if (rank < best) {
           best = rank;
           weight = 0;
@@ -181,13 +182,14 @@ final class EndpointPool {
       return soonest(present, nowNanos);
     }
     Endpoint before = kept.get();
-    if (before != null && before.waitNanos(nowNanos) <= 0 && rankOf(before) == best) {
+    if (before != null && before.waitNanos(nowNanos) <= 0 && rankOf(before, nowNanos) == best) {
       return new Choice(before, 0);
     }
     int passed = !inTurn ? 0 : alike ? turn(equals) : ThreadLocalRandom.current().nextInt(weight);
     Endpoint chosen = null;
     for (Candidate candidate : present) {
-      if (candidate.endpoint().waitNanos(nowNanos) <= 0 && candidate.rank(target) == best) {
+      if (candidate.endpoint().waitNanos(nowNanos) <= 0
+          && candidate.rank(target, nowNanos) == best) {
         chosen = candidate.endpoint();
         passed -= alike ? 1 : candidate.weight();
         if (passed < 0) {
@@ -208,10 +210,10 @@ final class EndpointPool {
         : Math.floorMod(turn.getAndIncrement(), places);
   }
 
-  private int rankOf(Endpoint endpoint) {
+  private int rankOf(Endpoint endpoint, long nowNanos) {
     for (Candidate candidate : candidates) {
       if (candidate.endpoint().equals(endpoint)) {
-        return candidate.rank(target);
+        return candidate.rank(target, nowNanos);
       }
     }
     return Integer.MAX_VALUE;
@@ -223,20 +225,14 @@ final class EndpointPool {
     if (survey != null) {
       survey.used(nowNanos);
     }
-    int rank = rankOf(endpoint);
+    int rank = rankOf(endpoint, nowNanos);
     return rank != Integer.MAX_VALUE
         && !isExcluded(endpoint)
         && candidates.stream()
             .noneMatch(
-                other -> other.endpoint().waitNanos(nowNanos) <= 0 && other.rank(target) < rank);
-  }
-
-  /** A request got no response there. Without this, a frozen member would be kept forever. */
-  void timedOut(Endpoint endpoint) {
-    List<Endpoint> others = all().stream().filter(other -> !other.equals(endpoint)).toList();
-    if (sticky && !others.isEmpty()) {
-      kept.compareAndSet(endpoint, others.get(turn(others.size())));
-    }
+                other ->
+                    other.endpoint().waitNanos(nowNanos) <= 0
+                        && other.rank(target, nowNanos) < rank);
   }
 
   private Choice soonest(List<Candidate> present, long nowNanos) {

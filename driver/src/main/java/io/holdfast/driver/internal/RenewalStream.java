@@ -116,8 +116,7 @@ final class RenewalStream {
     }
 
     private void timedOut() {
-      endpoint.failed(System.nanoTime());
-      caller.endpoints().timedOut(endpoint);
+      endpoint.timedOut(System.nanoTime());
       end(Status.DEADLINE_EXCEEDED);
       call.cancel("timed out", null);
     }

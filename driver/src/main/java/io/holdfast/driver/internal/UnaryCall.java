@@ -244,7 +244,7 @@ final class UnaryCall<Q, A> {
     }
     boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     if (late) {
-      caller.endpoints().timedOut(attempt.endpoint);
+      attempt.endpoint.timedOut(System.nanoTime());
     }
     if (unexecuted && late) {
       giveUp();

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.holdfast.api.etcdserverpb.PutResponse;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The properties {@code batchRenewals} and {@code stickyHost}, with two scripted members. */
 @Tag("unit")
@@ -148,16 +151,18 @@ class BatchedRenewalsTest {
     assertTrue(first.puts.get() > 0 && second.puts.get() > 0);
   }
 
-  @Test
-  void aMemberIsLeftWhenAWriteTimesOut() {
-    try (Connection connection = connect("stickyHost=true&requestTimeout=3s")) {
-      connection.put("a", "");
-      FakeStore kept = first.puts.get() == 1 ? first : second;
-      kept.onPut = (request, answer) -> {};
+  @ParameterizedTest
+  @ValueSource(strings = {"stickyHost=true", "loadBalanceHosts=true", "loadBalanceHosts=false"})
+  void aMemberIsAvoidedAfterATimeout(String balancing) {
+    try (Connection connection = connect(balancing + "&requestTimeout=2s")) {
+      List.of("a", "b").forEach(connection::get);
+      first.onPut = (request, answer) -> {};
+      second.onPut = first.onPut;
       assertThrows(HoldfastException.class, () -> connection.put("a", ""));
-      connection.put("a", "");
-      connection.put("a", "");
-      assertEquals(2, kept.puts.get());
+      FakeStore other = first.puts.get() == 1 ? second : first;
+      other.onPut = (request, answer) -> FakeStore.reply(answer, PutResponse.getDefaultInstance());
+      List.of("a", "b", "c").forEach(key -> connection.put(key, ""));
+      assertEquals(3, other.puts.get());
     }
   }
 }
