@@ -30,6 +30,14 @@ public record Reports(Connection store, String application) {
             .formatted(assignment.run(), assignment.check(), failure.isEmpty(), failure));
   }
 
+  /** Answers that the change leaves all its properties as they are. */
+  public void answerUnaffected(Assignment assignment) {
+    write(
+        assignment.instance(),
+        "{'run':'%s','check':%d,'ready':true,'unaffected':true}"
+            .formatted(assignment.run(), assignment.check()));
+  }
+
   public String keyOf(String id) {
     return RolloutKeys.INSTANCES + application + "/" + id;
   }

@@ -163,6 +163,15 @@ class RolloutsTest {
   }
 
   @Test
+  void unaffectedInstancesOfOneStageAreNoReasonToPublishAtOnce() {
+    rollouts.start(name, Plan.staged("pod=a,100%", Duration.ZERO));
+    reports.answerUnaffected(reports.assignments().get(0));
+    assertEquals(
+        "stage 1 (pod=a): it changes no property of this stage's instances; select other labels",
+        reasonOfRollback());
+  }
+
+  @Test
   void aSilentInstanceRollsBack() {
     rollouts.start(name, new Plan("1", Duration.ZERO, Duration.ofSeconds(1)));
     assertTrue(reasonOfRollback().contains("no report within 1 s from pod-"));

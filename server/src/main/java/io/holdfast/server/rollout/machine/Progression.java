@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Decides the next step of a run. */
 public final class Progression {
@@ -118,17 +119,23 @@ public final class Progression {
     }
     List<Instance> another = unchosen(run.current().matching(eligible), 1);
     if (another.isEmpty()) {
-      return rollBack("it changes no property of any instance; publish it without stages");
+      boolean noneAtAll =
+          chosen.size() == eligible.size() && trialsOf(chosen).allMatch(Instance.Trial::unaffected);
+      return rollBack(
+          noneAtAll
+              ? "it changes no property of any instance; publish it without stages"
+              : "it changes no property of this stage's instances; select other labels");
     }
     return run.paused() ? new Step.Wait() : deliverTo(another);
   }
 
   /** The trials of this stage's instances whose properties have changed. */
   private List<Instance.Trial> affected() {
-    return run.current().matching(chosen).stream()
-        .flatMap(one -> one.trialOf(run).stream())
-        .filter(trial -> !trial.unaffected())
-        .toList();
+    return trialsOf(run.current().matching(chosen)).filter(trial -> !trial.unaffected()).toList();
+  }
+
+  private Stream<Instance.Trial> trialsOf(List<Instance> instances) {
+    return instances.stream().flatMap(one -> one.trialOf(run).stream());
   }
 
   /** Salted, so that the same instance does not try every change first. */
