@@ -104,6 +104,10 @@ final class LiveStore implements AutoCloseable {
       // Each instance renews a lease, and there may be thousands.
       properties.setProperty("batchRenewals", "true");
       properties.setProperty("stickyHost", "true");
+      // The watches must leave a frozen member within a rollout's report timeout. The renewals
+      // keep the connection active, so it is hardly ever pinged.
+      properties.setProperty("keepAliveTime", "10s");
+      properties.setProperty("keepAliveTimeout", "5s");
     }
     settings.driverProperties().forEach(properties::setProperty);
     this.connection = connect(settings, properties);

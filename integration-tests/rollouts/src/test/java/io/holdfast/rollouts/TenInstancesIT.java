@@ -69,6 +69,7 @@ class TenInstancesIT {
     aBadValueIsRolledBack();
     start("good");
     awaitCompleted("good");
+    aFollowerFreezes();
     theLeaderDiesInEachStage();
     theLeaderDiesBeforeTheRollback();
   }
@@ -105,6 +106,24 @@ class TenInstancesIT {
     System.out.printf(
         "rolled back %d ms after the instance's report%n",
         Duration.ofNanos(clock.rolledBack.join() - clock.reported.getNow(0L)).toMillis());
+  }
+
+  /** Its instances must move within the default report timeout. */
+  private void aFollowerFreezes() {
+    MemberProcess leader = cluster.awaitLeader(PATIENCE);
+    MemberProcess frozen =
+        cluster.members().stream().filter(member -> !member.equals(leader)).findAny().orElseThrow();
+    frozen.pause();
+    try (Connection direct =
+        Drivers.connect("etcd://" + leader.endpoint() + "?requestTimeout=2m")) {
+      Rollouts there = Administration.of(direct).rollouts();
+      there.create(Draft.of("fine", "config/shop/", "", KeyChange.put(KEY, "fine")));
+      there.start("fine", Plan.staged("100%", Duration.ZERO));
+      await("it has ended", () -> !there.get("fine").orElseThrow().state().isActive());
+    } finally {
+      frozen.resume();
+    }
+    awaitCompleted("fine");
   }
 
   private void theLeaderDiesInEachStage() throws IOException {
