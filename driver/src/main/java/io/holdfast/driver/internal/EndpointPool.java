@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All endpoints of a connection, taken in turn or kept; those that failed lately are passed over.
+ * All endpoints of a connection, taken in turn or kept; those that failed lately are skipped.
  *
  * <p>Beside those that the connection was given there may be the members' own addresses, which are
  * preferred once they have answered.
