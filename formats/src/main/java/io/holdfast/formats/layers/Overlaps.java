@@ -1,0 +1,178 @@
+package io.holdfast.formats.layers;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds the properties of one layer that depend on which key was modified last, under any profiles.
+ * Keys are named within the layer.
+ */
+public final class Overlaps {
+  private static final long ENTRY_BYTES = 400;
+
+  /**
+   * Two keys whose order decides a property.
+   *
+   * @param property its name, or that of its list
+   */
+  public record Overlap(String property, Octets winner, Octets loser) {}
+
+  /** Values compete only with those of the same rank, which these components determine. */
+  private record Contest(String name, boolean inDocument, String fileProfile, String profile) {}
+
+  /** What one key contributes to a contest. */
+  private static final class Share {
+    final Set<List<String>> entries = new HashSet<>(2);
+    boolean conditional;
+    boolean whole;
+
+    boolean sameAs(Share other) {
+      return entries.equals(other.entries)
+          && (entries.size() == 1 || !(conditional || other.conditional));
+    }
+  }
+
+  /** The shares of each are in the order of precedence. */
+  private final Map<Contest, Map<Octets, Share>> contests = new LinkedHashMap<>();
+
+  private Overlaps() {}
+
+  /** The keys in the order of precedence: by revision, and within a revision by name. */
+  public static Comparator<Octets> strongestFirst(Map<Octets, StoredValue> keys) {
+    return Comparator.<Octets>comparingLong(key -> -keys.get(key).modRevision())
+        .thenComparing(Octets::toString);
+  }
+
+  /** Any order of the keys that keeps these pairs gives the same properties. */
+  public static List<Overlap> of(Map<Octets, StoredValue> keys) {
+    Overlaps overlaps = new Overlaps();
+    keys.keySet().stream()
+        .sorted(strongestFirst(keys))
+        .forEach(key -> overlaps.read(key, keys.get(key)));
+    List<Overlap> found = new ArrayList<>();
+    overlaps.contests.forEach(
+        (contest, shares) -> {
+          if (shares.size() > 1 && !overlaps.isOverridden(contest)) {
+            collect(contest.name(), List.copyOf(shares.entrySet()), found);
+          }
+        });
+    return found;
+  }
+
+  /** The names under which a key's own value is a property; none if it is unreadable. */
+  static List<String> namesOf(Octets key, StoredValue value) {
+    return new StoredKey(key, 0, value, false)
+        .read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
+            .map(StoredClaim::name)
+            .toList();
+  }
+
+  private void read(Octets key, StoredValue value) {
+    StoredKey stored = new StoredKey(key, 0, value, true);
+    for (StoredClaim claim : stored.read(0, StoredKey.Profiles.NONE, List::of).claims()) {
+      if (!claim.rank().inDocument()) {
+        add(key, claim.name(), claim.property().value(), null, !claim.property().isListed());
+      }
+    }
+    List<Section> sections = sectionsOf(stored);
+    for (Section section : sections) {
+      StoredDocument document = stored.document().orElseThrow();
+      boolean conditional = sections.size() > 1 || section.condition().isPresent();
+      for (Entry entry : section.entries().values()) {
+        document
+            .name(entry.name())
+            .filter(name -> !Section.isCondition(entry.name()))
+            .ifPresent(name -> add(key, name, entry.value().toString(), document, conditional));
+      }
+    }
+  }
+
+  private static List<Section> sectionsOf(StoredKey key) {
+    try {
+      return key.sections();
+    } catch (InvalidFileException givesNoProperties) {
+      return List.of();
+    }
+  }
+
+  /** {@code document} is null for a key's own value. */
+  private void add(
+      Octets key, String name, String value, StoredDocument document, boolean conditional) {
+    WorkMeter.hold(ENTRY_BYTES + name.length() + value.length());
+    List<String> profiles = new ArrayList<>(1);
+    int start = 0;
+    int prefixes = 0;
+    for (; name.startsWith("%", start) && name.indexOf('.', start) > start + 1; prefixes++) {
+      int dot = name.indexOf('.', start);
+      String[] named = name.substring(start + 1, dot).split(",", -1);
+      for (String profile : named) {
+        // A shorter list of profiles is stronger.
+        profiles.add(profile + "," + named.length);
+      }
+      start = dot + 1;
+    }
+    String plain = name.substring(start);
+    // A document replaces a list as a whole, while plain keys compete for each element.
+    String contested = document == null ? plain : ListNames.root(plain);
+    String fileProfile = document == null ? "" : document.profile().orElse("");
+    for (String profile : prefixes == 0 ? List.of("") : profiles) {
+      Share share =
+          contests
+              .computeIfAbsent(
+                  new Contest(contested, document != null, fileProfile, profile),
+                  first -> new LinkedHashMap<>(2))
+              .computeIfAbsent(key, first -> new Share());
+      share.entries.add(List.of(plain, value));
+      share.conditional |= conditional || prefixes > 1;
+      share.whole |= plain.equals(contested);
+    }
+  }
+
+  /** A plain key without a profile hides the entries of all documents. */
+  private boolean isOverridden(Contest contest) {
+    return contest.inDocument()
+        && contests
+            .getOrDefault(new Contest(contest.name(), false, "", ""), Map.of())
+            .values()
+            .stream()
+            .anyMatch(share -> !share.conditional);
+  }
+
+  private static void collect(
+      String property, List<Map.Entry<Octets, Share>> shares, List<Overlap> found) {
+    // From here on all shares are the same, so their order does not matter.
+    int same = shares.size() - 1;
+    while (same > 0 && shares.get(same - 1).getValue().sameAs(shares.get(same).getValue())) {
+      same--;
+    }
+    for (int index = 0; index < same; index++) {
+      Octets key = shares.get(index).getKey();
+      Share share = shares.get(index).getValue();
+      boolean decides = share.whole && !share.conditional;
+      int end = decides || index + 1 == same ? shares.size() : index + 2;
+      for (Map.Entry<Octets, Share> weaker : shares.subList(index + 1, end)) {
+        if (!(decides && share.sameAs(weaker.getValue()))) {
+          found.add(new Overlap(property, key, weaker.getKey()));
+        }
+      }
+      if (decides) {
+        return;
+      }
+    }
+  }
+}
