@@ -20,6 +20,11 @@ public record StoredValue(Octets value, Optional<String> contentType, long modRe
     return new StoredValue(value, contentType, 0);
   }
 
+  /** The same with another revision. */
+  public StoredValue at(long revision) {
+    return new StoredValue(value, contentType, revision);
+  }
+
   public boolean isVerbatim() {
     return contentType.filter(VERBATIM::equals).isPresent();
   }

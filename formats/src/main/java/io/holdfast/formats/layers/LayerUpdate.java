@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,7 +32,8 @@ public final class LayerUpdate {
 
   private final List<SortedMap<Octets, Optional<StoredValue>>> steps = new ArrayList<>();
   private final List<Overlap> conflicts = new ArrayList<>();
-  private final SortedSet<Octets> duplicates;
+  private final List<Overlap> overlaps;
+  private final NavigableMap<Octets, Octets> duplicates;
   private final SortedSet<Octets> rewritten = new TreeSet<>();
 
   /** The layer gives what the source gives, and nothing else. */
@@ -43,38 +45,38 @@ public final class LayerUpdate {
   /** The source wins over stored keys of the same rank, and replaces lists as a whole. */
   public static LayerUpdate merging(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source) {
+    return replacing(stored, merged(stored, source));
+  }
+
+  /** The layer that {@link #merging} promises. */
+  static Map<Octets, StoredValue> merged(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source) {
     long newest = stored.values().stream().mapToLong(StoredValue::modRevision).max().orElse(0);
     Map<Octets, StoredValue> promised = new HashMap<>(stored);
     promised.keySet().removeAll(listRemainders(stored, source));
-    source.forEach(
-        (key, held) ->
-            promised.put(
-                key,
-                new StoredValue(
-                    held.value(), held.contentType(), newest + 1 + held.modRevision())));
-    SortedSet<Octets> duplicates = duplicatesIn(stored, promised);
-    return new LayerUpdate(stored, promised, duplicates, Set.of());
+    source.forEach((key, held) -> promised.put(key, held.at(newest + 1 + held.modRevision())));
+    return promised;
   }
 
   /** Like {@link #replacing}, but with every key of the source, also a hidden one. */
   public static LayerUpdate mirroring(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source) {
-    return new LayerUpdate(stored, source, new TreeSet<>(), Set.of());
+    return new LayerUpdate(stored, source, new TreeMap<>(), Set.of());
   }
 
   /** Some keys are written again, and no property changes. */
   public static LayerUpdate rewriting(Map<Octets, StoredValue> stored, Set<Octets> keys) {
-    return new LayerUpdate(stored, stored, new TreeSet<>(), keys);
+    return new LayerUpdate(stored, stored, new TreeMap<>(), keys);
   }
 
   private LayerUpdate(
       Map<Octets, StoredValue> stored,
       Map<Octets, StoredValue> source,
-      SortedSet<Octets> duplicates,
+      NavigableMap<Octets, Octets> duplicates,
       Set<Octets> forced) {
     this.duplicates = duplicates;
     Map<Octets, StoredValue> promised = new HashMap<>(source);
-    duplicates.forEach(promised::remove);
+    duplicates.keySet().forEach(promised::remove);
     Map<Octets, Integer> stepOf = new HashMap<>();
     promised.forEach(
         (key, held) -> {
@@ -82,7 +84,7 @@ public final class LayerUpdate {
             stepOf.put(key, 0);
           }
         });
-    List<Overlap> overlaps = new ArrayList<>(Overlaps.of(promised));
+    overlaps = new ArrayList<>(Overlaps.of(promised));
     // The weakest first, so that a loser's step is final when its winner's is chosen.
     overlaps.sort(
         Comparator.comparing(Overlap::winner, Overlaps.strongestFirst(promised).reversed()));
@@ -125,9 +127,9 @@ public final class LayerUpdate {
   }
 
   /** The plain keys that another spelling hides, unless both are stored like that already. */
-  private static SortedSet<Octets> duplicatesIn(
+  private static NavigableMap<Octets, Octets> duplicatesIn(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> promised) {
-    SortedSet<Octets> duplicates = new TreeSet<>();
+    NavigableMap<Octets, Octets> duplicates = new TreeMap<>();
     Map<String, Octets> winners = new HashMap<>();
     for (Octets key :
         promised.keySet().stream().sorted(Overlaps.strongestFirst(promised)).toList()) {
@@ -140,7 +142,7 @@ public final class LayerUpdate {
       if (differs(stored, key, promised.get(key))
           || differs(stored, winner, promised.get(winner))
           || Overlaps.strongestFirst(stored).compare(winner, key) > 0) {
-        duplicates.add(key);
+        duplicates.put(key, winner);
       }
     }
     return duplicates;
@@ -196,7 +198,17 @@ public final class LayerUpdate {
 
   /** The hidden spellings of a property, which are deleted or left out. */
   public SortedSet<Octets> duplicates() {
-    return duplicates;
+    return duplicates.navigableKeySet();
+  }
+
+  /** The key that hides one of the {@link #duplicates}. */
+  Octets hiding(Octets duplicate) {
+    return duplicates.get(duplicate);
+  }
+
+  /** The pairs whose order the result has. */
+  List<Overlap> overlaps() {
+    return overlaps;
   }
 
   /** The keys that are written with their present value, so that they win. */
@@ -206,6 +218,10 @@ public final class LayerUpdate {
 
   /** Names the keys of the {@link #conflicts}, for a refusal. It contains no value. */
   public String describeConflicts(String layer) {
+    return describe(conflicts, layer);
+  }
+
+  static String describe(List<Overlap> conflicts, String layer) {
     return conflicts.stream()
             .limit(NAMED_MAX)
             .map(

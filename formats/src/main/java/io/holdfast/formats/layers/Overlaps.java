@@ -30,7 +30,12 @@ public final class Overlaps {
    *
    * @param property its name, or that of its list
    */
-  public record Overlap(String property, Octets winner, Octets loser) {}
+  public record Overlap(String property, Octets winner, Octets loser) {
+    /** The same by whole keys. */
+    Overlap in(Octets layer) {
+      return new Overlap(property, layer.concat(winner), layer.concat(loser));
+    }
+  }
 
   /** Values compete only with those of the same rank, which these components determine. */
   private record Contest(String name, boolean inDocument, String fileProfile, String profile) {}

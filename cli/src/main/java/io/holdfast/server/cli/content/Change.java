@@ -28,14 +28,14 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
   }
 
   /** The same with its condition, for a draft or a large write. */
-  KeyChange conditional() {
+  public KeyChange conditional() {
     return new KeyChange(
         key,
         after.map(held -> new Value(held.value(), held.contentType())),
         OptionalLong.of(before.map(KeyContent::modRevision).orElse(0L)));
   }
 
-  List<Operation> operations() {
+  public List<Operation> operations() {
     List<Operation> operations = new ArrayList<>();
     if (after.isEmpty()) {
       operations.add(DeleteRequest.of(KeyRange.single(key)));

@@ -33,7 +33,7 @@ import java.util.function.Function;
  * @param all those that are to be made
  * @param spared those that are only shown
  */
-record Changes(List<Change> all, List<Change> spared) {
+public record Changes(List<Change> all, List<Change> spared) {
   /** A change takes two operations at most, and a store takes 128 unless it is told otherwise. */
   private static final int AT_ONCE_MAX = 64;
 
@@ -67,13 +67,13 @@ record Changes(List<Change> all, List<Change> spared) {
   }
 
   /** Locks and registrations belong to running programs: they are neither made nor removed. */
-  Changes sparingLeases() {
+  public Changes sparingLeases() {
     return new Changes(
         all.stream().filter(change -> !change.defiesALease()).toList(),
         all.stream().filter(Change::defiesALease).toList());
   }
 
-  boolean fitsOneRevision() {
+  public boolean fitsOneRevision() {
     long bytes =
         all.stream()
             .mapToLong(
@@ -84,7 +84,7 @@ record Changes(List<Change> all, List<Change> spared) {
     return all.size() <= Rollouts.KEYS_MAX && bytes <= Rollouts.BYTES_MAX;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return all.isEmpty();
   }
 
@@ -104,7 +104,7 @@ record Changes(List<Change> all, List<Change> spared) {
   }
 
   /** Each has as many as any store takes in one transaction. */
-  List<List<Change>> steps() {
+  public List<List<Change>> steps() {
     return parts(AT_ONCE_MAX, 0);
   }
 
@@ -130,7 +130,7 @@ record Changes(List<Change> all, List<Change> spared) {
    *
    * @return their revision
    */
-  long makeAtOnce(Connection store) {
+  public long makeAtOnce(Connection store) {
     return make(store, all, "Nothing was changed");
   }
 
@@ -139,7 +139,7 @@ record Changes(List<Change> all, List<Change> spared) {
    *
    * @return empty if they exceed the limits of that, or the store does not support it
    */
-  OptionalLong makeInOneRevision(Connection store) {
+  public OptionalLong makeInOneRevision(Connection store) {
     if (!fitsOneRevision()) {
       return OptionalLong.empty();
     }
@@ -210,7 +210,7 @@ record Changes(List<Change> all, List<Change> spared) {
         + "; the others were not";
   }
 
-  static String keys(int count) {
+  public static String keys(int count) {
     return count + (count == 1 ? " key" : " keys");
   }
 

@@ -21,16 +21,16 @@ import java.util.stream.Stream;
  * @param path what the keys have in common
  * @param range the keys
  */
-record Folder(String path, KeyRange range) {
+public record Folder(String path, KeyRange range) {
   private static final Bytes ROLLOUTS = Bytes.utf8(Assignment.ROLLOUTS);
 
   /** A folder, whether or not its name was written with the slash at its end; "" is everything. */
-  static Folder of(String name) {
+  public static Folder of(String name) {
     return startingWith(ProfileLayers.asFolder(name));
   }
 
   /** All keys that start with this text. */
-  static Folder startingWith(String prefix) {
+  public static Folder startingWith(String prefix) {
     return new Folder(prefix, KeyRange.prefix(prefix));
   }
 
@@ -41,7 +41,7 @@ record Folder(String path, KeyRange range) {
         : new Folder(name, KeyRange.single(name));
   }
 
-  Action action(String verb, String right) {
+  public Action action(String verb, String right) {
     return range.isSingle()
         ? new Action(verb, path, right + " " + path)
         : new Action(
@@ -50,7 +50,7 @@ record Folder(String path, KeyRange range) {
             "--prefix " + right + " " + (path.isEmpty() ? "''" : path));
   }
 
-  Bytes key(Bytes name) {
+  public Bytes key(Bytes name) {
     return Bytes.utf8(path).concat(name);
   }
 
@@ -59,7 +59,7 @@ record Folder(String path, KeyRange range) {
    *
    * @param revision at which they did; 0 for now
    */
-  SortedMap<Bytes, KeyContent> read(Connection store, long revision) {
+  public SortedMap<Bytes, KeyContent> read(Connection store, long revision) {
     RangeRequest request = RangeRequest.of(range);
     Map<Bytes, KeyValue> types = new TreeMap<>();
     SortedMap<Bytes, KeyContent> found = new TreeMap<>();

@@ -91,7 +91,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   /** What the plan changes in the store as it is now. */
-  static Changes changes(ImportPlan plan, Access access, Connection store) {
+  public static Changes changes(ImportPlan plan, Access access, Connection store) {
     if (plan.usesLayers()) {
       keepEncrypted(plan, store);
     }

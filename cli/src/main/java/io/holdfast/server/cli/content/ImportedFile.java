@@ -12,14 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads the file of an import or an edit, and turns what is wrong with it into a failure. */
-final class ImportedFile {
+public final class ImportedFile {
   private static final String STANDARD_INPUT = "-";
   private static final int MEBIBYTES_MAX = 256;
 
   private ImportedFile() {}
 
   /** The name of the file in messages. */
-  static String label(String file) {
+  public static String label(String file) {
     return file.equals(STANDARD_INPUT) ? "standard input" : file;
   }
 
@@ -28,7 +28,7 @@ final class ImportedFile {
    *
    * @throws CommandFailure if it is unreadable, invalid or empty
    */
-  static ImportPlan read(String file, Folder folder, ImportOptions options) {
+  public static ImportPlan read(String file, Folder folder, ImportOptions options) {
     ImportPlan plan;
     try {
       plan = new ImportPlan(content(file), folder.path(), options);

@@ -13,11 +13,11 @@ import java.util.Optional;
  */
 public record KeyContent(Bytes value, Optional<Bytes> contentType, long modRevision, long leaseId) {
   /** A value that nobody has stored yet, of the kind that stood there before. */
-  static KeyContent of(Bytes value) {
+  public static KeyContent of(Bytes value) {
     return new KeyContent(value, Optional.empty(), 0, 0);
   }
 
-  KeyContent withContentType(Optional<Bytes> type) {
+  public KeyContent withContentType(Optional<Bytes> type) {
     return new KeyContent(value, type, modRevision, leaseId);
   }
 

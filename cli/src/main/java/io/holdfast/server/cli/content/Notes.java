@@ -5,10 +5,10 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Remarks on standard error, so that standard output has only data. */
-final class Notes {
+public final class Notes {
   private Notes() {}
 
-  static void print(CommandSpec command, String note) {
+  public static void print(CommandSpec command, String note) {
     PrintWriter err = command.commandLine().getErr();
     err.println("holdfast: " + TerminalText.line(note));
     err.flush();

@@ -18,13 +18,13 @@ import java.util.function.Consumer;
  *
  * @param checked whether any schema applies
  */
-record SchemaPreview(List<SchemaFinding> findings, boolean checked) {
+public record SchemaPreview(List<SchemaFinding> findings, boolean checked) {
   /** What a request takes for a change beside its key and value, about. */
   private static final int OVERHEAD_BYTES = 24;
 
   private static final int WARNINGS_MAX = 20;
 
-  static SchemaPreview of(Connection store, Changes changes, Consumer<String> notes) {
+  public static SchemaPreview of(Connection store, Changes changes, Consumer<String> notes) {
     List<SchemaFinding> findings = new ArrayList<>();
     boolean checked = false;
     Changes ordered = new Changes(ValidSteps.inDependencyOrder(changes.all()), List.of());
@@ -57,7 +57,7 @@ record SchemaPreview(List<SchemaFinding> findings, boolean checked) {
   }
 
   /** Prints the findings, and fails for a violation unless it is to be overridden. */
-  void report(boolean override, Consumer<String> notes) {
+  public void report(boolean override, Consumer<String> notes) {
     List<SchemaFinding> warnings = findings.stream().filter(one -> !one.violation()).toList();
     warnings.stream()
         .limit(WARNINGS_MAX)

@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The keys of some folders by their whole names, as imports and exports take them. */
-final class StoredFolders {
+public final class StoredFolders {
   private final SortedMap<Bytes, KeyContent> keys = new TreeMap<>();
 
   /** Adds a folder as it is at a revision; 0 for now. */
-  StoredFolders read(Connection store, Folder folder, long revision) {
+  public StoredFolders read(Connection store, Folder folder, long revision) {
     folder.read(store, revision).forEach((name, held) -> keys.put(folder.key(name), held));
     return this;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return keys.isEmpty();
   }
 
-  SortedMap<Octets, StoredValue> values() {
+  public SortedMap<Octets, StoredValue> values() {
     SortedMap<Octets, StoredValue> values = new TreeMap<>();
     keys.forEach(
         (key, held) ->
@@ -39,17 +40,26 @@ final class StoredFolders {
   }
 
   /** What an import changes in these folders. */
-  Changes changes(ImportPlan plan) {
+  public Changes changes(ImportPlan plan) {
+    return changes(plan.changes(values()), plan::isListRemainder);
+  }
+
+  /** The changes that give keys these values, or delete them. */
+  public Changes changes(SortedMap<Octets, Optional<StoredValue>> values) {
+    return changes(values, key -> false);
+  }
+
+  private Changes changes(
+      SortedMap<Octets, Optional<StoredValue>> values, Predicate<Octets> despiteLease) {
     List<Change> changes = new ArrayList<>();
-    plan.changes(values())
-        .forEach(
-            (name, after) -> {
-              Bytes key = Bytes.of(name.toByteArray());
-              Optional<KeyContent> before =
-                  Optional.ofNullable(keys.get(key))
-                      .map(held -> plan.isListRemainder(name) ? held.withoutLease() : held);
-              changes.add(new Change(key, before, after.map(StoredFolders::held)));
-            });
+    values.forEach(
+        (name, after) -> {
+          Bytes key = Bytes.of(name.toByteArray());
+          Optional<KeyContent> before =
+              Optional.ofNullable(keys.get(key))
+                  .map(held -> despiteLease.test(name) ? held.withoutLease() : held);
+          changes.add(new Change(key, before, after.map(StoredFolders::held)));
+        });
     return new Changes(changes, List.of());
   }
 
