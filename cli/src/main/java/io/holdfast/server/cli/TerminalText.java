@@ -8,6 +8,13 @@ public final class TerminalText {
 
   /** A line stays one, and a terminal is not told to do anything, whatever a key holds. */
   public static String line(String text) {
+    int plain = 0;
+    while (plain < text.length() && !Character.isISOControl(text.charAt(plain))) {
+      plain++;
+    }
+    if (plain == text.length()) {
+      return text;
+    }
     return text.codePoints()
         .mapToObj(
             one ->

@@ -1,7 +1,10 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
+import io.holdfast.driver.rollout.KeyChange;
 import java.util.List;
 
 /**
@@ -80,4 +83,17 @@ public interface Schemas {
    */
   ApplicationProperties properties(
       String prefix, String application, List<String> profiles, boolean reveal);
+
+  /**
+   * Returns the properties that changes would change if they were written in one revision. Writes
+   * nothing, and ignores their conditions. They must fit in one request.
+   */
+  default Plan plan(List<KeyChange> changes, Plan.Options options) {
+    return planSteps(List.of(changes), options);
+  }
+
+  /** Like {@link #plan}, for changes that are written in several revisions, in this order. */
+  default Plan planSteps(List<List<KeyChange>> steps, Plan.Options options) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
+  }
 }

@@ -3,6 +3,8 @@ package io.holdfast.driver.internal;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
+import io.holdfast.api.holdfastpb.PlanRequest;
+import io.holdfast.api.holdfastpb.PlanStep;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.PropertySource;
@@ -19,10 +21,14 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.ApplicationProperties;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
+import io.holdfast.driver.internal.wire.PlanMessages;
+import io.holdfast.driver.internal.wire.RolloutMessages;
 import io.holdfast.driver.internal.wire.Wire;
+import io.holdfast.driver.rollout.KeyChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -153,6 +159,21 @@ final class StoreSchemas implements Schemas {
     SchemaCheckResponse response =
         calls.read("schemas.check", SchemasGrpc.getCheckMethod(), request.build());
     return new Verdict(findings(response.getFindingsList()), response.getChecked());
+  }
+
+  @Override
+  public Plan planSteps(List<List<KeyChange>> steps, Plan.Options options) {
+    PlanRequest.Builder request = PlanRequest.newBuilder();
+    for (List<KeyChange> step : steps) {
+      request.addSteps(
+          PlanStep.newBuilder()
+              .addAllChanges(step.stream().map(RolloutMessages::message).toList()));
+    }
+    return PlanMessages.allPages(
+        options,
+        page ->
+            calls.read(
+                "schemas.plan", SchemasGrpc.getPlanMethod(), request.setOptions(page).build()));
   }
 
   @Override

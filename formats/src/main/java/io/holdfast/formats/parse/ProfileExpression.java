@@ -61,6 +61,15 @@ public final class ProfileExpression {
     return names.stream().allMatch(ProfileExpression::isName) ? names : List.of();
   }
 
+  /** The profiles that it names, other than {@code default}. */
+  public static List<String> names(Entry condition) {
+    return new ProfileExpression(condition, List.of())
+        .tokens.stream()
+            .filter(token -> !"()&|!,".contains(token) && !token.equals(DEFAULT))
+            .distinct()
+            .toList();
+  }
+
   /** Whether a profile of this name can have a layer and a prefix. */
   public static boolean isName(String text) {
     return !text.isEmpty()

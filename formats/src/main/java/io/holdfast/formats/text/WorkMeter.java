@@ -91,6 +91,11 @@ public final class WorkMeter {
     count(0, steps);
   }
 
+  /** Returns the exception for work that has reached a limit of its own. */
+  public static Exceeded exceeded() {
+    return new Exceeded();
+  }
+
   /** What the work holds now. */
   public static long heldBytes() {
     WorkMeter meter = CURRENT.get();

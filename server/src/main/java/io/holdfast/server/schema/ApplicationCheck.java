@@ -142,10 +142,15 @@ final class ApplicationCheck {
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
             .map(one -> one.name().id())
             .toList(),
-        catalog.versions().stream()
-            .filter(one -> newest.containsKey(one) || one.profiles().equals(profiles))
-            .map(this::declarationsOf)
-            .toList());
+        declarationsUnder(profiles));
+  }
+
+  /** The newest versions, and all that were published with these profiles. */
+  List<Declarations> declarationsUnder(List<String> profiles) {
+    return catalog.versions().stream()
+        .filter(one -> newest.containsKey(one) || one.profiles().equals(profiles))
+        .map(this::declarationsOf)
+        .toList();
   }
 
   private KeyState read(List<String> layers) {

@@ -8,8 +8,10 @@ import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.schema.api.SchemasGrpcService;
+import io.holdfast.server.schema.usecase.Plans;
 import io.holdfast.server.schema.usecase.SchemaCheck;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
+import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.WritePhase;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class SchemaFeature implements GrpcFeature {
             Optional.empty());
     context.addCheck(WritePhase.VALIDATION, new SchemaCheck(context.replica(), cache));
     context.add(SchemaUseCases.class, schemas);
+    context.add(PlanService.class, new Plans(member, cache));
     context.add(BindableService.class, new SchemasGrpcService(schemas));
   }
 
@@ -40,6 +43,7 @@ public final class SchemaFeature implements GrpcFeature {
         Rpc.forUsers("schema/delete", SchemasGrpc.getDeleteMethod()),
         Rpc.forUsers("schema/list", SchemasGrpc.getListMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/check", SchemasGrpc.getCheckMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/plan", SchemasGrpc.getPlanMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/properties", SchemasGrpc.getPropertiesMethod(), Trait.READ_ONLY));
   }
 }

@@ -151,6 +151,19 @@ public final class SchemaIndex {
     return Catalog.KEYS.overlaps(written) || byPrefix.prefixesOf(written).iterator().hasNext();
   }
 
+  /** What the layers start with, if the key is in one of an application with a schema. */
+  Optional<String> rootOf(byte[] key) {
+    for (byte[] prefix : byPrefix.prefixesOf(key)) {
+      for (String target : byPrefix.itemsOf(prefix)) {
+        // A JSON Schema has only its target.
+        if (byTarget.getOrDefault(target, Set.of()).size() > 1) {
+          return ApplicationKeys.ofTarget(target).map(ApplicationKeys::root);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   /** The targets that may have a schema for any of these keys, in order. */
   SortedSet<String> targetsOf(Stream<KeyRange> written) {
     Set<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);

@@ -121,15 +121,21 @@ public class BatchResource {
 
   /** A change as drafts and uploads take it: the condition is optional, and the lease stays. */
   public static KeyChange keyChangeOf(Change change) {
-    KeyChange.Builder result = KeyChange.newBuilder().setKey(keyOf(change).bytes());
+    KeyChange.Builder result = writeOf(change);
     if (change.lease != null) {
       throw invalid("Here a key keeps its lease. To attach one, use /api/v1/batch.");
     }
-    valueOf(change).ifPresent(result::setPut);
     if (change.modRevision != null) {
       result.setConditional(true).setModRevision(change.modRevision);
     }
     return result.build();
+  }
+
+  /** The key and the value of a change, without its condition and lease. */
+  public static KeyChange.Builder writeOf(Change change) {
+    KeyChange.Builder result = KeyChange.newBuilder().setKey(keyOf(change).bytes());
+    valueOf(change).ifPresent(result::setPut);
+    return result;
   }
 
   /** Empty for a deletion. A content type that follows from the content is left out. */

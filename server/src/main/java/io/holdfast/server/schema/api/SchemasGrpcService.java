@@ -7,6 +7,10 @@ import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
+import io.holdfast.api.holdfastpb.KeyChange;
+import io.holdfast.api.holdfastpb.PlanRequest;
+import io.holdfast.api.holdfastpb.PlanResponse;
+import io.holdfast.api.holdfastpb.PlanStep;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.PropertySource;
@@ -21,23 +25,30 @@ import io.holdfast.api.holdfastpb.SchemaListResponse;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaSetResponse;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.api.holdfastpb.TypedValue;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Credential;
 import io.holdfast.server.grpc.Failures;
+import io.holdfast.server.grpc.PlanMessages;
 import io.holdfast.server.grpc.Requests;
 import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -171,6 +182,39 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
       }
     }
     return changes;
+  }
+
+  @Override
+  public void plan(PlanRequest request, StreamObserver<PlanResponse> observer) {
+    Answers.send(
+        observer,
+        () ->
+            schemas()
+                .plan(
+                    caller(),
+                    request.getStepsList().stream().map(SchemasGrpcService::writes).toList(),
+                    PlanMessages.options(request.getOptions()),
+                    request.getSerializedSize()),
+        PlanMessages::response);
+  }
+
+  private static Map<Octets, Optional<StoredValue>> writes(PlanStep step) {
+    Map<Octets, Optional<StoredValue>> writes = new HashMap<>();
+    for (KeyChange change : step.getChangesList()) {
+      byte[] key = change.getKey().toByteArray();
+      if (CompanionKey.owner(key).isPresent()) {
+        throw invalid("give a content type with its value, not as a key of its own");
+      }
+      writes.put(
+          Octets.of(key), change.hasPut() ? Optional.of(value(change.getPut())) : Optional.empty());
+    }
+    return writes;
+  }
+
+  private static StoredValue value(TypedValue put) {
+    return StoredValue.of(
+        Octets.of(put.getValue().toByteArray()),
+        Optional.of(put.getContentType().toStringUtf8().strip()).filter(type -> !type.isEmpty()));
   }
 
   @Override

@@ -69,7 +69,8 @@ public final class Dependencies {
     }
   }
 
-  private static List<Section> sectionsOf(StoredKey key) {
+  /** None for a plain value, and for an invalid document. */
+  static List<Section> sectionsOf(StoredKey key) {
     try {
       return key.sections();
     } catch (InvalidFileException givesNoProperties) {

@@ -1,18 +1,22 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.text.WorkMeter;
 import io.smallrye.common.expression.Expression;
 import io.smallrye.common.expression.ResolveContext;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Expands {@code ${...}} as SmallRye Config does, as far as the store knows the values. */
 final class Expansion {
   /** What an application gets. */
   sealed interface Result {}
 
-  record Text(String value) implements Result {}
+  /** {@code secret} if it contains the value of a secret. */
+  record Text(String value, boolean secret) implements Result {}
 
   /** It depends on something outside the store. */
   record Unknown() implements Result {}
@@ -32,14 +36,45 @@ final class Expansion {
   /** Expanding more than this for one check is given up. */
   private static final long CHARS_MAX = 4 << 20;
 
+  /** A plan cannot leave a value out, so it ends at this limit. */
+  private static final long PARTIAL_CHARS_MAX = 16 << 20;
+
+  /** For an application without a schema: no source but the store is known to have a value. */
+  private static final Declarations UNDECLARED =
+      new Declarations(
+          new ApplicationSchema(
+              "unknown", "", List.of(), true, List.of(), List.of(), List.of(), Optional.empty()));
+
   private final EffectiveConfig config;
   private final Declarations declarations;
   private final Map<String, Optional<Result>> referenced = new HashMap<>();
+  private final boolean partial;
+  private final Predicate<String> isSecret;
+  private final Map<String, Boolean> secrets = new HashMap<>();
   private long chars;
 
   Expansion(EffectiveConfig config, Declarations declarations) {
+    this(config, declarations, false, name -> false);
+  }
+
+  private Expansion(
+      EffectiveConfig config,
+      Declarations declarations,
+      boolean partial,
+      Predicate<String> isSecret) {
     this.config = config;
     this.declarations = declarations;
+    this.partial = partial;
+    this.isSecret = isSecret;
+  }
+
+  /**
+   * Expands what the known values allow, and keeps any other reference as it is, so that a change
+   * shows also in a value that needs an environment variable. The result is a text, or circular.
+   */
+  static Expansion partial(
+      EffectiveConfig config, Optional<Declarations> declarations, Predicate<String> isSecret) {
+    return new Expansion(config, declarations.orElse(UNDECLARED), true, isSecret);
   }
 
   Result expand(String raw) {
@@ -52,7 +87,7 @@ final class Expansion {
 
   private Result expand(String raw, int depth) {
     if (raw.indexOf('$') < 0) {
-      return new Text(raw);
+      return new Text(raw, false);
     }
     WorkMeter.hold(raw.length() + REFERENCE_BYTES * raw.chars().filter(one -> one == '$').count());
     Evaluation evaluation = new Evaluation(depth);
@@ -64,7 +99,7 @@ final class Expansion {
                 Expression.Flag.NO_SMART_BRACES,
                 Expression.Flag.DOUBLE_COLON)
             .evaluate(evaluation::append);
-    return evaluation.failure.orElse(new Text(value));
+    return evaluation.failure.orElse(new Text(value, evaluation.secret));
   }
 
   /** Empty if no source has the name. */
@@ -72,11 +107,14 @@ final class Expansion {
     if (depth >= DEPTH_MAX) {
       return Optional.of(new Circular());
     }
+    if (partial && chars > PARTIAL_CHARS_MAX) {
+      throw WorkMeter.exceeded();
+    }
     // A name with two colons is decrypted by a handler of the application.
-    if (name.contains("::") || chars > CHARS_MAX || declarations.isOverridden(name)) {
+    if (name.contains("::") || (!partial && chars > CHARS_MAX) || declarations.isOverridden(name)) {
       return Optional.of(new Unknown());
     }
-    if (!config.isCertain(name)) {
+    if (!partial && !config.isCertain(name)) {
       return Optional.of(new Unread());
     }
     if (!referenced.containsKey(name)) {
@@ -89,7 +127,11 @@ final class Expansion {
               .or(
                   () ->
                       Optional.<Result>of(new Unknown())
-                          .filter(any -> declarations.mayBeProvided(name)));
+                          .filter(
+                              any ->
+                                  partial
+                                      ? declarations.isProvided(name)
+                                      : declarations.mayBeProvided(name)));
       referenced.put(name, result);
     }
     return referenced.get(name);
@@ -99,6 +141,7 @@ final class Expansion {
   private final class Evaluation {
     private final int depth;
     private Optional<Result> failure = Optional.empty();
+    private boolean secret;
 
     Evaluation(int depth) {
       this.depth = depth;
@@ -116,6 +159,9 @@ final class Expansion {
         chars += text.value().length();
         WorkMeter.hold(text.value().length());
         value.append(text.value());
+        secret |= text.secret() || secrets.computeIfAbsent(name, isSecret::test);
+      } else if (partial && result.filter(Circular.class::isInstance).isEmpty()) {
+        value.append("${").append(name).append('}');
       } else {
         failure = Optional.of(result.orElse(new Undefined(name)));
       }

@@ -1,24 +1,15 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.PropertyName;
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
-import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.schema.PropertySchema;
-import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.WorkMeter;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * An application's effective properties under some profiles, with what its schemas say of them.
@@ -33,8 +24,6 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
   private static final long ROW_BYTES = 400;
 
   private static final long COPIES = 2;
-  private static final long SCAN_STEPS = 30;
-  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
 
   /** A value that a key gives a property, unexpanded. */
   public record Source(
@@ -74,14 +63,10 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
 
   private static final class Builder {
     private final Optional<ApplicationRule> rule;
-
-    /** Those for these profiles first. */
-    private final List<Declarations> versions;
-
+    private final Resolution resolution;
     private final EffectiveConfig config;
     private final Optional<List<Dependencies>> dependencies;
-    private final Map<String, List<StoredClaim>> claims = new HashMap<>();
-    private final Map<String, String> problems = new HashMap<>();
+    private final Map<String, String> problems;
     private int suggestions;
 
     Builder(StoredLayers stored, List<String> profiles, List<Declarations> declared) {
@@ -89,29 +74,10 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
           declared.stream()
               .findFirst()
               .map(newest -> new ApplicationRule(stored.place(), newest, profiles, declared));
-      versions =
-          declared.stream()
-              .sorted(Comparator.comparing(one -> !one.schema().profiles().equals(profiles)))
-              .toList();
-      config =
-          new EffectiveConfig(
-              stored,
-              versions.isEmpty()
-                  ? StoredKey.Profiles.of(profiles)
-                  : versions.get(0).activeUnder(profiles),
-              versions.isEmpty() || versions.get(0).schema().documents());
+      resolution = new Resolution(stored, profiles, declared);
+      config = resolution.config();
       dependencies = rule.map(one -> one.dependenciesIn(stored));
-      for (StoredClaim claim : config.claims()) {
-        claims.computeIfAbsent(claim.name(), name -> new ArrayList<>(1)).add(claim);
-      }
-      for (Declarations version : versions) {
-        boolean complete = version.schema().profiles().equals(profiles);
-        if (complete || version.equals(versions.get(0))) {
-          PropertyProblems.of(config, version, complete).stream()
-              .filter(problem -> !problem.isUnchecked())
-              .forEach(problem -> problems.putIfAbsent(problem.name(), problem.toString()));
-        }
-      }
+      problems = resolution.problems();
       Map<String, String> unreadable = new HashMap<>();
       config.unreadable().forEach((key, problem) -> unreadable.put(key.toString(), problem));
       for (StoredClaim claim : config.claims()) {
@@ -124,71 +90,30 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
       // The comma-separated form of a list repeats its elements.
       names.removeIf(name -> !config.elementsOf(name).isEmpty());
       names.addAll(problems.keySet());
-      for (Declarations version : versions) {
+      for (Declarations version : resolution.versions()) {
         version.exactNames().stream()
             .filter(name -> config.elementsOf(name).isEmpty())
             .forEach(names::add);
       }
       names.forEach(name -> WorkMeter.hold(ROW_BYTES + 2 * COPIES * name.length()));
-      Set<String> secrets = secretsAmong(names);
+      Set<String> secrets = resolution.secretsAmong(names);
       return new PropertyTable(
           config.layers(),
           ids,
           names.stream().map(name -> row(name, secrets.contains(name))).toList());
     }
 
-    /** What a secret refers to is one too. */
-    private Set<String> secretsAmong(Set<String> names) {
-      Deque<String> found = new ArrayDeque<>(names.stream().filter(this::isSecret).toList());
-      Set<String> secrets = new HashSet<>(found);
-      while (!found.isEmpty()) {
-        for (String value : valuesOf(found.pop())) {
-          REFERENCE
-              .matcher(value)
-              .results()
-              .map(reference -> reference.group(1))
-              .filter(secrets::add)
-              .forEach(found::add);
-        }
-      }
-      return secrets;
-    }
-
-    private boolean isSecret(String name) {
-      // As in a list of environment variables: {name: DB_PASSWORD, value: ...}.
-      String label = name.replaceFirst("\\.value$", ".name");
-      valuesOf(name).forEach(value -> WorkMeter.spend(SCAN_STEPS * value.length()));
-      return Secrets.isName(name)
-          || (!label.equals(name) && valuesOf(label).stream().anyMatch(Secrets::isName))
-          || valuesOf(name).stream().anyMatch(Secrets::isIn)
-          || declarationsOf(name).stream().anyMatch(property -> property.is(Trait.SECRET));
-    }
-
-    private List<String> valuesOf(String name) {
-      List<String> values = new ArrayList<>();
-      config.winner(name).ifPresent(claim -> values.add(claim.property().value()));
-      claims.getOrDefault(name, List.of()).forEach(claim -> values.add(claim.property().value()));
-      return values;
-    }
-
-    private List<PropertySchema> declarationsOf(String name) {
-      return versions.stream()
-          .flatMap(version -> version.rulesOf(version.declaredName(name)).stream())
-          .map(ValueRule::property)
-          .toList();
-    }
-
     private Row row(String name, boolean secret) {
       Optional<StoredClaim> winner = config.winner(name);
       boolean unknown = rule.isPresent() && rule.get().isUnknown(name, dependencies.orElseThrow());
-      Optional<PropertySchema> declared = declarationsOf(name).stream().findFirst();
+      Optional<PropertySchema> declared = resolution.declarationsOf(name).stream().findFirst();
       declared.ifPresent(one -> WorkMeter.hold(COPIES * one.toString().length()));
       return new Row(
           name,
           PropertyName.toPath(name, true).orElse(name),
           secret,
           winner.map(this::source),
-          claims.getOrDefault(name, List.of()).stream()
+          resolution.claimsOn(name).stream()
               .filter(claim -> !winner.equals(Optional.of(claim)))
               .sorted(StoredClaim.STRONGEST_FIRST)
               .map(this::source)

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,7 +27,8 @@ public final class StoredLayers {
   private final SortedMap<Octets, StoredValue> values;
   private final Map<Parsing, StoredKey> parsed;
 
-  private final Set<String> unread;
+  private final Map<String, Boolean> secretNames;
+  private final Predicate<String> unread;
   private final Map<String, Dependencies> dependencies = new HashMap<>();
 
   /**
@@ -35,14 +38,22 @@ public final class StoredLayers {
    */
   public StoredLayers(
       ApplicationKeys place, SortedMap<Octets, StoredValue> values, Set<String> unread) {
-    this(place, values, unread, new HashMap<>());
+    this(place, values, unread::contains);
+  }
+
+  /** The same with a test for the layers that may have further keys. */
+  public StoredLayers(
+      ApplicationKeys place, SortedMap<Octets, StoredValue> values, Predicate<String> unread) {
+    this(place, values, unread, new HashMap<>(), new HashMap<>());
   }
 
   private StoredLayers(
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
-      Set<String> unread,
-      Map<Parsing, StoredKey> parsed) {
+      Predicate<String> unread,
+      Map<Parsing, StoredKey> parsed,
+      Map<String, Boolean> secretNames) {
+    this.secretNames = secretNames;
     this.place = place;
     this.values = values;
     this.unread = unread;
@@ -51,7 +62,7 @@ public final class StoredLayers {
 
   /** The same layers at another revision, which shares the documents that are already parsed. */
   public StoredLayers with(SortedMap<Octets, StoredValue> others) {
-    return new StoredLayers(place, others, unread, parsed);
+    return new StoredLayers(place, others, unread, parsed, secretNames);
   }
 
   public Dependencies dependenciesOf(String layer) {
@@ -77,7 +88,12 @@ public final class StoredLayers {
   }
 
   boolean isUnread(String layer) {
-    return unread.contains(layer);
+    return unread.test(layer);
+  }
+
+  /** Matches each name once for all profiles and revisions. */
+  boolean isSecretName(String name) {
+    return secretNames.computeIfAbsent(name, Secrets::isName);
   }
 
   SortedMap<Octets, StoredValue> valuesOf(String layer) {

@@ -1,6 +1,8 @@
 package io.holdfast.server.schema.usecase;
 
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
@@ -19,6 +21,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Catalog;
 import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.Mode;
+import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.Viewer;
@@ -27,11 +30,14 @@ import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -278,6 +284,22 @@ public record SchemaUseCases(
                   .toList(),
               catalog.mode());
         });
+  }
+
+  /** One page of what some writes would change; each step is one revision. */
+  public CompletionStage<Response<Plan>> plan(
+      Caller caller,
+      List<Map<Octets, Optional<StoredValue>>> steps,
+      PlanService.Options options,
+      long requestBytes) {
+    return work.admit(
+        caller,
+        requestBytes,
+        () ->
+            read(
+                caller,
+                check ->
+                    new Planner(check.store(), cache, check.viewer(), options).ofChanges(steps)));
   }
 
   private <T> CompletionStage<Response<T>> read(Caller caller, Function<FullCheck, T> reader) {

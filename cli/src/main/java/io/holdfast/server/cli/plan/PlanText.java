@@ -1,0 +1,160 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.TerminalText;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A plan for people. */
+public final class PlanText {
+  private static final String MASK = "***";
+
+  /**
+   * Changes that are the same in several applications and profiles. The texts are not escaped.
+   *
+   * @param profiles such as {@code in all profiles} or {@code in prod}
+   */
+  public record Group(List<String> applications, String profiles, List<Plan.Change> changes) {
+    public String heading() {
+      return String.join(", ", applications) + " " + profiles;
+    }
+  }
+
+  private record Content(String profiles, List<Plan.Change> changes) {}
+
+  private PlanText() {}
+
+  /** The changes, then the remarks; lines with their ends, and safe for a terminal. */
+  public static String of(Plan plan) {
+    StringBuilder text = new StringBuilder(changes(plan.applications()));
+    if (!plan.hasChanges()) {
+      text.append(
+          plan.notes().isEmpty() ? "No property changes.\n" : "No known property changes.\n");
+    }
+    remarks(plan).forEach(remark -> text.append(TerminalText.line(remark)).append('\n'));
+    return text.toString();
+  }
+
+  /** Only the changes. */
+  public static String changes(List<Plan.Application> applications) {
+    StringBuilder text = new StringBuilder();
+    for (Group group : groups(applications)) {
+      text.append(TerminalText.line(group.heading())).append(":\n");
+      group
+          .changes()
+          .forEach(one -> text.append("  ").append(TerminalText.line(line(one))).append('\n'));
+    }
+    return text.toString();
+  }
+
+  /** Misspelled applications, problems other than those of changed properties, and notes. */
+  public static List<String> remarks(Plan plan) {
+    List<String> remarks = new ArrayList<>();
+    for (Plan.Application one : plan.applications()) {
+      one.suggestion()
+          .ifPresent(
+              meant ->
+                  remarks.add(
+                      "warning: the application "
+                          + one.application()
+                          + " has no keys, schema or instances; did you mean "
+                          + meant
+                          + "?"));
+      one.problems().forEach(problem -> remarks.add("problem in " + name(one) + ": " + problem));
+    }
+    plan.notes().forEach(note -> remarks.add("note: " + note));
+    return remarks;
+  }
+
+  /** Lists each change once for all the profiles that have it, the most widespread first. */
+  public static List<Group> groups(List<Plan.Application> applications) {
+    Map<Content, List<String>> names = new LinkedHashMap<>();
+    for (Plan.Application application : applications) {
+      List<Plan.Profile> profiles = application.profiles();
+      Map<Plan.Change, BitSet> places = new LinkedHashMap<>();
+      for (int index = 0; index < profiles.size(); index++) {
+        for (Plan.Change change : profiles.get(index).changes()) {
+          places.computeIfAbsent(change, first -> new BitSet()).set(index);
+        }
+      }
+      Map<BitSet, List<Plan.Change>> byPlace = new LinkedHashMap<>();
+      places.forEach(
+          (change, where) ->
+              byPlace.computeIfAbsent(where, first -> new ArrayList<>()).add(change));
+      byPlace.keySet().stream()
+          .sorted(Comparator.comparingInt(where -> -where.cardinality()))
+          .map(where -> new Content(describe(profiles, where), byPlace.get(where)))
+          .forEach(
+              one -> names.computeIfAbsent(one, first -> new ArrayList<>()).add(name(application)));
+    }
+    return names.entrySet().stream()
+        .map(one -> new Group(one.getValue(), one.getKey().profiles, one.getKey().changes))
+        .toList();
+  }
+
+  private static String name(Plan.Application one) {
+    String name = (one.prefix().equals(Layer.DEFAULT_ROOT) ? "" : one.prefix()) + one.application();
+    return one.application().equals(LayerNames.SHARED) ? name + " (shared)" : name;
+  }
+
+  /** What applies without a profile also applies under any that no key names. */
+  private static String describe(List<Plan.Profile> profiles, BitSet where) {
+    boolean general = where.get(0) && profiles.get(0).profiles().isEmpty();
+    BitSet named = (BitSet) where.clone();
+    if (general) {
+      named.flip(0, profiles.size());
+    }
+    String list =
+        named.stream()
+            .mapToObj(index -> String.join("+", profiles.get(index).profiles()))
+            .collect(Collectors.joining(", "));
+    return general ? "in all profiles" + (list.isEmpty() ? "" : " except " + list) : "in " + list;
+  }
+
+  private static String line(Plan.Change change) {
+    Optional<Plan.Value> before = change.before();
+    Optional<Plan.Value> after = change.after();
+    String key = after.or(() -> before).orElseThrow().key();
+    String values;
+    if (before.isPresent() && after.isPresent()) {
+      values = "~ " + change.name() + ": " + value(before.get()) + " -> " + value(after.get());
+      key = before.get().key().equals(key) ? key : before.get().key() + " -> " + key;
+    } else {
+      values =
+          (after.isPresent() ? "+ " : "- ")
+              + change.name()
+              + ": "
+              + value(after.or(() -> before).orElseThrow());
+    }
+    return values
+        + "  ("
+        + key
+        + ")"
+        + (change.restartRequired() ? "  restart required" : "")
+        + change.problem().map(problem -> "  problem: " + problem).orElse("");
+  }
+
+  /** With its expansion, or a mask; not escaped. */
+  public static String value(Plan.Value value) {
+    return value.value().map(PlanText::quoted).orElse(MASK)
+        + value.expanded().map(text -> " [" + quoted(text) + "]").orElse("");
+  }
+
+  /** Quotes what would be invisible or ambiguous. */
+  private static String quoted(String text) {
+    return text.isEmpty()
+            || !text.equals(text.strip())
+            || text.equals(MASK)
+            || text.contains(" -> ")
+        ? '"' + text + '"'
+        : text;
+  }
+}

@@ -1,0 +1,145 @@
+package io.holdfast.driver.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The properties that a change of keys changes, for each application and list of profiles.
+ *
+ * @param revision of the store that it was compared with; the earliest if it took several requests
+ * @param applications those with a change, a problem or a suggestion
+ * @param notes what was left out, and why
+ */
+public record Plan(long revision, List<Application> applications, List<String> notes) {
+  public Plan {
+    applications = List.copyOf(applications);
+    notes = List.copyOf(notes);
+  }
+
+  /** Returns whether any property changes. */
+  public boolean hasChanges() {
+    return applications.stream()
+        .flatMap(application -> application.profiles().stream())
+        .anyMatch(profile -> !profile.changes().isEmpty());
+  }
+
+  /**
+   * One application. The one named {@code application} stands for those without keys of their own.
+   *
+   * @param prefix what its layers start with
+   * @param suggestion the nearest known name, if nothing knows this one
+   * @param profiles all that were examined, also those without a change
+   * @param problems new ones other than those of a changed property, such as an invalid document
+   */
+  public record Application(
+      String prefix,
+      String application,
+      Optional<String> suggestion,
+      List<Profile> profiles,
+      List<String> problems) {}
+
+  /**
+   * The changes under one list of profiles, by name.
+   *
+   * @param profiles later ones take precedence; empty if none is active
+   */
+  public record Profile(List<String> profiles, List<Change> changes) {}
+
+  /**
+   * One property.
+   *
+   * @param before empty for a new property
+   * @param after empty for a removed property
+   * @param problem why the application would reject the result
+   */
+  public record Change(
+      String name,
+      Optional<Value> before,
+      Optional<Value> after,
+      boolean secret,
+      boolean restartRequired,
+      Optional<String> problem) {}
+
+  /**
+   * One side of a change.
+   *
+   * @param value unexpanded; empty for a secret that is not revealed
+   * @param expanded with references expanded; empty if that changes nothing
+   */
+  public record Value(
+      Optional<String> value, Optional<String> expanded, String key, String layer) {}
+
+  /** What a plan covers. Immutable. */
+  public static final class Options {
+    /** All applications that the changes reach, with secrets masked. */
+    public static final Options DEFAULT =
+        new Options(Optional.empty(), List.of(), List.of(), List.of(), false);
+
+    private final Optional<String> prefix;
+    private final List<String> applications;
+    private final List<String> excluded;
+    private final List<List<String>> profiles;
+    private final boolean reveal;
+
+    private Options(
+        Optional<String> prefix,
+        List<String> applications,
+        List<String> excluded,
+        List<List<String>> profiles,
+        boolean reveal) {
+      this.prefix = prefix;
+      this.applications = List.copyOf(applications);
+      this.excluded = List.copyOf(excluded);
+      this.profiles = profiles.stream().map(List::copyOf).toList();
+      this.reveal = reveal;
+    }
+
+    /**
+     * Sets what the layers start with. For other keys the schemas decide, or else a folder named
+     * {@code config/}.
+     */
+    public Options withPrefix(String root) {
+      return new Options(Optional.of(root), applications, excluded, profiles, reveal);
+    }
+
+    /** Limits the plan to these applications; an empty list selects all. */
+    public Options withApplications(List<String> names) {
+      return new Options(prefix, names, excluded, profiles, reveal);
+    }
+
+    /** Leaves these applications out. */
+    public Options withExcluded(List<String> names) {
+      return new Options(prefix, applications, names, profiles, reveal);
+    }
+
+    /** Examines these lists of profiles too; in each, later ones take precedence. */
+    public Options withProfiles(List<List<String>> lists) {
+      return new Options(prefix, applications, excluded, lists, reveal);
+    }
+
+    /** Sets whether to include the values of secrets. */
+    public Options withReveal(boolean secrets) {
+      return new Options(prefix, applications, excluded, profiles, secrets);
+    }
+
+    public Optional<String> prefix() {
+      return prefix;
+    }
+
+    public List<String> applications() {
+      return applications;
+    }
+
+    public List<String> excluded() {
+      return excluded;
+    }
+
+    public List<List<String>> profiles() {
+      return profiles;
+    }
+
+    public boolean reveal() {
+      return reveal;
+    }
+  }
+}

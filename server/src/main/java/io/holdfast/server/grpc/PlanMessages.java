@@ -1,0 +1,104 @@
+package io.holdfast.server.grpc;
+
+import com.google.common.collect.Lists;
+import io.grpc.Status;
+import io.holdfast.api.etcdserverpb.ResponseHeader;
+import io.holdfast.api.holdfastpb.ApplicationPlan;
+import io.holdfast.api.holdfastpb.PlanOptions;
+import io.holdfast.api.holdfastpb.PlanResponse;
+import io.holdfast.api.holdfastpb.PlannedValue;
+import io.holdfast.api.holdfastpb.ProfilePlan;
+import io.holdfast.api.holdfastpb.PropertyChange;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.server.input.CommaList;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Converts the messages of plans, for each service that returns one. */
+public final class PlanMessages {
+  private static final int PROFILES_MAX = 16;
+
+  private PlanMessages() {}
+
+  /** Fails with INVALID_ARGUMENT for a name that would select other keys. */
+  public static PlanService.Options options(PlanOptions given) {
+    List<List<String>> profiles =
+        given.getProfilesList().stream()
+            .map(list -> List.copyOf(Lists.reverse(CommaList.of(list))))
+            .toList();
+    if (profiles.size() > PROFILES_MAX
+        || profiles.stream().anyMatch(list -> list.size() > PROFILES_MAX)
+        || Stream.concat(
+                given.getApplicationsList().stream(), profiles.stream().flatMap(List::stream))
+            .anyMatch(name -> name.isEmpty() || name.contains("/") || name.contains(","))) {
+      throw Failures.withoutTrace(
+          Status.INVALID_ARGUMENT.withDescription(
+              "holdfast: expected names without slashes or commas, and up to 16 lists of up to 16"
+                  + " profiles"));
+    }
+    return new PlanService.Options(
+        given.hasPrefix()
+            ? Optional.of(ProfileLayers.asFolder(given.getPrefix()))
+            : Optional.empty(),
+        Set.copyOf(given.getApplicationsList()),
+        Set.copyOf(given.getExcludedApplicationsList()),
+        profiles,
+        given.getReveal(),
+        given.getAfter());
+  }
+
+  public static PlanResponse response(ResponseHeader header, Plan plan) {
+    return PlanResponse.newBuilder()
+        .setHeader(header)
+        .addAllApplications(plan.applications().stream().map(PlanMessages::application).toList())
+        .addAllNotes(plan.notes())
+        .setNext(plan.next().orElse(""))
+        .build();
+  }
+
+  public static ApplicationPlan application(Plan.Application application) {
+    ApplicationPlan.Builder message =
+        ApplicationPlan.newBuilder()
+            .setPrefix(application.prefix())
+            .setApplication(application.application())
+            .setSuggestion(application.suggestion().orElse(""))
+            .addAllProblems(application.problems());
+    Map<Plan.Change, Integer> positions = new HashMap<>();
+    for (Plan.Profile profile : application.profiles()) {
+      ProfilePlan.Builder listed = ProfilePlan.newBuilder().addAllProfiles(profile.profiles());
+      for (Plan.Change change : profile.changes()) {
+        listed.addChanges(
+            positions.computeIfAbsent(
+                change, first -> message.addChanges(change(change)).getChangesCount() - 1));
+      }
+      message.addProfiles(listed);
+    }
+    return message.build();
+  }
+
+  private static PropertyChange change(Plan.Change change) {
+    PropertyChange.Builder message =
+        PropertyChange.newBuilder()
+            .setName(change.name())
+            .setSecret(change.secret())
+            .setRestartRequired(change.restartRequired())
+            .setProblem(change.problem().orElse(""));
+    change.before().map(PlanMessages::value).ifPresent(message::setBefore);
+    change.after().map(PlanMessages::value).ifPresent(message::setAfter);
+    return message.build();
+  }
+
+  private static PlannedValue value(Plan.Value value) {
+    PlannedValue.Builder message =
+        PlannedValue.newBuilder().setKey(value.key()).setLayer(value.layer());
+    value.value().ifPresent(message::setValue);
+    value.expanded().ifPresent(message::setExpanded);
+    return message.build();
+  }
+}

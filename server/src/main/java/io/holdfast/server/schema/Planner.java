@@ -1,0 +1,299 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.ApplicationKeys;
+import io.holdfast.server.schema.application.Comparison;
+import io.holdfast.server.schema.application.StoredLayers;
+import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService.Options;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Computes one page of a plan, application by application, from what its viewer may read. Used
+ * once.
+ */
+public final class Planner {
+  private static final String INTERNAL = "holdfast/";
+  private static final long APPLICATION_STEPS_MAX = 1_200_000_000;
+
+  /**
+   * A page ends with the application that takes its result, or all that it has read, past these.
+   */
+  private static final long PAGE_BYTES = 2 << 20;
+
+  private static final long PAGE_READ_BYTES = 32 << 20;
+  private static final long WRITE_BYTES = 150;
+  private static final int NOTES_MAX = 50;
+  private static final int NOTE_CHARS_MAX = 600;
+
+  private final StoreView store;
+  private final SchemaCache cache;
+  private final Viewer viewer;
+  private final Options options;
+  private final KnownApplications known;
+  private final List<Plan.Application> applications = new ArrayList<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+  private long resultBytes;
+  private long readBytes;
+
+  public Planner(StoreView store, SchemaCache cache, Viewer viewer, Options options) {
+    this.store = store;
+    this.cache = cache;
+    this.viewer = viewer;
+    this.options = options;
+    this.known = new KnownApplications(store, viewer);
+  }
+
+  static boolean isInternal(String key) {
+    return key.startsWith(INTERNAL);
+  }
+
+  /** What some writes do to the store; each step is one revision, and an empty value deletes. */
+  public Plan ofChanges(List<Map<Octets, Optional<StoredValue>>> steps) {
+    Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes = byOwner(steps);
+    List<ApplicationKeys> reached =
+        List.copyOf(reachedBy(writes.keySet()).tailMap(options.after(), false).values());
+    for (int index = 0; index < reached.size(); index++) {
+      if (resultBytes > PAGE_BYTES || readBytes > PAGE_READ_BYTES) {
+        return page(Optional.of(reached.get(index - 1).target()));
+      }
+      ApplicationKeys place = reached.get(index);
+      add(place, () -> applied(place, writes));
+    }
+    return page(Optional.empty());
+  }
+
+  /** What differs for one application between two given states of its layers. */
+  public Plan between(
+      ApplicationKeys place,
+      SortedMap<Octets, StoredValue> before,
+      SortedMap<Octets, StoredValue> after) {
+    add(
+        place,
+        () -> {
+          for (Octets key : KeyState.differences(before, after)) {
+            layerOf(place, key).ifPresent(layer -> admits(key, layer));
+          }
+          return compare(place, readable(place, before), readable(place, after));
+        });
+    return page(Optional.empty());
+  }
+
+  private static Optional<String> layerOf(ApplicationKeys place, Octets key) {
+    String name = key.toString();
+    return place.prefixes().stream().anyMatch(name::startsWith)
+        ? place.layerOf(name)
+        : Optional.empty();
+  }
+
+  private SortedMap<Octets, StoredValue> readable(
+      ApplicationKeys place, SortedMap<Octets, StoredValue> all) {
+    WorkMeter.hold(WRITE_BYTES * all.size());
+    SortedMap<Octets, StoredValue> values = new TreeMap<>(all);
+    values.keySet().removeIf(key -> layerOf(place, key).isEmpty() || !mayRead(key));
+    return values;
+  }
+
+  private boolean mayRead(Octets key) {
+    return viewer.mayRead(KeyRange.single(key.toByteArray()));
+  }
+
+  /** Whether a changed key can be read; notes it if not. */
+  private boolean admits(Octets key, String layer) {
+    boolean readable = mayRead(key);
+    if (!readable) {
+      note("changes to keys in " + layer + " that you may not read are left out");
+    }
+    return readable;
+  }
+
+  private Plan page(Optional<String> next) {
+    return new Plan(List.copyOf(applications), List.copyOf(notes), next);
+  }
+
+  private void note(String text) {
+    if (notes.size() < NOTES_MAX) {
+      notes.add(Finding.shortened(text, NOTE_CHARS_MAX));
+    } else if (!notes.contains(text)) {
+      notes.add("more than these 50 things were left out; plan fewer applications at a time");
+    }
+  }
+
+  /** The last write of each key, with the revision that it would get. */
+  private Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> byOwner(
+      List<Map<Octets, Optional<StoredValue>>> steps) {
+    Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes = new HashMap<>();
+    for (int step = 0; step < steps.size(); step++) {
+      long revision = store.revision() + step + 1;
+      steps
+          .get(step)
+          .forEach(
+              (key, value) -> {
+                Optional<Layer> layer = layerOf(key).filter(one -> admits(key, one.prefix()));
+                if (layer.isPresent()) {
+                  WorkMeter.hold(WRITE_BYTES);
+                  writes
+                      .computeIfAbsent(
+                          new ApplicationKeys(layer.get().root(), layer.get().application()),
+                          first -> new HashMap<>())
+                      .put(
+                          key,
+                          value.map(
+                              one -> new StoredValue(one.value(), one.contentType(), revision)));
+                }
+              });
+    }
+    return writes;
+  }
+
+  private Optional<Layer> layerOf(Octets key) {
+    String name = key.toString();
+    return isInternal(name)
+        ? Optional.empty()
+        : options
+            .prefix()
+            .flatMap(root -> Layer.of(name, root))
+            .or(() -> cache.index().rootOf(key.toByteArray()).flatMap(root -> Layer.of(name, root)))
+            .or(() -> Layer.of(name));
+  }
+
+  /** By their targets. */
+  private NavigableMap<String, ApplicationKeys> reachedBy(Set<ApplicationKeys> owners) {
+    List<ApplicationKeys> all = new ArrayList<>(owners);
+    Set<String> wanted = options.applications();
+    if (owners.isEmpty()) {
+      String root = options.prefix().orElse(Layer.DEFAULT_ROOT);
+      wanted.forEach(name -> all.add(new ApplicationKeys(root, name)));
+    }
+    for (ApplicationKeys owner : owners) {
+      if (owner.application().equals(LayerNames.SHARED)) {
+        (wanted.isEmpty() ? known.under(owner.root()) : wanted)
+            .forEach(name -> all.add(new ApplicationKeys(owner.root(), name)));
+        if (wanted.isEmpty() && !viewer.mayRead(KeyRange.prefix(owner.root()))) {
+          note("the shared layer may reach further applications, which you may not read");
+        }
+      }
+    }
+    NavigableMap<String, ApplicationKeys> reached = new TreeMap<>();
+    for (ApplicationKeys place : all) {
+      String name = place.application();
+      if ((wanted.isEmpty() || wanted.contains(name)) && !options.excluded().contains(name)) {
+        reached.put(place.target(), place);
+      }
+    }
+    return reached;
+  }
+
+  /** An application that exceeds a limit becomes a note, so that the others still get a plan. */
+  private void add(ApplicationKeys place, Supplier<Plan.Application> work) {
+    List<Plan.Application> done = new ArrayList<>(1);
+    long held = WorkMeter.heldBytes();
+    Limit.attempt(
+            APPLICATION_STEPS_MAX,
+            () -> {
+              done.add(work.get());
+              readBytes += (WorkMeter.heldBytes() - held) * done.get(0).profiles().size();
+            })
+        .ifPresent(
+            tooLarge -> {
+              note(place.target() + " is left out: " + tooLarge);
+              readBytes += PAGE_READ_BYTES + 1;
+            });
+    for (Plan.Application one : done) {
+      long bytes =
+          one.profiles().stream()
+              .flatMap(profile -> profile.changes().stream())
+              .mapToLong(Comparison::heapBytes)
+              .sum();
+      if (bytes > 0 || !one.problems().isEmpty() || one.suggestion().isPresent()) {
+        bytes += WRITE_BYTES * (one.profiles().size() + one.problems().size());
+        WorkMeter.hold(bytes);
+        resultBytes += bytes;
+        applications.add(one);
+      }
+    }
+  }
+
+  private Plan.Application applied(
+      ApplicationKeys place, Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes) {
+    SortedMap<Octets, StoredValue> before =
+        KeyState.read(
+                viewer.restrict(store), place.prefixes().stream().map(KeyRange::prefix).toList())
+            .values();
+    WorkMeter.hold(WRITE_BYTES * before.size());
+    SortedMap<Octets, StoredValue> after = new TreeMap<>(before);
+    for (String owner : LayerNames.owners(place.application())) {
+      writes
+          .getOrDefault(new ApplicationKeys(place.root(), owner), Map.of())
+          .forEach((key, value) -> after.compute(key, (same, former) -> value.orElse(null)));
+    }
+    Plan.Application plan = compare(place, before, after);
+    boolean unused =
+        viewer.mayRead(KeyRange.prefix(place.target()))
+            && before.keySet().stream().noneMatch(key -> place.isOwn(key.toString()));
+    return new Plan.Application(
+        plan.prefix(),
+        plan.application(),
+        unused ? known.nearest(place) : Optional.empty(),
+        plan.profiles(),
+        plan.problems());
+  }
+
+  private Plan.Application compare(
+      ApplicationKeys place,
+      SortedMap<Octets, StoredValue> before,
+      SortedMap<Octets, StoredValue> after) {
+    Catalog catalog = cache.catalog(store, place.target());
+    Set<List<String>> profiles = new LinkedHashSet<>(options.profiles());
+    if (viewer.mayRead(KeyRange.prefix(place.target()))) {
+      catalog.versions().forEach(version -> profiles.add(version.profiles()));
+    }
+    profiles.addAll(known.reportedProfiles(place));
+    StoredLayers stored =
+        new StoredLayers(place, before, layer -> !viewer.mayRead(KeyRange.prefix(layer)));
+    Set<Octets> changed = KeyState.differences(before, after);
+    Comparison comparison =
+        new Comparison(
+            stored,
+            stored.with(after),
+            changed,
+            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder);
+    Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
+    noteUnread(place, comparison.affectedLayers(), changed);
+    return plan;
+  }
+
+  /** The notes depend on permissions only, so they do not show which layers exist. */
+  private void noteUnread(ApplicationKeys place, Set<String> layers, Set<Octets> changed) {
+    for (String layer : layers) {
+      if (!viewer.mayRead(KeyRange.prefix(layer))) {
+        note("values in " + layer + " that you may not read are not taken into account");
+      }
+    }
+    boolean reachesOthers =
+        changed.stream()
+            .map(Octets::toString)
+            .anyMatch(key -> key.startsWith(place.target()) || key.startsWith(place.sharedLayer()));
+    if (reachesOthers
+        && !place.prefixes().stream().map(KeyRange::prefix).allMatch(viewer::mayRead)) {
+      note("the changes may also reach profiles of " + place.target() + " that you may not read");
+    }
+  }
+}

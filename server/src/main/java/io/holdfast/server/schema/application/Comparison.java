@@ -1,0 +1,333 @@
+package io.holdfast.server.schema.application;
+
+import com.google.common.collect.Lists;
+import io.holdfast.formats.keys.JoinedLists;
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.parse.TreeProperties;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.service.Plan;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the properties that differ between two states of an application's layers. Used once. */
+public final class Comparison {
+  private static final int PROFILE_LISTS_MAX = 100;
+  private static final int PROBLEMS_MAX = 100;
+  private static final int NAME_CHARS_MAX = 200;
+
+  /** A change is also held as a gRPC message, and as JSON. */
+  private static final long CHANGE_BYTES = 400;
+
+  private static final long COPIES = 2;
+
+  private static final Comparator<List<String>> SHORTEST_FIRST =
+      Comparator.<List<String>>comparingInt(List::size)
+          .thenComparing(profiles -> String.join(",", profiles));
+
+  private final StoredLayers before;
+  private final StoredLayers after;
+  private final Set<Octets> changed;
+  private final Function<List<String>, List<Declarations>> schemas;
+
+  /** What is a secret under any profiles, before or after, is masked under all. */
+  private final Set<String> secrets = new HashSet<>();
+
+  /** Each problem with the lists of profiles that have it; none if it concerns a key. */
+  private final Map<String, List<String>> problems = new LinkedHashMap<>();
+
+  private final Set<String> affectedLayers = new LinkedHashSet<>();
+
+  /**
+   * Takes the two states.
+   *
+   * @param changed the keys that differ between them
+   * @param schemas those to apply under a list of profiles, the newest first
+   */
+  public Comparison(
+      StoredLayers before,
+      StoredLayers after,
+      Set<Octets> changed,
+      Function<List<String>, List<Declarations>> schemas) {
+    this.before = before;
+    this.after = after;
+    this.changed = changed;
+    this.schemas = schemas;
+  }
+
+  /** The layers of all lists of profiles that read a changed key. */
+  public Set<String> affectedLayers() {
+    return affectedLayers;
+  }
+
+  /**
+   * Compares them without a profile, and under each list of profiles that the layers name.
+   *
+   * @param further more such lists, each with the strongest profile first
+   */
+  public Plan.Application run(
+      Collection<List<String>> further, boolean reveal, Consumer<String> notes) {
+    ApplicationKeys place = after.place();
+    Set<String> changedLayers = new HashSet<>();
+    changed.forEach(key -> place.layerOf(key.toString()).ifPresent(changedLayers::add));
+    Map<List<String>, List<Plan.Change>> found = new LinkedHashMap<>();
+    for (List<String> profiles : profileLists(further, notes)) {
+      List<String> layers = place.layers(profiles);
+      List<Plan.Change> changes = List.of();
+      if (layers.stream().anyMatch(changedLayers::contains)) {
+        affectedLayers.addAll(layers);
+        changes = WorkMeter.part(() -> compare(profiles));
+        changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
+      }
+      found.put(profiles, changes);
+    }
+    List<Plan.Profile> profiles = new ArrayList<>();
+    found.forEach(
+        (active, changes) ->
+            profiles.add(
+                new Plan.Profile(
+                    List.copyOf(Lists.reverse(active)),
+                    changes.stream().map(change -> marked(change, reveal)).toList())));
+    return new Plan.Application(
+        place.root(), place.application(), Optional.empty(), profiles, problemTexts());
+  }
+
+  /** What the changed keys name comes first, in case there are too many. */
+  private List<List<String>> profileLists(
+      Collection<List<String>> further, Consumer<String> notes) {
+    Set<List<String>> found = new LinkedHashSet<>(List.of(List.of()));
+    NamedProfiles named = new NamedProfiles(found);
+    named.addFrom(before, changed);
+    named.addFrom(after, changed);
+    found.addAll(further);
+    named.addFrom(
+        after, after.values().keySet().stream().filter(key -> !changed.contains(key)).toList());
+    if (found.size() > PROFILE_LISTS_MAX) {
+      notes.accept(
+          "only 100 of the "
+              + found.size()
+              + " profiles and combinations of "
+              + after.place().target()
+              + " were examined");
+    }
+    return found.stream().limit(PROFILE_LISTS_MAX).sorted(SHORTEST_FIRST).toList();
+  }
+
+  private List<Plan.Change> compare(List<String> profiles) {
+    List<Declarations> declared = schemas.apply(profiles);
+    Side former = new Side(new Resolution(before, profiles, declared));
+    Side next = new Side(new Resolution(after, profiles, declared));
+    Map<String, String> invalid = next.resolution.problems();
+    Map<String, String> unreadable = unreadableKeys(next.config);
+    Set<String> names = new TreeSet<>(former.config.names());
+    names.addAll(next.config.names());
+    List<Plan.Change> changes = new ArrayList<>();
+    for (String name : names) {
+      Optional<Plan.Value> from = former.valueOf(name);
+      Optional<Plan.Value> to = next.valueOf(name);
+      if (differ(from, to) && !(former.repeatsElements(name) && next.repeatsElements(name))) {
+        if (former.isSecret(name) || next.isSecret(name)) {
+          secrets.add(name);
+        }
+        changes.add(
+            new Plan.Change(
+                name,
+                from,
+                to,
+                false,
+                next.resolution.has(name, Trait.RESTART_REQUIRED),
+                Optional.ofNullable(invalid.remove(name))
+                    .or(() -> from.map(value -> unreadable.get(value.key())))));
+      }
+    }
+    if (!invalid.isEmpty()) {
+      Set<String> added = new TreeSet<>(invalid.values());
+      former.resolution.problems().values().forEach(added::remove);
+      added.forEach(problem -> addProblem(problem, List.of(label(profiles))));
+    }
+    // Another profile may change a property that only this one uses in a secret.
+    secrets.addAll(former.referenced);
+    secrets.addAll(next.referenced);
+    return changes;
+  }
+
+  private static boolean differ(Optional<Plan.Value> from, Optional<Plan.Value> to) {
+    return from.isEmpty() || to.isEmpty()
+        ? from.isPresent() != to.isPresent()
+        : !from.get().value().equals(to.get().value())
+            || !from.get().expanded().equals(to.get().expanded());
+  }
+
+  /** The written keys that the application would reject as a whole, each with the reason. */
+  private Map<String, String> unreadableKeys(EffectiveConfig config) {
+    Map<String, String> unreadable = new HashMap<>();
+    config
+        .unreadable()
+        .forEach(
+            (key, problem) -> {
+              if (changed.contains(key)) {
+                unreadable.put(key.toString(), problem);
+                addProblem(Finding.violation(key.toString(), "", problem).toString(), List.of());
+              }
+            });
+    return unreadable;
+  }
+
+  private static String label(List<String> profiles) {
+    return profiles.isEmpty()
+        ? "no profile"
+        : Finding.shortened(String.join(",", Lists.reverse(profiles)), NAME_CHARS_MAX);
+  }
+
+  private void addProblem(String problem, List<String> where) {
+    if (problems.size() <= PROBLEMS_MAX) {
+      problems.computeIfAbsent(problem, first -> new ArrayList<>()).addAll(where);
+    }
+  }
+
+  private List<String> problemTexts() {
+    List<String> texts = new ArrayList<>();
+    problems.forEach(
+        (problem, where) ->
+            texts.add(problem + (where.isEmpty() ? "" : " [" + String.join("; ", where) + "]")));
+    if (texts.size() > PROBLEMS_MAX) {
+      texts.set(PROBLEMS_MAX, "there are more problems than these 100");
+    }
+    return texts;
+  }
+
+  private Plan.Change marked(Plan.Change change, boolean reveal) {
+    if (!secrets.contains(change.name())) {
+      return change;
+    }
+    Function<Plan.Value, Plan.Value> shown =
+        value ->
+            reveal
+                ? value
+                : new Plan.Value(Optional.empty(), Optional.empty(), value.key(), value.layer());
+    return new Plan.Change(
+        change.name(),
+        change.before().map(shown),
+        change.after().map(shown),
+        true,
+        change.restartRequired(),
+        change.problem());
+  }
+
+  /** What it takes until the response is sent, about. */
+  public static long heapBytes(Plan.Change change) {
+    long chars = change.name().length() + change.problem().orElse("").length();
+    return CHANGE_BYTES + COPIES * (chars + chars(change.before()) + chars(change.after()));
+  }
+
+  private static long chars(Optional<Plan.Value> side) {
+    return side.map(
+            one ->
+                (long) one.key().length()
+                    + one.layer().length()
+                    + one.value().orElse("").length()
+                    + one.expanded().orElse("").length())
+        .orElse(0L);
+  }
+
+  /** One of the states under one list of profiles. */
+  private static final class Side {
+    final Resolution resolution;
+    final EffectiveConfig config;
+
+    /** The secrets that have references, and all that they refer to. */
+    final Set<String> referenced;
+
+    private final Expansion expansion;
+
+    Side(Resolution resolution) {
+      this.resolution = resolution;
+      this.config = resolution.config();
+      this.referenced =
+          resolution.secretsAmong(
+              config.claims().stream()
+                  .filter(claim -> claim.property().value().contains("${"))
+                  .map(StoredClaim::name)
+                  .collect(Collectors.toSet()));
+      this.expansion =
+          Expansion.partial(config, resolution.versions().stream().findFirst(), this::holdsSecret);
+    }
+
+    Optional<Plan.Value> valueOf(String name) {
+      return listed(name)
+          .map(
+              claim -> {
+                String raw = claim.property().value();
+                return new Plan.Value(
+                    Optional.of(raw),
+                    expanded(raw).map(Expansion.Text::value).filter(text -> !text.equals(raw)),
+                    claim.property().key(),
+                    config.layers().get(claim.rank().layer()));
+              });
+    }
+
+    private Optional<StoredClaim> listed(String name) {
+      return config.winner(name).filter(claim -> claim.property().isListed());
+    }
+
+    private Optional<Expansion.Text> expanded(String raw) {
+      return raw.indexOf('$') >= 0 && expansion.expand(raw) instanceof Expansion.Text text
+          ? Optional.of(text)
+          : Optional.empty();
+    }
+
+    /** Whether the name has no value, or only the comma-separated form of its elements. */
+    boolean repeatsElements(String name) {
+      Optional<StoredClaim> whole = listed(name);
+      if (whole.isEmpty()) {
+        return true;
+      }
+      List<String> elements = config.elementsOf(name);
+      return !elements.isEmpty()
+          && Stream.ofNullable(JoinedLists.ofScalars(elements).get(name))
+              .map(
+                  all ->
+                      all.stream().map(one -> config.winner(one).orElseThrow().property().value()))
+              .anyMatch(
+                  values ->
+                      TreeProperties.joined(values.toList())
+                          .equals(whole.get().property().value()));
+    }
+
+    private boolean holdsSecret(String name) {
+      return referenced.contains(name)
+          || resolution.isSecret(name)
+          || config.elementsOf(name).stream()
+              .anyMatch(one -> referenced.contains(one) || resolution.isSecret(one));
+    }
+
+    boolean isSecret(String name) {
+      return config
+          .winner(name)
+          .filter(
+              claim ->
+                  holdsSecret(name)
+                      || expanded(claim.property().value())
+                          .filter(text -> text.secret() || Secrets.isIn(text.value()))
+                          .isPresent())
+          .isPresent();
+    }
+  }
+}

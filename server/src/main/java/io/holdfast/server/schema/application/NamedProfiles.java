@@ -1,0 +1,101 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.input.CommaList;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Finds the lists of profiles that make a difference to an application's layers. */
+record NamedProfiles(Set<List<String>> found) {
+  private static final long LIST_BYTES = 150;
+
+  /** The combinations of more names in one condition are not tried. */
+  private static final int COMBINED_MAX = 6;
+
+  /** Adds those that these keys name, and parses their documents. */
+  void addFrom(StoredLayers stored, Collection<Octets> keys) {
+    for (Octets key : keys) {
+      if (stored.values().containsKey(key)) {
+        Layer.of(key.toString(), stored.place().root())
+            .flatMap(Layer::profile)
+            .ifPresent(this::add);
+        stored.parse(key, true).ifPresent(this::addFrom);
+      }
+    }
+  }
+
+  private void addFrom(StoredKey key) {
+    List<String> ofFile = key.document().flatMap(StoredDocument::profile).stream().toList();
+    ofFile.forEach(this::add);
+    if (key.document().isEmpty() && key.key().toString().contains("%")) {
+      key.read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
+          .map(StoredClaim::name)
+          .forEach(this::addPrefixes);
+    }
+    for (Section section : Dependencies.sectionsOf(key)) {
+      section.condition().ifPresent(this::addCondition);
+      section
+          .entries()
+          .keySet()
+          .forEach(
+              entry -> key.document().flatMap(one -> one.name(entry)).ifPresent(this::addPrefixes));
+    }
+  }
+
+  /** {@code %eu.%prod.name} needs both profiles. */
+  private void addPrefixes(String name) {
+    List<String> needed = new ArrayList<>(0);
+    int start = 0;
+    while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
+      int dot = name.indexOf('.', start);
+      List<String> alternatives = CommaList.of(name.substring(start + 1, dot));
+      alternatives.forEach(this::add);
+      alternatives.stream().limit(1).forEach(needed::add);
+      start = dot + 1;
+    }
+    if (needed.size() > 1) {
+      add(needed.stream().distinct().toList());
+    }
+  }
+
+  /** No single profile satisfies {@code prod & eu}. */
+  private void addCondition(Entry condition) {
+    List<String> names = ProfileExpression.names(condition);
+    names.forEach(this::add);
+    if (names.size() <= COMBINED_MAX && condition.value().toString().contains("&")) {
+      for (int bits = 1; bits < 1 << names.size(); bits++) {
+        int chosen = bits;
+        List<String> active =
+            IntStream.range(0, names.size())
+                .map(position -> names.size() - 1 - position)
+                .filter(position -> ((chosen >> position) & 1) == 1)
+                .mapToObj(names::get)
+                .toList();
+        if (ProfileExpression.matches(condition, active)) {
+          add(active);
+        }
+      }
+    }
+  }
+
+  private void add(String profile) {
+    add(List.of(profile));
+  }
+
+  private void add(List<String> profiles) {
+    if (found.add(profiles)) {
+      WorkMeter.hold(LIST_BYTES + profiles.toString().length());
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** An application's properties under one list of profiles, with what its schemas say of them. */
+final class Resolution {
+  private static final long SCAN_STEPS = 30;
+  private static final String VALUE = ".value";
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
+
+  private final List<String> profiles;
+
+  /** Those for these profiles first. */
+  private final List<Declarations> versions;
+
+  private final EffectiveConfig config;
+  private final Predicate<String> isSecretName;
+  private Map<String, List<StoredClaim>> claims;
+
+  /**
+   * Resolves the layers.
+   *
+   * @param profiles the strongest first
+   * @param declared the schemas to apply, the newest first
+   */
+  Resolution(StoredLayers stored, List<String> profiles, List<Declarations> declared) {
+    this.profiles = profiles;
+    versions =
+        declared.stream()
+            .sorted(Comparator.comparing(one -> !one.schema().profiles().equals(profiles)))
+            .toList();
+    config =
+        new EffectiveConfig(
+            stored,
+            versions.isEmpty()
+                ? StoredKey.Profiles.of(profiles)
+                : versions.get(0).activeUnder(profiles),
+            versions.isEmpty() || versions.get(0).schema().documents());
+    isSecretName = stored::isSecretName;
+  }
+
+  EffectiveConfig config() {
+    return config;
+  }
+
+  List<Declarations> versions() {
+    return versions;
+  }
+
+  /** Those that win and those that are hidden. */
+  List<StoredClaim> claimsOn(String name) {
+    if (claims == null) {
+      claims = new HashMap<>();
+      for (StoredClaim claim : config.claims()) {
+        claims.computeIfAbsent(claim.name(), first -> new ArrayList<>(1)).add(claim);
+      }
+    }
+    return claims.getOrDefault(name, List.of());
+  }
+
+  /** Why the application would reject a property, by its name. */
+  Map<String, String> problems() {
+    Map<String, String> problems = new HashMap<>();
+    for (Declarations version : versions) {
+      boolean complete = version.schema().profiles().equals(profiles);
+      if (complete || version.equals(versions.get(0))) {
+        PropertyProblems.of(config, version, complete).stream()
+            .filter(problem -> !problem.isUnchecked())
+            .forEach(problem -> problems.putIfAbsent(problem.name(), problem.toString()));
+      }
+    }
+    return problems;
+  }
+
+  /** The secrets among some names, and all that they refer to. */
+  Set<String> secretsAmong(Collection<String> names) {
+    Deque<String> found = new ArrayDeque<>(names.stream().filter(this::isSecret).toList());
+    Set<String> secrets = new HashSet<>(found);
+    while (!found.isEmpty()) {
+      for (String value : valuesOf(found.pop())) {
+        REFERENCE
+            .matcher(value)
+            .results()
+            .map(reference -> reference.group(1))
+            .filter(secrets::add)
+            .forEach(found::add);
+      }
+    }
+    return secrets;
+  }
+
+  /** By its name, its declaration or one of its values. */
+  boolean isSecret(String name) {
+    List<String> values = valuesOf(name);
+    values.forEach(value -> WorkMeter.spend(SCAN_STEPS * value.length()));
+    // As in a list of environment variables: {name: DB_PASSWORD, value: ...}.
+    boolean labeled =
+        name.endsWith(VALUE)
+            && valuesOf(name.substring(0, name.length() - VALUE.length()) + ".name").stream()
+                .anyMatch(Secrets::isName);
+    return isSecretName.test(name)
+        || labeled
+        || values.stream().anyMatch(Secrets::isIn)
+        || has(name, Trait.SECRET);
+  }
+
+  private List<String> valuesOf(String name) {
+    List<String> values = new ArrayList<>(2);
+    claimsOn(name).forEach(claim -> values.add(claim.property().value()));
+    config
+        .winner(name)
+        .map(claim -> claim.property().value())
+        .filter(joined -> !values.contains(joined))
+        .ifPresent(values::add);
+    return values;
+  }
+
+  /** Whether any version declares it so. */
+  boolean has(String name, Trait trait) {
+    return !versions.isEmpty()
+        && declarationsOf(name).stream().anyMatch(property -> property.is(trait));
+  }
+
+  List<PropertySchema> declarationsOf(String name) {
+    return versions.stream()
+        .flatMap(version -> version.rulesOf(version.declaredName(name)).stream())
+        .map(ValueRule::property)
+        .toList();
+  }
+}

@@ -1,0 +1,49 @@
+package io.holdfast.server.service;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The properties that a change of keys changes, as one caller may see them
+ * (docs/reference/plans.md).
+ *
+ * @param applications those with a change, a problem or a suggestion
+ * @param notes what was left out, and why
+ * @param next where the next page starts
+ */
+public record Plan(List<Application> applications, List<String> notes, Optional<String> next) {
+  /**
+   * One application.
+   *
+   * @param suggestion the nearest known name, if nothing knows this one
+   * @param profiles all that were examined, also those without a change
+   * @param problems new ones, other than those of a changed property
+   */
+  public record Application(
+      String prefix,
+      String application,
+      Optional<String> suggestion,
+      List<Profile> profiles,
+      List<String> problems) {}
+
+  /** The changes under one list of profiles, in which later ones take precedence. */
+  public record Profile(List<String> profiles, List<Change> changes) {}
+
+  /** One property. */
+  public record Change(
+      String name,
+      Optional<Value> before,
+      Optional<Value> after,
+      boolean secret,
+      boolean restartRequired,
+      Optional<String> problem) {}
+
+  /**
+   * One side of a change.
+   *
+   * @param value empty if it is masked
+   * @param expanded present if it differs from {@code value}
+   */
+  public record Value(
+      Optional<String> value, Optional<String> expanded, String key, String layer) {}
+}

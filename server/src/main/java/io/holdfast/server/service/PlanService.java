@@ -1,0 +1,58 @@
+package io.holdfast.server.service;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.auth.Caller;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * Computes plans. Each method leaves out what the caller may not read. It parses and resolves, so
+ * call it only inside {@code ClientWork}, whose meter it reports to.
+ */
+public interface PlanService {
+  /**
+   * What a plan covers.
+   *
+   * @param prefix what the layers start with; for other keys the schemas decide, or else {@code
+   *     config/}
+   * @param applications empty for all that the changes reach
+   * @param profiles further lists of profiles, each with the strongest first
+   * @param after the {@link Plan#next} of the previous page, or empty
+   */
+  record Options(
+      Optional<String> prefix,
+      Set<String> applications,
+      Set<String> excluded,
+      List<List<String>> profiles,
+      boolean reveal,
+      String after) {}
+
+  /**
+   * One page of what some writes do to the store as it is at a revision.
+   *
+   * @param steps the writes of each further revision; an empty value deletes its key
+   */
+  Plan ofChanges(
+      Caller caller,
+      long revision,
+      List<Map<Octets, Optional<StoredValue>>> steps,
+      Options options);
+
+  /**
+   * What differs for one application between two states of its own and the shared layers. The
+   * current schemas apply. The result has no application if no property changes.
+   *
+   * @param before by whole key, without the keys of content types
+   */
+  Plan between(
+      Caller caller,
+      String prefix,
+      String application,
+      SortedMap<Octets, StoredValue> before,
+      SortedMap<Octets, StoredValue> after,
+      boolean reveal);
+}
