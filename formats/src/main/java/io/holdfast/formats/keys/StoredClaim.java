@@ -45,6 +45,11 @@ public record StoredClaim(Rank rank, String name, StoredProperty property) {
           .thenComparing(claim -> claim.property.key())
           .thenComparingInt(claim -> claim.rank.sectionsAfter());
 
+  /** Whether only the order of their keys decides between the two. */
+  public boolean hasRankOf(StoredClaim other) {
+    return BY_RANK.compare(this, other) == 0;
+  }
+
   /** Whether this comes from a stronger file. The plain keys of a layer count as one file. */
   boolean outranks(StoredClaim other) {
     return (rank.inDocument() ? STRONGEST_FIRST : BY_RANK).compare(this, other) < 0;

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -61,6 +62,9 @@ final class ConsolePages {
   /** A generated module, so that the console recognizes secrets by the same rules as Java code. */
   private static final String SECRET_PATTERNS = "secret-patterns.js";
 
+  /** A generated module with the version of the libraries that belong to this member. */
+  private static final String VERSION = "version.js";
+
   private static final String CONNECTIONS = ConsolePages.class.getName() + ".connections";
 
   private final Map<String, Page> pages = new ConcurrentHashMap<>();
@@ -68,8 +72,21 @@ final class ConsolePages {
   private record Page(ByteString bytes, String digest) {}
 
   void addTo(Router router) {
+    router.routeWithRegex("/").handler(ConsolePages::lead);
     router.route("/console").handler(this::handle);
     router.route(ROOT + "*").handler(this::handle);
+  }
+
+  /** Only browsers are redirected. The address is relative, for a proxy's path prefix. */
+  private static void lead(RoutingContext call) {
+    String accepted = call.request().getHeader("Accept");
+    if (List.of(HttpMethod.GET, HttpMethod.HEAD).contains(call.request().method())
+        && accepted != null
+        && accepted.contains("text/html")) {
+      call.response().setStatusCode(302).putHeader("Location", "console/").end();
+    } else {
+      call.next();
+    }
   }
 
   /** Lets the page that this request gets connect to these sources too. */
@@ -101,6 +118,7 @@ final class ConsolePages {
 
   private static boolean exists(String name) {
     return name.equals(SECRET_PATTERNS)
+        || name.equals(VERSION)
         || LIBRARY.containsKey(name)
         || (NAME.matcher(name).matches()
             && ConsolePages.class.getResource("console/" + name) != null);
@@ -131,7 +149,12 @@ final class ConsolePages {
 
   private static Page read(String name) {
     try {
-      byte[] bytes = name.equals(SECRET_PATTERNS) ? secretPatterns() : resource(name);
+      byte[] bytes =
+          switch (name) {
+            case SECRET_PATTERNS -> secretPatterns();
+            case VERSION -> version();
+            default -> resource(name);
+          };
       byte[] digest = Sha256.newDigest().digest(bytes);
       return new Page(ByteString.copyFrom(bytes), HexFormat.of().formatHex(digest, 0, 8));
     } catch (IOException e) {
@@ -144,6 +167,16 @@ final class ConsolePages {
     try (InputStream file = ConsolePages.class.getResourceAsStream(path)) {
       return file.readAllBytes();
     }
+  }
+
+  private static byte[] version() throws IOException {
+    Properties build = new Properties();
+    try (InputStream file =
+        ConsolePages.class.getResourceAsStream("/io/holdfast/server/version.properties")) {
+      build.load(file);
+    }
+    return ("export default '" + build.getProperty("version") + "';\n")
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   private static byte[] secretPatterns() {

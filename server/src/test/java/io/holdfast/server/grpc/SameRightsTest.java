@@ -113,6 +113,8 @@ class SameRightsTest {
           "/api/v1/application-grants",
           "/api/v1/approval-rules",
           "/api/v1/uploads",
+          "/api/v1/layer-update",
+          "/api/v1/password",
           "/api/v1/members");
 
   /**

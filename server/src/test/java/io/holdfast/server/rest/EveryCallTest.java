@@ -127,7 +127,8 @@ class EveryCallTest {
         }
       }
     }
-    assertEquals(Set.of("GET /api/v1/openapi.json"), without);
+    // A new password would revoke the callers' tokens; ConsoleRoutesTest covers that route.
+    assertEquals(Set.of("GET /api/v1/openapi.json", "POST /api/v1/password"), without);
   }
 
   static Stream<MethodDescriptor<?, ?>> methods() {

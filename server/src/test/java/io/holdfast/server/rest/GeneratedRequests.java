@@ -120,6 +120,9 @@ final class GeneratedRequests {
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
       case "as" -> "owner";
       case "status" -> "firing";
+      case "currentpassword", "newpassword" -> "not-the-password";
+      case "source" -> any(PREFIXES);
+      case "keys" -> isFor("layer-update") ? anyOf("size", "pool.size", "application.yaml") : "";
       case "role", "user", "password" -> "editor";
       default -> "";
     };

@@ -365,6 +365,10 @@ final class SampleRequests {
     questions.put(
         "`PATCH /api/v1/tree/own`",
         token -> doors.byAddress("PATCH", "/api/v1/tree/own", "{\"merged\":1}", token));
+    String created = "{\"target\":\"own/\",\"keys\":[\"new\"],\"prefix\":\"\"}";
+    questions.put(
+        "`POST /api/v1/layer-update`",
+        token -> doors.byAddress("POST", "/api/v1/layer-update", created, token));
     ofRolloutResources(questions);
     return questions;
   }

@@ -217,6 +217,41 @@ public final class AuthUseCases implements AuthService {
         hash -> new Command.UserChangePassword(name, hash));
   }
 
+  @Override
+  public CompletionStage<Boolean> changeOwnPassword(
+      Caller.SignedIn caller, String current, String wanted) {
+    String name = caller.user();
+    // The log accepts this command only from root. Only the command gets that role.
+    Caller asRoot =
+        new Caller.SignedIn(name, caller.authRevision(), caller.origin(), List.of(Role.ROOT));
+    String checked = passwordHashOf(name);
+    Function<String, Command> unlessReplaced =
+        hash -> {
+          if (!checked.equals(passwordHashOf(name))) {
+            throw EtcdError.AUTH_REVISION_OLD.asException();
+          }
+          return new Command.UserChangePassword(name, hash);
+        };
+    return passwords
+        .matches(current, checked)
+        .thenCompose(
+            matches ->
+                matches
+                    ? hashed(
+                            asRoot,
+                            new Command.UserChangePassword(name, ""),
+                            wanted,
+                            unlessReplaced)
+                        .thenApply(changed -> true)
+                    : CompletableFuture.completedStage(false));
+  }
+
+  /** Empty if there is no such user. */
+  private String passwordHashOf(String name) {
+    User user = state().users().get(name);
+    return user == null ? "" : user.passwordHash();
+  }
+
   /** Hashing is work: it is done only for whom the change is allowed. */
   private CompletionStage<Response<Void>> hashed(
       Caller caller, Command withoutHash, String password, Function<String, Command> command) {

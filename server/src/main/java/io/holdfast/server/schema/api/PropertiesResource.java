@@ -55,7 +55,13 @@ public class PropertiesResource {
 
   /** A key that gives a property a value. */
   public record Source(
-      String key, String layer, long modRevision, boolean inDocument, String value) {}
+      String key,
+      String layer,
+      long modRevision,
+      boolean inDocument,
+      String value,
+      @Schema(description = "Whether a key of the same rank hides it by being more recent.")
+          boolean tied) {}
 
   /** What the application's schema says. */
   public record Declaration(
@@ -131,7 +137,8 @@ public class PropertiesResource {
         source.getLayer(),
         source.getModRevision(),
         source.getInDocument(),
-        withValue ? source.getValue() : null);
+        withValue ? source.getValue() : null,
+        source.getTied());
   }
 
   private static Declaration of(DeclaredProperty declared) {

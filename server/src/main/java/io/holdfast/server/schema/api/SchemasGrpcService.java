@@ -267,6 +267,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
         .setLayer(source.layer())
         .setModRevision(source.modRevision())
         .setInDocument(source.inDocument())
+        .setTied(source.tied())
         .setValue(shown ? source.value() : "")
         .build();
   }

@@ -2,8 +2,10 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
 
   /** A value that a key gives a property, unexpanded. */
   public record Source(
-      String key, String layer, long modRevision, boolean inDocument, String value) {}
+      String key, String layer, long modRevision, boolean inDocument, String value, boolean tied) {}
 
   /**
    * One property.
@@ -112,19 +114,36 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
           name,
           PropertyName.toPath(name, true).orElse(name),
           secret,
-          winner.map(this::source),
-          resolution.claimsOn(name).stream()
-              .filter(claim -> !winner.equals(Optional.of(claim)))
-              .sorted(StoredClaim.STRONGEST_FIRST)
-              .map(this::source)
-              .toList(),
+          winner.map(claim -> source(claim, false)),
+          hidden(name, winner),
           declared,
           unknown,
           unknown && suggestions++ < SUGGESTIONS_MAX ? rule.get().nearest(name) : Optional.empty(),
           Optional.ofNullable(problems.get(name)));
     }
 
-    private Source source(StoredClaim claim) {
+    private List<Source> hidden(String name, Optional<StoredClaim> winner) {
+      List<Source> hidden = new ArrayList<>();
+      StoredClaim strongestOfRank = null;
+      for (StoredClaim claim :
+          resolution.claimsOn(name).stream().sorted(StoredClaim.STRONGEST_FIRST).toList()) {
+        if (strongestOfRank == null || !claim.hasRankOf(strongestOfRank)) {
+          strongestOfRank = claim;
+        }
+        if (!winner.equals(Optional.of(claim))) {
+          hidden.add(source(claim, competes(strongestOfRank.property(), claim)));
+        }
+      }
+      return hidden;
+    }
+
+    /** Documents may repeat each other's values. */
+    private static boolean competes(StoredProperty stronger, StoredClaim claim) {
+      return !stronger.key().equals(claim.property().key())
+          && !(claim.rank().inDocument() && stronger.value().equals(claim.property().value()));
+    }
+
+    private Source source(StoredClaim claim, boolean tied) {
       WorkMeter.hold(
           ROW_BYTES
               + COPIES * (claim.property().key().length() + claim.property().value().length()));
@@ -133,7 +152,8 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
           config.layers().get(claim.rank().layer()),
           claim.property().modRevision(),
           claim.rank().inDocument(),
-          claim.property().value());
+          claim.property().value(),
+          tied);
     }
   }
 }

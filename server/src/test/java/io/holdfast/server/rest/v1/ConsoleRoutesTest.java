@@ -1,0 +1,157 @@
+package io.holdfast.server.rest.v1;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.server.grpc.LiveMember;
+import io.quarkus.test.junit.QuarkusTest;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The root path, the corrections of a layer's update, and changing one's own password. */
+@QuarkusTest
+@Tag("unit")
+@Tag("quarkus")
+@Timeout(120)
+class ConsoleRoutesTest {
+  @TempDir static Path directory;
+  private static LiveMember member;
+  private static JsonCaller anonymous;
+  private static JsonCaller root;
+
+  @BeforeAll
+  static void start() throws Exception {
+    member = LiveMember.start(directory);
+    anonymous = new JsonCaller(new Probe(member)).with("Content-Type", "application/json");
+    anonymous.post("/v3/auth/user/add", "{'name':'root','password':'top'}");
+    anonymous.post("/v3/auth/user/grant", "{'user':'root','role':'root'}");
+    anonymous.post("/v3/auth/enable", "{}");
+    root = anonymous.with("Authorization", tokenOf("root", "top"));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    member.close();
+  }
+
+  @Test
+  void onlyABrowserIsLedToTheConsole() throws Exception {
+    HttpResponse<byte[]> led = anonymous.http().get("/", "Accept", "text/html,*/*;q=0.8");
+    assertEquals(302, led.statusCode());
+    assertEquals("console/", Probe.header(led, "Location"));
+    assertEquals(404, anonymous.http().get("/", "Accept", "*/*").statusCode());
+    assertEquals(404, anonymous.http().get("/other", "Accept", "text/html").statusCode());
+  }
+
+  @Test
+  void aNewKeyReplacesAnotherSpellingButNoElementOfAList() throws Exception {
+    put("eu/new/mail.port", "25");
+    put("eu/new/hosts[1]", "b");
+    String write = "{'target':'eu/new/','keys':['mail/port','hosts[0]']";
+    assertCorrections("", "", "", write + "}");
+    assertCorrections("", "'eu/new/mail.port'", "", write + ",'prefix':'eu/'}");
+  }
+
+  @Test
+  void aCopyLeavesOutHiddenKeysAndReplacesLists() throws Exception {
+    put("config/from/mail.port", "25");
+    put("config/from/mail/port", "587");
+    put("config/from/hosts[0]", "a");
+    put("config/to/hosts[1]", "y");
+    assertCorrections(
+        "",
+        "'config/to/hosts[1]'",
+        "'config/to/mail.port'",
+        "{'source':'config/from/','target':'config/to/',"
+            + "'keys':['mail.port','mail/port','hosts[0]']}");
+  }
+
+  @Test
+  void theWinningDocumentStaysNewerOrTheWriteIsRefused() throws Exception {
+    long first = put("config/two/base.yaml", "threads: 1");
+    put("config/two/application.yaml", "threads: 2");
+    String rename =
+        "{'source':'config/two/base.yaml','keys':[''],'move':true,'target':'config/two/";
+    assertCorrections("'config/two/application.yaml'", "", "", rename + "old.yaml'}");
+    String refusal =
+        root.refused(409, "order-conflict", "POST", "layer-update", rename + "a.yaml'}");
+    assertTrue(
+        refusal.contains("application.yaml must stay newer than config/two/a.yaml"), refusal);
+
+    put("config/two/base.yaml", "threads: 3");
+    assertCorrections(
+        "'config/two/application.yaml'",
+        "",
+        "",
+        "{'source':'','target':'','keys':['config/two/base.yaml'],'revision':" + first + "}");
+  }
+
+  @Test
+  void onlyAKeyThatLosesByItsAgeIsMarkedAsTied() throws Exception {
+    put("config/tie/a.b", "duplicate");
+    put("config/tie/a/b", "plain");
+    put("config/tie/one.json", "{\\'a\\':{\\'b\\':1}}");
+    put("config/tie/two.properties", "a.b=2");
+    put("config/tie/%prod.a.b", "profile");
+    JsonArray hidden =
+        root.get("properties?application=tie&profile=prod")
+            .getJsonArray("properties")
+            .getJsonObject(0)
+            .getJsonArray("hidden");
+    assertEquals(
+        List.of("duplicate", "1"),
+        hidden.stream()
+            .map(JsonObject.class::cast)
+            .filter(source -> source.getBoolean("tied"))
+            .map(source -> source.getString("value"))
+            .toList());
+  }
+
+  @Test
+  void aUserWithoutARoleChangesOnlyTheirPasswordAndMustKnowIt() throws Exception {
+    root.post("/v3/auth/user/add", "{'name':'ann','password':'old'}");
+    String token = tokenOf("ann", "old");
+    JsonCaller ann = anonymous.with("Authorization", token);
+    String change = "{'currentPassword':'%s','newPassword':'new'}";
+    anonymous.expect(401, "POST", "password", change.formatted("old"));
+    for (String wrong : new String[] {"", "top", token}) {
+      ann.refused(403, "wrong-password", "POST", "password", change.formatted(wrong));
+    }
+    ann.expect(400, "POST", "password", "{'currentPassword':'old','newPassword':''}");
+
+    ann.expect(204, "POST", "password", change.formatted("old"));
+
+    ann.expect(401, "GET", "rights", "");
+    anonymous.expect(400, "POST", "/v3/auth/authenticate", "{'name':'ann','password':'old'}");
+    JsonCaller renewed = anonymous.with("Authorization", tokenOf("ann", "new"));
+    assertEquals(false, renewed.get("rights").getBoolean("root"));
+  }
+
+  private static String tokenOf(String user, String password) throws Exception {
+    return anonymous
+        .post("/v3/auth/authenticate", "{'name':'" + user + "','password':'" + password + "'}")
+        .getString("token");
+  }
+
+  private static long put(String key, String value) throws Exception {
+    return root.post("apply", "{'changes':[{'key':'" + key + "','value':'" + value + "'}]}")
+        .getLong("revision");
+  }
+
+  private static void assertCorrections(String rewrite, String remove, String omit, String write)
+      throws Exception {
+    JsonObject found = root.post("layer-update", write);
+    found.remove("atomic");
+    String expected = "{'rewrite':[%s],'remove':[%s],'omit':[%s]}".formatted(rewrite, remove, omit);
+    assertEquals(new JsonObject(JsonCaller.json(expected)), found);
+  }
+}
