@@ -8,8 +8,10 @@ import io.holdfast.api.holdfastpb.ChangeSet;
 import io.holdfast.api.holdfastpb.CreateDraftRequest;
 import io.holdfast.api.holdfastpb.DraftDiffRequest;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
+import io.holdfast.api.holdfastpb.DraftPlanRequest;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
+import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
@@ -20,6 +22,8 @@ import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.UploadRequest;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Plan.Options;
+import io.holdfast.driver.internal.wire.PlanMessages;
 import io.holdfast.driver.internal.wire.RolloutMessages;
 import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Draft;
@@ -158,6 +162,28 @@ final class StoreRollouts implements Rollouts {
         "approve",
         RolloutsGrpc.getApproveMethod(),
         named(name).toBuilder().setDraftId(draftId).build());
+  }
+
+  @Override
+  public io.holdfast.driver.admin.Plan plan(String name, Options options) {
+    DraftPlanRequest.Builder request = DraftPlanRequest.newBuilder().setName(named(name).getName());
+    return PlanMessages.allPages(
+        options,
+        page ->
+            calls.read(
+                "rollouts.plan", RolloutsGrpc.getPlanMethod(), request.setOptions(page).build()));
+  }
+
+  @Override
+  public Rollout reject(String name, String draftId, String message) {
+    return change(
+        "reject",
+        RolloutsGrpc.getRejectMethod(),
+        RejectRequest.newBuilder()
+            .setName(named(name).getName())
+            .setDraftId(draftId)
+            .setMessage(message)
+            .build());
   }
 
   @Override

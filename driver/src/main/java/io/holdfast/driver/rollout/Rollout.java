@@ -66,6 +66,7 @@ public record Rollout(
    * @param id changes when the draft is replaced
    * @param author empty without authentication
    * @param needsApproval whether it cannot start yet for that reason; false in a listing
+   * @param rejection present from a rejection until the next approval
    */
   public record Content(
       String id,
@@ -76,7 +77,35 @@ public record Rollout(
       int keys,
       List<String> layers,
       Optional<String> approver,
-      boolean needsApproval) {}
+      boolean needsApproval,
+      Optional<Rejection> rejection) {
+    /** Creates one that is not rejected. */
+    public Content(
+        String id,
+        String target,
+        String message,
+        Optional<String> author,
+        Instant created,
+        int keys,
+        List<String> layers,
+        Optional<String> approver,
+        boolean needsApproval) {
+      this(
+          id,
+          target,
+          message,
+          author,
+          created,
+          keys,
+          layers,
+          approver,
+          needsApproval,
+          Optional.empty());
+    }
+  }
+
+  /** Who has rejected a draft, why and when. */
+  public record Rejection(String user, String message, Instant time) {}
 
   /** One stage, with a selector such as {@code 1}, {@code 50%} or {@code zone=a}. */
   public record Stage(String selector, Duration bake) {}

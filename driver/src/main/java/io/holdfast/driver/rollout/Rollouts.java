@@ -1,6 +1,9 @@
 package io.holdfast.driver.rollout;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Plan.Options;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,8 +47,27 @@ public interface Rollouts {
   /** Returns the changes of a draft; {@code reveal} includes the values of secrets. */
   List<KeyDiff> diff(String name, boolean reveal);
 
+  /**
+   * Returns the properties that a draft would change now, or that a completed rollout changed. The
+   * prefix of the options is ignored.
+   */
+  default io.holdfast.driver.admin.Plan plan(String name, Options options) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
+  }
+
   /** Approves someone else's draft, unless it was replaced since it had the reviewed ID. */
   Rollout approve(String name, String draftId);
+
+  /**
+   * Rejects a draft that the user may approve, and withdraws any approval. It cannot start until it
+   * is approved or replaced.
+   *
+   * @param draftId the ID that was reviewed; empty for any
+   */
+  default Rollout reject(String name, String draftId, String message) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation cannot reject drafts");
+  }
 
   /** Deletes a draft, or a rollout that has ended. */
   void delete(String name);

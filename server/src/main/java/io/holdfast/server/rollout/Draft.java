@@ -22,10 +22,43 @@ public record Draft(
     List<String> layers,
     String approver,
     List<String> approverRoles,
-    Signature approval) {
+    Signature approval,
+    Rejection rejection) {
 
   public Draft approvedBy(String user, List<String> roles, Signature signature) {
     return new Draft(
-        id, message, author, createdMillis, keys, bytes, parts, layers, user, roles, signature);
+        id,
+        message,
+        author,
+        createdMillis,
+        keys,
+        bytes,
+        parts,
+        layers,
+        user,
+        roles,
+        signature,
+        Rejection.NONE);
+  }
+
+  /** Withdraws the approval, which also stops a member that knows no rejections. */
+  public Draft rejected(Rejection by) {
+    return new Draft(
+        id,
+        message,
+        author,
+        createdMillis,
+        keys,
+        bytes,
+        parts,
+        layers,
+        "",
+        List.of(),
+        Signature.NONE,
+        by);
+  }
+
+  public boolean isRejected() {
+    return !rejection.user().isEmpty();
   }
 }

@@ -62,8 +62,9 @@ public final class RolloutJson {
   static Optional<Rollout> rollout(KeyValue pair) {
     try {
       JsonNode tree = JSON.readTree(pair.value());
-      addSignature(tree.at("/rollout/draft"), "approval");
-      addSignature(tree.at("/rollout/start"), "signature");
+      addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
+      addDefault(tree.at("/rollout/draft"), "rejection", Rejection.NONE);
+      addDefault(tree.at("/rollout/start"), "signature", Signature.NONE);
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
       return stored != null && stored.format() == FORMAT && isUsable(stored.rollout())
           ? Optional.of(stored.rollout())
@@ -73,10 +74,10 @@ public final class RolloutJson {
     }
   }
 
-  /** Earlier releases write none, and ignore it. */
-  private static void addSignature(JsonNode parent, String field) {
+  /** For a field that earlier releases ignore, and do not write. */
+  private static void addDefault(JsonNode parent, String field, Object none) {
     if (parent instanceof ObjectNode object && !object.has(field)) {
-      object.set(field, JSON.valueToTree(Signature.NONE));
+      object.set(field, JSON.valueToTree(none));
     }
   }
 

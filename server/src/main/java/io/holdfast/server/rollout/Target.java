@@ -37,6 +37,11 @@ public record Target(String prefix) {
     return prefix.substring(0, prefix.length() - 1);
   }
 
+  /** What precedes the application's name. */
+  public String root() {
+    return stem().substring(0, stem().lastIndexOf('/') + 1);
+  }
+
   public String application() {
     return stem().substring(stem().lastIndexOf('/') + 1);
   }

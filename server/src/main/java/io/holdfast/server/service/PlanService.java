@@ -29,7 +29,11 @@ public interface PlanService {
       Set<String> excluded,
       List<List<String>> profiles,
       boolean reveal,
-      String after) {}
+      String after) {
+    public Options withPrefix(String root) {
+      return new Options(Optional.of(root), applications, excluded, profiles, reveal, after);
+    }
+  }
 
   /**
    * One page of what some writes do to the store as it is at a revision.

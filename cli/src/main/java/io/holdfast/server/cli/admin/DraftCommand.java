@@ -2,15 +2,20 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.DraftSource;
+import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +36,8 @@ import picocli.CommandLine.Parameters;
 public final class DraftCommand extends Group {
   private static final String NAME =
       "The draft's name; if several have it, NAME@APPLICATION[,PROFILE].";
+  private static final String ID =
+      "The ID that draft diff printed; fails if it was replaced since.";
 
   @Command(
       name = "create",
@@ -73,11 +80,20 @@ public final class DraftCommand extends Group {
           Rollouts rollouts = Administration.of(connection).rollouts();
           Rollout created =
               rollouts.create(new Draft(name, target, message, changes.apply(connection), force));
-          store.print(
-              RolloutAnswers.diff(
-                  created, rollouts.diff(RolloutCommand.reference(rollouts, created), false)));
+          store.print(review(store, rollouts, created, false));
           return 0;
         });
+  }
+
+  /** Prints the plan, and returns the changes of the keys. */
+  private static CommandOutput review(
+      StoreOptions store, Rollouts rollouts, Rollout draft, boolean reveal) {
+    String reference = RolloutCommand.reference(rollouts, draft);
+    List<KeyDiff> keys = rollouts.diff(reference, reveal);
+    Optional<Plan> plan =
+        Plans.ifAvailable(() -> rollouts.plan(reference, Plan.Options.DEFAULT.withReveal(reveal)));
+    plan.ifPresent(one -> store.explain(PlanText.of(one) + "\n"));
+    return RolloutAnswers.diff(draft, keys, plan);
   }
 
   @Command(
@@ -98,17 +114,14 @@ public final class DraftCommand extends Group {
 
   @Command(
       name = "diff",
-      description = "Show what a draft changes, and its conflicts.",
+      description = "Show the keys and properties that a draft changes, and its conflicts.",
       footer = {"", "Examples:", "  holdfast draft diff bigger-pool"})
   int diff(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--reveal", description = "Print the values of secrets.") boolean reveal) {
     return RolloutCommand.ask(
-        store,
-        "read",
-        name,
-        all -> RolloutAnswers.diff(RolloutCommand.find(all, name), all.diff(name, reveal)));
+        store, "read", name, all -> review(store, all, RolloutCommand.find(all, name), reveal));
   }
 
   @Command(
@@ -118,21 +131,32 @@ public final class DraftCommand extends Group {
   int approve(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(
-              names = "--id",
-              paramLabel = "id",
-              defaultValue = "",
-              description = "The ID that draft diff printed; fails if it was replaced since.")
-          String id) {
+      @Option(names = "--id", paramLabel = "id", defaultValue = "", description = ID) String id) {
     return RolloutCommand.ask(
-        store,
-        "approve",
-        name,
-        all -> {
-          Rollout approved = all.approve(name, id);
-          return RolloutAnswers.diff(
-              approved, all.diff(RolloutCommand.reference(all, approved), false));
-        });
+        store, "approve", name, all -> review(store, all, all.approve(name, id), false));
+  }
+
+  @Command(
+      name = "reject",
+      description =
+          "Reject someone else's draft. It cannot start until it is approved or replaced.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast draft reject bigger-pool -m 'The database allows 15' --user bob"
+      })
+  int reject(
+      @Mixin StoreOptions store,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(
+              names = {"-m", "--message"},
+              paramLabel = "text",
+              required = true,
+              description = "Why.")
+          String message,
+      @Option(names = "--id", paramLabel = "id", defaultValue = "", description = ID) String id) {
+    return RolloutCommand.ask(
+        store, "reject", name, all -> RolloutAnswers.brief(all.reject(name, id, message)));
   }
 
   @Command(

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Value;
@@ -9,13 +10,16 @@ import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.content.LineDifference;
+import io.holdfast.server.cli.plan.PlanJson;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Drafts and rollouts as text, as tables and as JSON. */
 final class RolloutAnswers {
@@ -37,12 +41,24 @@ final class RolloutAnswers {
           case DRAFT ->
               "draft"
                   + rollout.draft().approver().map(user -> ", approved by " + user).orElse("")
-                  + (rollout.draft().needsApproval() ? ", needs approval" : "");
+                  + rejection(rollout)
+                      .map(rejected -> ", " + rejected)
+                      .orElse(rollout.draft().needsApproval() ? ", needs approval" : "");
           case RUNNING, PAUSED -> stage(rollout, rollout.run().orElseThrow());
           case COMPLETED -> "completed" + reason;
-          case ROLLED_BACK -> "rolled back" + reason;
+          case ROLLED_BACK ->
+              "rolled back"
+                  + reason
+                  + rejection(rollout).map(rejected -> "; " + rejected).orElse("");
         };
     return TerminalText.line(rollout.name() + ": " + text);
+  }
+
+  private static Optional<String> rejection(Rollout rollout) {
+    return rollout
+        .draft()
+        .rejection()
+        .map(one -> "rejected by " + one.user() + ": " + one.message());
   }
 
   private static String stage(Rollout rollout, Rollout.Run run) {
@@ -140,7 +156,8 @@ final class RolloutAnswers {
                             word(one.state()),
                             Integer.toString(one.draft().keys()),
                             TerminalText.line(one.draft().author().orElse("")),
-                            TerminalText.line(one.draft().approver().orElse("")),
+                            TerminalText.line(
+                                one.draft().approver().or(() -> rejection(one)).orElse("")),
                             TerminalText.line(one.draft().message())))
                 .toList());
     return new CommandOutput(
@@ -149,13 +166,14 @@ final class RolloutAnswers {
         Optional.of(table));
   }
 
-  /** The changes, then the line that says what to do next. */
-  static CommandOutput diff(Rollout rollout, List<KeyDiff> keys) {
+  /** The changes, then the line that says what to do next. The text leaves the plan out. */
+  static CommandOutput diff(Rollout rollout, List<KeyDiff> keys, Optional<Plan> plan) {
+    Set<String> secret = plan.map(RolloutAnswers::maskedKeys).orElse(Set.of());
     StringBuilder text = new StringBuilder();
     for (KeyDiff key : keys) {
       text.append(TerminalText.line(key.key().asUtf8()))
           .append(key.conflict() ? " (conflict: changed after the draft was created)\n" : "\n");
-      if (key.masked()) {
+      if (key.masked() || secret.contains(key.key().asUtf8())) {
         text.append(key.before().isPresent() ? "- ***\n" : "")
             .append(key.after().isPresent() ? "+ ***\n" : "");
       } else {
@@ -172,7 +190,19 @@ final class RolloutAnswers {
     text.append(summary(rollout)).append(" (ID ").append(rollout.draft().id()).append(")\n");
     Map<String, Object> json = json(rollout);
     json.put("changes", keys.stream().map(RolloutAnswers::json).toList());
+    plan.ifPresent(one -> json.put("plan", PlanJson.of(one)));
     return new CommandOutput(text.toString(), json, Optional.empty());
+  }
+
+  /** Only the plan knows what a schema declares secret, and what a secret refers to. */
+  private static Set<String> maskedKeys(Plan plan) {
+    return plan.applications().stream()
+        .flatMap(application -> application.profiles().stream())
+        .flatMap(profile -> profile.changes().stream())
+        .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+        .filter(value -> value.value().isEmpty())
+        .map(Plan.Value::key)
+        .collect(Collectors.toSet());
   }
 
   private static String type(Optional<Value> value) {
@@ -203,6 +233,12 @@ final class RolloutAnswers {
             "instances", rollout.instances().stream().map(RolloutAnswers::json).toList());
     draft.author().ifPresent(user -> json.put("author", user));
     draft.approver().ifPresent(user -> json.put("approver", user));
+    draft
+        .rejection()
+        .map(
+            one ->
+                JsonText.object("user", one.user(), "message", one.message(), "time", one.time()))
+        .ifPresent(one -> json.put("rejection", one));
     rollout.run().ifPresent(run -> json.put("run", json(run)));
     return json;
   }

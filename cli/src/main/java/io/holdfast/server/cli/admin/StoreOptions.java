@@ -153,6 +153,14 @@ final class StoreOptions {
     Output.print(answer.in(form));
   }
 
+  /** Lines for people on standard error, unless the answer is JSON, which has their content. */
+  void explain(String lines) {
+    if (form != Form.json) {
+      spec.commandLine().getErr().print(lines);
+      spec.commandLine().getErr().flush();
+    }
+  }
+
   void complain(String text) {
     if (spec == null) {
       System.err.println("holdfast: " + text);

@@ -72,7 +72,15 @@ public final class RolloutMessages {
             info.getKeys(),
             List.copyOf(info.getLayersList()),
             unlessEmpty(info.getApprover()),
-            info.getNeedsApproval()),
+            info.getNeedsApproval(),
+            Optional.of(info.getRejection())
+                .filter(any -> info.hasRejection())
+                .map(
+                    one ->
+                        new Rollout.Rejection(
+                            one.getUser(),
+                            one.getMessage(),
+                            Instant.ofEpochMilli(one.getMillis())))),
         info.getState() == RolloutInfo.State.DRAFT ? Optional.empty() : Optional.of(run(info)),
         info.getInstancesList().stream().map(RolloutMessages::instance).toList(),
         info.getInstanceCount(),

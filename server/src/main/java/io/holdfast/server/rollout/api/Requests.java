@@ -51,6 +51,12 @@ public final class Requests {
   @Schema(additionalProperties = Schema.False.class)
   public record ReviewedDraft(@Schema(description = DRAFT_ID) String draftId) {}
 
+  /** Rejects a draft. */
+  @Schema(requiredProperties = "message", additionalProperties = Schema.False.class)
+  public record RejectedDraft(
+      @Schema(description = DRAFT_ID) String draftId,
+      @Schema(description = "Why; up to 1,000 characters.") String message) {}
+
   /** Starts a rollout. */
   @Schema(additionalProperties = Schema.False.class)
   public record RolloutPlan(

@@ -22,8 +22,13 @@ public record Rollout(
     @Schema(description = "The number of keys that it changes.") int keys,
     List<String> layers,
     String approver,
-    @Schema(description = "Present if it cannot start yet. Only after a get, create or revert.")
+    @Schema(description = "Present if it cannot start yet. Not in a listing without review.")
         Boolean needsApproval,
+    @Schema(
+            description =
+                "Present if the caller may approve or reject it. Only after a get or reject, and in a listing with review.")
+        Boolean mayApprove,
+    @Schema(description = "Present from a rejection until the next approval.") Rejection rejection,
     List<Stage> stages,
     @Schema(description = "The index of the current or last stage in stages.") Integer stage,
     @Schema(
@@ -41,6 +46,10 @@ public record Rollout(
     Integer instanceCount,
     @Schema(description = "Only after a get: up to 100 keys that changed after the draft was made.")
         List<String> conflicts) {
+
+  /** Who has rejected the draft, why and when. */
+  @Schema(name = "DraftRejection")
+  public record Rejection(String user, String message, @Schema(format = "date-time") String at) {}
 
   /** One step of a rollout. */
   @Schema(name = "RolloutStage")
@@ -81,6 +90,13 @@ public record Rollout(
         List.copyOf(info.getLayersList()),
         emptyToNull(info.getApprover()),
         info.getNeedsApproval() ? true : null,
+        info.getMayApprove() ? true : null,
+        info.hasRejection()
+            ? new Rejection(
+                info.getRejection().getUser(),
+                info.getRejection().getMessage(),
+                time(info.getRejection().getMillis()))
+            : null,
         info.getStagesList().stream()
             .map(one -> new Stage(one.getSelector(), one.getBakeMillis() / 1000.0))
             .toList(),

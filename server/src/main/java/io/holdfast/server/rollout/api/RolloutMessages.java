@@ -80,6 +80,7 @@ final class RolloutMessages {
             .addAllLayers(draft.layers())
             .setApprover(draft.approver())
             .setNeedsApproval(status.needsApproval())
+            .setMayApprove(status.mayApprove())
             .setState(state(rollout))
             .setStage(run.stage())
             .setBakedMillis(bakedMillis(rollout))
@@ -90,6 +91,12 @@ final class RolloutMessages {
             .setReason(rollout.reason())
             .setInstanceCount(status.instances().size())
             .addAllConflicts(conflicts(status.conflicts()));
+    if (draft.isRejected()) {
+      info.getRejectionBuilder()
+          .setUser(draft.rejection().user())
+          .setMessage(draft.rejection().message())
+          .setMillis(draft.rejection().millis());
+    }
     if (rollout.state() == Rollout.State.ACTIVE) {
       info.setPhase(RolloutInfo.Phase.valueOf(run.phase().name()));
     }

@@ -10,8 +10,11 @@ import io.holdfast.api.holdfastpb.ApprovalRulesResponse;
 import io.holdfast.api.holdfastpb.CreateDraftRequest;
 import io.holdfast.api.holdfastpb.DraftDiffRequest;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
+import io.holdfast.api.holdfastpb.DraftPlanRequest;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
+import io.holdfast.api.holdfastpb.PlanResponse;
+import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
 import io.holdfast.api.holdfastpb.RolloutListResponse;
@@ -25,6 +28,7 @@ import io.holdfast.api.holdfastpb.UploadResponse;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Credential;
+import io.holdfast.server.grpc.PlanMessages;
 import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.memory.Reservation;
@@ -112,6 +116,15 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   }
 
   @Override
+  public void reject(RejectRequest request, StreamObserver<RolloutResponse> observer) {
+    Name name = new Name(request.getName(), request.getDraftId());
+    Answers.send(
+        observer,
+        () -> rollouts.reject(requester(), name, request.getMessage()),
+        RolloutMessages::response);
+  }
+
+  @Override
   public void delete(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
     Answers.send(
         observer, () -> rollouts.delete(requester(), name(request)), RolloutMessages::response);
@@ -183,7 +196,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   public void list(RolloutListRequest request, StreamObserver<RolloutListResponse> observer) {
     Answers.send(
         observer,
-        () -> rollouts.list(requester(), request.getTarget()),
+        () -> rollouts.list(requester(), request.getTarget(), request.getReview()),
         (header, all) ->
             RolloutListResponse.newBuilder()
                 .setHeader(header)
@@ -199,6 +212,15 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
             rollouts.diff(
                 requester(), new Name(request.getName(), request.getDraftId()), request.getPart()),
         (header, diff) -> RolloutMessages.diff(header, diff, request.getReveal()));
+  }
+
+  @Override
+  public void plan(DraftPlanRequest request, StreamObserver<PlanResponse> observer) {
+    Name name = new Name(request.getName(), request.getDraftId());
+    Answers.send(
+        observer,
+        () -> rollouts.plan(requester(), name, PlanMessages.options(request.getOptions())),
+        PlanMessages::response);
   }
 
   @Override

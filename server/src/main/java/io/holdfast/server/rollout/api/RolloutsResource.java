@@ -5,6 +5,9 @@ import static com.google.common.base.Strings.nullToEmpty;
 import io.grpc.MethodDescriptor;
 import io.holdfast.api.holdfastpb.CreateDraftRequest;
 import io.holdfast.api.holdfastpb.DraftDiffRequest;
+import io.holdfast.api.holdfastpb.DraftPlanRequest;
+import io.holdfast.api.holdfastpb.PlanOptions;
+import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
@@ -15,6 +18,7 @@ import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.PercentText;
+import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -53,9 +57,13 @@ public class RolloutsResource {
   public CompletionStage<Rollouts> list(
       @QueryParam("target")
           @Parameter(description = "An application's prefix, such as config/shop/.")
-          String target) {
+          String target,
+      @QueryParam("review")
+          @DefaultValue("false")
+          @Parameter(description = "Set needsApproval and mayApprove, as for an inbox.")
+          boolean review) {
     RolloutListRequest request =
-        RolloutListRequest.newBuilder().setTarget(nullToEmpty(target)).build();
+        RolloutListRequest.newBuilder().setTarget(nullToEmpty(target)).setReview(review).build();
     return exchange
         .call(RolloutsGrpc.getListMethod(), request)
         .thenApply(
@@ -145,6 +153,49 @@ public class RolloutsResource {
             + "&page="
             + (request.getPart() + 1)
             + (request.getReveal() ? "&reveal=true" : ""));
+  }
+
+  @GET
+  @Path("/{name}/plan")
+  @Operation(
+      operationId = "getDraftPlan",
+      summary = "List the properties that a draft would change, or that a rollout changed")
+  public CompletionStage<Plan> plan(
+      @PathParam("name") String name,
+      @QueryParam("draftId") @Parameter(description = Requests.DRAFT_ID) String draftId,
+      @QueryParam("after") @Parameter(description = "The next of the previous page.") String after,
+      @QueryParam("reveal")
+          @DefaultValue("false")
+          @Parameter(description = "Include the values of secrets.")
+          boolean reveal) {
+    DraftPlanRequest request =
+        DraftPlanRequest.newBuilder()
+            .setName(name)
+            .setDraftId(nullToEmpty(draftId))
+            .setOptions(PlanOptions.newBuilder().setAfter(nullToEmpty(after)).setReveal(reveal))
+            .build();
+    return exchange.call(RolloutsGrpc.getPlanMethod(), request).thenApply(Plan::of);
+  }
+
+  @POST
+  @Path("/{name}/reject")
+  @Consumes(ContentTypes.JSON)
+  @Operation(
+      operationId = "rejectDraft",
+      summary = "Reject another user's draft",
+      description = "It cannot start until it is approved or replaced.")
+  @RequestBody(
+      required = true,
+      content = @Content(schema = @Schema(implementation = Requests.RejectedDraft.class)))
+  public CompletionStage<Rollout> reject(@PathParam("name") String name, byte[] body) {
+    Requests.RejectedDraft rejected = Requests.read(body, Requests.RejectedDraft.class);
+    return change(
+        RolloutsGrpc.getRejectMethod(),
+        RejectRequest.newBuilder()
+            .setName(name)
+            .setDraftId(nullToEmpty(rejected.draftId()))
+            .setMessage(nullToEmpty(rejected.message()))
+            .build());
   }
 
   @POST

@@ -8,6 +8,7 @@ import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.Coverage;
 import java.util.List;
@@ -39,10 +40,22 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
         .toList();
   }
 
-  Optional<String> missingRole(AuthState auth, Caller approver) {
+  private Optional<String> missingRole(AuthState auth, Caller approver) {
     return roles().stream()
         .filter(role -> !auth.isRoot(approver) && !auth.hasRole(approver, role))
         .findFirst();
+  }
+
+  /** Why a user who may change its keys cannot approve or reject a draft. */
+  Optional<String> objection(Permissions reviewer, Draft draft) {
+    if (reviewer.user().isEmpty() || draft.author().isEmpty()) {
+      return Optional.of("the author and the approver must both be authenticated users");
+    }
+    if (reviewer.user().equals(draft.author())) {
+      return Optional.of("the author cannot approve their own draft, or reject it");
+    }
+    return missingRole(reviewer.auth(), reviewer.caller())
+        .map(role -> "the approver needs the role " + Texts.shortened(role));
   }
 
   /** Also if a rule has named another role since it was approved. */

@@ -41,6 +41,16 @@ record Controls(StepRunner steps) {
     }
     List<Change> changes = reader.changes(draft.draft());
     permissions.checkChanges(changes);
+    if (draft.draft().isRejected()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          draft.title()
+              + " was rejected by "
+              + Texts.shortened(draft.draft().rejection().user())
+              + ": "
+              + Texts.shortened(draft.draft().rejection().message())
+              + "; replace it, or have it approved");
+    }
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);

@@ -8,6 +8,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.ChangeCodec;
 import io.holdfast.server.rollout.Draft;
+import io.holdfast.server.rollout.Rejection;
 import io.holdfast.server.rollout.Retention;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
@@ -29,10 +30,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Creates, approves and deletes drafts. */
+/** Creates, approves, rejects and deletes drafts. */
 record Drafts(StepRunner steps) {
   private static final int NAME_CHARS_MAX = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -65,7 +67,8 @@ record Drafts(StepRunner steps) {
             layers(target, changes),
             "",
             List.of(),
-            Signature.NONE);
+            Signature.NONE,
+            Rejection.NONE);
     Rollout plain = Rollout.of(request.name(), target, draft);
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert);
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
@@ -83,6 +86,7 @@ record Drafts(StepRunner steps) {
         new Status(
             rollout,
             !steps.approval(reader, changes).rules().isEmpty(),
+            false,
             List.of(),
             Set.of(),
             List.of());
@@ -274,39 +278,47 @@ record Drafts(StepRunner steps) {
 
   StepRunner.Attempt<Status> approve(RolloutReader reader, Requester who, Name name) {
     Permissions permissions = steps.permissions(who.caller());
-    Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
-    Rollout rollout = stored.rollout();
-    Draft draft = rollout.draft();
-    if (!rollout.canStart()) {
-      throw StepRunner.wrongState(rollout, "only a draft can be approved");
-    }
-    List<Change> changes = reader.changes(draft);
-    permissions.checkChanges(changes);
-    if (permissions.user().isEmpty() || draft.author().isEmpty()) {
-      throw denied("the author and the approver must both be authenticated users");
-    }
-    if (permissions.user().equals(draft.author())) {
-      throw denied("the author cannot approve their own draft");
-    }
-    Approval approval = steps.approval(reader, changes);
-    Optional<String> role = approval.missingRole(permissions.auth(), who.caller());
-    if (role.isPresent()) {
-      throw denied("the approver needs the role " + Texts.shortened(role.get()));
-    }
-    Rollout approved =
-        rollout.with(
-            draft.approvedBy(
-                permissions.user(),
-                approval.roles(),
-                Signature.of(permissions.auth(), who.caller())));
-    return steps.write(
-        permissions.elevated(false),
-        new Transaction(reader).store(approved, stored.modRevision()),
-        Status.of(permissions.shown(approved)));
+    Signature signature = Signature.of(permissions.auth(), who.caller());
+    return review(
+        reader,
+        permissions,
+        name,
+        (draft, approval) -> draft.approvedBy(permissions.user(), approval.roles(), signature));
   }
 
-  private static StoreException denied(String detail) {
-    return new StoreException(EtcdError.APPROVAL_DENIED, detail);
+  StepRunner.Attempt<Status> reject(RolloutReader reader, Requester who, Name name, String why) {
+    if (why.isBlank() || why.length() > MESSAGE_CHARS_MAX) {
+      throw StepRunner.invalid("a rejection needs a message of up to 1,000 characters");
+    }
+    Permissions permissions = steps.permissions(who.caller());
+    Rejection rejection = new Rejection(permissions.user(), why, steps.nowMillis());
+    return review(reader, permissions, name, (draft, approval) -> draft.rejected(rejection));
+  }
+
+  private StepRunner.Attempt<Status> review(
+      RolloutReader reader,
+      Permissions permissions,
+      Name name,
+      BiFunction<Draft, Approval, Draft> verdict) {
+    Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
+    Rollout rollout = stored.rollout();
+    if (!rollout.canStart()) {
+      throw StepRunner.wrongState(rollout, "only a draft can be approved or rejected");
+    }
+    List<Change> changes = reader.changes(rollout.draft());
+    permissions.checkChanges(changes);
+    Approval approval = steps.approval(reader, changes);
+    Optional<String> objection = approval.objection(permissions, rollout.draft());
+    if (objection.isPresent()) {
+      throw new StoreException(EtcdError.APPROVAL_DENIED, objection.get());
+    }
+    Rollout reviewed = rollout.with(verdict.apply(rollout.draft(), approval));
+    boolean rejected = reviewed.draft().isRejected();
+    return steps.write(
+        permissions.elevated(false),
+        new Transaction(reader).store(reviewed, stored.modRevision()),
+        new Status(
+            permissions.shown(reviewed), rejected, rejected, List.of(), Set.of(), List.of()));
   }
 
   StepRunner.Attempt<Status> delete(RolloutReader reader, Requester who, Name name) {

@@ -1,19 +1,24 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Target;
+import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Diff;
@@ -21,6 +26,8 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases.KeyDiff;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Overlay;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,13 +51,29 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         reader.instances(rollout).stream().filter(one -> manages || mayReadReport(one)).toList();
     Set<String> chosen =
         reader.assignments(rollout).stream().map(Assignment::instance).collect(Collectors.toSet());
+    Status review = review(rollout, changes);
     return new Status(
-        permissions.shown(rollout),
-        Approval.of(steps.gate().rules(), reader, changes, permissions::mayRead)
-            .isMissing(permissions.auth(), rollout.draft(), changes),
+        review.rollout(),
+        review.needsApproval(),
+        review.mayApprove(),
         instances,
         chosen,
         conflicts);
+  }
+
+  /** {@code changes} is empty unless it can start. */
+  private Status review(Rollout rollout, List<Change> changes) {
+    Draft draft = rollout.draft();
+    Approval approval = Approval.of(steps.gate().rules(), reader, changes, permissions::mayRead);
+    return new Status(
+        permissions.shown(rollout),
+        draft.isRejected() || approval.isMissing(permissions.auth(), draft, changes),
+        rollout.canStart()
+            && permissions.mayChange(changes)
+            && approval.objection(permissions, draft).isEmpty(),
+        List.of(),
+        Set.of(),
+        List.of());
   }
 
   private boolean mayReadReport(Instance instance) {
@@ -61,7 +84,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   /**
    * Environments take turns, so that one with many drafts does not push the others off the list.
    */
-  List<Status> list(String target) {
+  List<Status> list(String target, boolean review) {
     List<Summary> known =
         (target.isEmpty() ? steps.index().under(reader, "") : steps.index().of(reader, target))
             .filter(permissions::mayKnow)
@@ -80,8 +103,42 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         .filter(one -> permissions.maySee(one.rollout()))
         .limit(target.isEmpty() ? LISTED_MAX : Long.MAX_VALUE)
         .sorted(Comparator.comparingLong(Stored::modRevision).reversed())
-        .map(one -> Status.of(permissions.shown(one.rollout())))
+        .map(Stored::rollout)
+        .map(
+            one ->
+                review && one.canStart()
+                    ? WorkMeter.part(() -> review(one, reader.changes(one.draft())))
+                    : Status.of(permissions.shown(one)))
         .toList();
+  }
+
+  /** A completed rollout is compared with the revision before the one that wrote it. */
+  Plan plan(Name name, PlanService plans, PlanService.Options options) {
+    Rollout rollout = steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
+    long revision = reader.revision();
+    if (rollout.state() == Rollout.State.COMPLETED) {
+      revision = reader.modRevision(RolloutKeys.completed(rollout.draft().id())) - 1;
+      if (revision < Math.max(1, steps.member().store().compactRevision())) {
+        String note =
+            "the properties that it changed are no longer known: its revision was compacted";
+        return new Plan(List.of(), List.of(note), Optional.empty());
+      }
+    }
+    Map<Octets, Optional<StoredValue>> writes = new HashMap<>();
+    for (Change change : reader.changes(rollout.draft())) {
+      writes.put(Octets.of(change.key().bytes()), change.after().map(Queries::stored));
+    }
+    return plans.ofChanges(
+        permissions.caller(),
+        revision,
+        List.of(writes),
+        options.withPrefix(rollout.place().root()));
+  }
+
+  private static StoredValue stored(Value value) {
+    return StoredValue.of(
+        value.bytes(),
+        Optional.of(value.contentType().toString().strip()).filter(type -> !type.isEmpty()));
   }
 
   Diff diff(Name name, int part) {

@@ -24,6 +24,9 @@ import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Extensions;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.List;
@@ -53,11 +56,12 @@ public final class RolloutUseCases {
   public record Status(
       Rollout rollout,
       boolean needsApproval,
+      boolean mayApprove,
       List<Instance> instances,
       Set<String> chosen,
       List<Key> conflicts) {
     public static Status of(Rollout rollout) {
-      return new Status(rollout, false, List.of(), Set.of(), List.of());
+      return new Status(rollout, false, false, List.of(), Set.of(), List.of());
     }
   }
 
@@ -80,6 +84,7 @@ public final class RolloutUseCases {
   private final ControlWorkers workers;
   private final RolloutDriver driver;
   private final OtherMembers others;
+  private final Extensions extensions;
 
   /** Reads whether the store has any rollouts, and follows its changes from now on. */
   public RolloutUseCases(FeatureContext context, ApprovalCheck gate) {
@@ -100,6 +105,7 @@ public final class RolloutUseCases {
     this.controls = new Controls(steps);
     this.urgent = new Controls(steps.urgent());
     this.others = context.useCases().others();
+    this.extensions = context.useCases().extensions();
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
     this.driver = new RolloutDriver(steps.urgent(), workers, signals);
@@ -137,6 +143,10 @@ public final class RolloutUseCases {
 
   public CompletionStage<Response<Status>> approve(Requester who, Name name) {
     return steps.take(who, reader -> drafts.approve(reader, who, name));
+  }
+
+  public CompletionStage<Response<Status>> reject(Requester who, Name name, String message) {
+    return steps.take(who, reader -> drafts.reject(reader, who, name, message));
   }
 
   public CompletionStage<Response<Status>> delete(Requester who, Name name) {
@@ -222,8 +232,15 @@ public final class RolloutUseCases {
     return query(who, queries -> queries.get(name));
   }
 
-  public CompletionStage<Response<List<Status>>> list(Requester who, String target) {
-    return query(who, queries -> queries.list(target));
+  /** With {@code review}, also finds which need approval, and which the caller may approve. */
+  public CompletionStage<Response<List<Status>>> list(
+      Requester who, String target, boolean review) {
+    return query(who, queries -> queries.list(target, review));
+  }
+
+  public CompletionStage<Response<Plan>> plan(
+      Requester who, Name name, PlanService.Options options) {
+    return query(who, queries -> queries.plan(name, extensions.get(PlanService.class), options));
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {
