@@ -102,6 +102,8 @@ class SameRightsTest {
           "/api/v1/backups",
           "/api/v1/parse",
           "/api/v1/rights",
+          // ReviewTest covers plans.
+          "/api/v1/plan",
           // SchemaPermissionsTest covers these four.
           "/api/v1/check",
           "/api/v1/properties",

@@ -238,7 +238,7 @@ final class SampleRequests {
     add("holdfastpb.Encryption", "{}", "Status", "Change");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
-    add("holdfastpb.Schemas", "{}", "Check");
+    add("holdfastpb.Schemas", "{}", "Check", "Plan");
     add("holdfastpb.Schemas", "{\"application\":\"none\"}", "Properties");
   }
 
@@ -249,8 +249,12 @@ final class SampleRequests {
     add(service, "{\"changes\":{\"changes\":" + changes + "}}", "Apply");
     add(service + "/CreateDraft", "", () -> List.of(newDraft()));
     add(service + "/Approve", " of root's draft", () -> List.of(draftOfRoot()));
+    add(
+        service + "/Reject",
+        " of root's draft",
+        () -> List.of(new JsonObject(draftOfRoot()).put("message", "no").encode()));
     for (String method :
-        List.of("Delete", "Start", "Pause", "Resume", "Promote", "Abort", "Get", "Diff")) {
+        List.of("Delete", "Start", "Pause", "Resume", "Promote", "Abort", "Get", "Diff", "Plan")) {
       add(service + "/" + method, "", () -> List.of(draftOfRoot()));
     }
     add(service + "/Revert", "", () -> List.of(startedByRoot("")));
@@ -297,6 +301,8 @@ final class SampleRequests {
         .forEach(address -> bodies.put(address, ""));
     List.of("approve", "start", "pause", "resume", "promote", "abort", "revert")
         .forEach(action -> bodies.put("POST rollouts/draft/" + action, ""));
+    bodies.put("GET rollouts/draft/plan", "");
+    bodies.put("POST rollouts/draft/reject", "{\"message\":\"no\"}");
     bodies.put("POST alerts?application=own&prefix=", "{\"alerts\":[{\"status\":\"firing\"}]}");
     List.of(
             "GET approval-rules",
@@ -362,6 +368,8 @@ final class SampleRequests {
         "`POST /api/v1/batch`", token -> doors.byAddress("POST", "/api/v1/batch", batch, token));
     questions.put(
         "`POST /api/v1/check`", token -> doors.byAddress("POST", "/api/v1/check", batch, token));
+    questions.put(
+        "`POST /api/v1/plan`", token -> doors.byAddress("POST", "/api/v1/plan", batch, token));
     questions.put(
         "`PATCH /api/v1/tree/own`",
         token -> doors.byAddress("PATCH", "/api/v1/tree/own", "{\"merged\":1}", token));

@@ -1,7 +1,10 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.plan.Plans;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Names an application's keys. */
@@ -30,5 +33,10 @@ final class ApplicationOptions {
       throw CommandFailure.usage("missing --application", "Example: --application shop");
     }
     return target();
+  }
+
+  /** A warning if the name is probably a misspelling. */
+  Optional<String> misspelling(Connection store) {
+    return application.isEmpty() ? Optional.empty() : Plans.misspelling(store, prefix, application);
   }
 }

@@ -8,6 +8,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.DraftSource;
@@ -102,14 +103,17 @@ public final class DraftCommand extends Group {
       footer = {"", "Examples:", "  holdfast draft list --application shop"})
   int list(@Mixin StoreOptions store, @Mixin ApplicationOptions application) {
     String target = application.target();
-    return store.askAsAnyUser(
+    return store.useAsAnyUser(
         "list",
         "the drafts",
-        all ->
-            RolloutAnswers.list(
-                all.rollouts().list(target).stream()
-                    .filter(one -> one.state() == Rollout.State.DRAFT)
-                    .toList()));
+        connection -> {
+          List<Rollout> all = Administration.of(connection).rollouts().list(target);
+          if (all.isEmpty()) {
+            application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+          }
+          return RolloutAnswers.list(
+              all.stream().filter(one -> one.state() == Rollout.State.DRAFT).toList());
+        });
   }
 
   @Command(

@@ -166,6 +166,33 @@ class ApprovalOverHttpTest {
   }
 
   @Test
+  void aReviewerFindsADraftSeesItsPlanAndRejectsIt() throws Exception {
+    JsonCaller bob = USERS.get("bob");
+    root.expect(200, "PUT", "approval-rules?prefix=config/desk/", "");
+    String changes = "[{'key':'config/desk,prod/size','value':'2'}]";
+    ann.post("rollouts", "{'name':'inbox','target':'config/desk/','changes':" + changes + "}");
+    String inbox = "rollouts?target=config/desk/&review=true";
+    JsonObject waiting = bob.get(inbox).getJsonArray("rollouts").getJsonObject(0);
+    assertTrue(waiting.getBoolean("needsApproval") && waiting.getBoolean("mayApprove"));
+    assertEquals(
+        null, ann.get(inbox).getJsonArray("rollouts").getJsonObject(0).getBoolean("mayApprove"));
+    JsonArray expected =
+        new JsonArray(
+            JsonCaller.json(
+                "[{'prefix':'config/','application':'desk','problems':[],'profiles':["
+                    + "{'profiles':[],'changes':[]},{'profiles':['prod'],'changes':[{'name':'size',"
+                    + "'after':{'value':'2','key':'config/desk,prod/size','layer':'config/desk,prod/'},"
+                    + "'secret':false,'restartRequired':false}]}]}]"));
+    assertEquals(expected, bob.get("rollouts/inbox/plan").getJsonArray("applications"));
+    assertEquals(expected, bob.post("plan", changes).getJsonArray("applications"));
+    bob.post("rollouts/inbox/reject", "{'message':'too small'}");
+    JsonObject rejection = ann.get("rollouts/inbox").getJsonObject("rejection");
+    assertEquals(
+        "bob: too small", rejection.getString("user") + ": " + rejection.getString("message"));
+    root.expect(200, "DELETE", "approval-rules?prefix=config/desk/", "");
+  }
+
+  @Test
   void rootManagesRulesThatMayNameARole() throws Exception {
     String rule = "approval-rules?prefix=config/bank/";
     ann.refused(403, "permission-denied", "PUT", rule, "");

@@ -1,0 +1,204 @@
+package io.holdfast.server.schema;
+
+import static io.holdfast.driver.rollout.KeyChange.delete;
+import static io.holdfast.driver.rollout.KeyChange.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A plan has the properties that change. Each test has a root of its own. */
+@Tag("unit")
+@Timeout(120)
+class PlanTest {
+  @TempDir static Path directory;
+  private static SchemaStore store;
+
+  private String root;
+
+  @BeforeAll
+  static void start() throws Exception {
+    store = new SchemaStore(directory);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    store.close();
+  }
+
+  @BeforeEach
+  void chooseRoot(TestInfo test) {
+    root = test.getTestMethod().orElseThrow().getName() + "/config/";
+  }
+
+  private void stored(String key, String value) {
+    store.put(root + key, value);
+  }
+
+  private KeyChange set(String key, String value) {
+    return put(root + key, value);
+  }
+
+  private static Plan plan(Plan.Options options, List<KeyChange> changes) {
+    return Plans.of(store.connection(), changes, options).orElseThrow();
+  }
+
+  private String text(KeyChange... changes) {
+    return text(plan(Plan.Options.DEFAULT, List.of(changes)));
+  }
+
+  private String text(Plan plan) {
+    return PlanText.of(plan).replace(root, "");
+  }
+
+  @Test
+  void rewritingADocumentMakesItWin() {
+    stored("shop/base.yaml", "threads: 4\nname: a");
+    stored("shop/application.yaml", "threads: 8");
+    assertEquals(
+        """
+        shop in all profiles:
+          ~ threads: 8 -> 4  (shop/application.yaml -> shop/base.yaml)
+        """,
+        text(set("shop/base.yaml", "threads: 4\nname: a")));
+    List<List<KeyChange>> steps =
+        List.of(
+            List.of(set("shop/application.yaml", "threads: 8")),
+            List.of(set("shop/base.yaml", "threads: 4\nname: a")));
+    assertTrue(
+        Plans.ofSteps(store.connection(), steps, Plan.Options.DEFAULT).orElseThrow().hasChanges());
+    assertEquals("No property changes.\n", text(steps.get(0).get(0), steps.get(1).get(0)));
+  }
+
+  @Test
+  void profilesComeFromLayersNamesConditionsAndInstances() {
+    stored("shop/size", "1");
+    stored("shop,prod/size", "2");
+    stored("shop/%dev.size", "3");
+    stored("shop/application-test.yaml", "color: red");
+    store.put(
+        "holdfast/instances/shop/1",
+        "{\"prefixes\":[\"%1$sshop,eu/\",\"%1$sshop,prod/\",\"%1$sshop/\"]}".formatted(root));
+    assertEquals(
+        """
+        shop in all profiles except dev, prod, prod+eu:
+          ~ size: 1 -> 5  (shop/size)
+        """,
+        text(set("shop/size", "5")));
+    String both = text(set("shop/b.yaml", "spring.profiles: a & b\nrare: 1"));
+    assertTrue(both.startsWith("shop in a+b:\n") && both.contains("+ rare: 1"), both);
+  }
+
+  @Test
+  void referencesAndListsChangeOnce() {
+    stored("shop/url", "http://${HOST}:${port}/${path:start}");
+    stored("shop/port", "1");
+    stored("shop/a.yaml", "hosts: [a, b]");
+    assertEquals(
+        """
+        shop in all profiles:
+          ~ hosts[1]: b -> c\\u001b  (shop/a.yaml)
+          ~ port: 1 -> 2  (shop/port)
+          ~ url: http://${HOST}:${port}/${path:start} [http://${HOST}:1/start] ->\
+         http://${HOST}:${port}/${path:start} [http://${HOST}:2/start]  (shop/url)
+        """,
+        text(set("shop/port", "2"), set("shop/a.yaml", "hosts: [a, \"c\\e\"]")));
+  }
+
+  @Test
+  void secretsAreMaskedWhereverTheyAppear() {
+    store.set(root + "shop/", SchemaStore.shop("", "'name':'pin','type':'string','secret':true"));
+    stored("shop/pin", "old-value");
+    stored("shop/greeting", "hello ${pin}");
+    stored("shop,prod/db.password", "${word}");
+    List<KeyChange> changes =
+        List.of(
+            set("shop/pin", "new-value"),
+            set("shop/word", "new-value"),
+            set("shop/links[0]", "https://me:new-value@host"));
+    Plan masked = plan(Plan.Options.DEFAULT, changes);
+    assertFalse(masked.toString().contains("-value"), masked.toString());
+    assertTrue(text(masked).contains("~ greeting: *** -> ***"), text(masked));
+    String revealed = text(plan(Plan.Options.DEFAULT.withReveal(true), changes));
+    assertTrue(revealed.contains("~ pin: old-value -> new-value"), revealed);
+  }
+
+  @Test
+  void schemasGiveProblemsRestartsAndRoots() {
+    root = "teams/";
+    store.set(
+        "teams/shop/", SchemaStore.shop("", "'name':'size','type':'int','restartRequired':true"));
+    stored("shop/a.yaml", "color: red");
+    String text = text(set("shop/size", "many"), set("shop/a.yaml", "color: [red"));
+    assertTrue(text.contains("+ size: many  (shop/size)  restart required  problem: size "), text);
+    assertTrue(text.contains("- color: red  (shop/a.yaml)  problem: invalid YAML"), text);
+    assertTrue(text.contains("problem in shop: shop/a.yaml: invalid YAML"), text);
+    assertEquals("No property changes.\n", text(set("other/size", "1"), put("plain", "1")));
+  }
+
+  @Test
+  void aSharedChangeReachesThoseThatDoNotOverrideIt() {
+    stored("application/level", "info");
+    stored("billing/a", "1");
+    stored("orders,prod/level", "warn");
+    stored("shop/level", "error");
+    assertEquals(
+        """
+        application (shared), billing in all profiles:
+          ~ level: info -> debug  (application/level)
+        orders in all profiles except prod:
+          ~ level: info -> debug  (application/level)
+        """,
+        text(set("application/level", "debug")));
+    String both = text(set("application/level", "debug"), delete(root + "shop/level"));
+    assertTrue(both.endsWith("error -> debug  (shop/level -> application/level)\n"), both);
+  }
+
+  @Test
+  void aMisspelledApplicationIsNamed() {
+    stored("orders/a", "1");
+    stored("worker-1/a", "1");
+    String warning =
+        "warning: the application ordrs has no keys, schema or instances; did you mean orders?";
+    assertTrue(text(set("ordrs/a", "2")).endsWith(warning + "\n"));
+    assertEquals(Optional.of(warning), Plans.misspelling(store.connection(), root, "ordrs"));
+    for (String name : List.of("orders", "billing", "worker-2")) {
+      assertEquals(Optional.empty(), Plans.misspelling(store.connection(), root, name));
+    }
+  }
+
+  @Test
+  void largePlansComeInPagesAndWhatIsTooLargeIsNoted() {
+    List<KeyChange> changes = new ArrayList<>();
+    for (int number = 0; number < 4; number++) {
+      changes.add(set("app" + number + "/text", "x".repeat(300_000)));
+      changes.add(set("app" + number + "/copy", "${text}${text}"));
+    }
+    assertEquals(4, store.schemas().plan(changes, Plan.Options.DEFAULT).applications().size());
+    changes.add(set("huge/text", "x".repeat(3 << 20)));
+    for (int level = 0; level < 30; level++) {
+      changes.add(set("growing/a" + level, "${a%1$d:x}${a%1$d:x}".formatted(level + 1)));
+    }
+    Plan plan = plan(Plan.Options.DEFAULT, changes);
+    assertEquals(4, plan.applications().size());
+    assertEquals(
+        List.of(root + "growing/ is left out", root + "huge is left out"),
+        plan.notes().stream().map(note -> note.substring(0, note.indexOf(':'))).toList());
+  }
+}
