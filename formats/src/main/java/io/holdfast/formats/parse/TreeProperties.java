@@ -28,7 +28,12 @@ public final class TreeProperties {
    */
   public static List<Section> of(List<Tree> documents, int length) {
     List<Section> sections = of(documents, new Limits(length), false);
-    return Section.hasConditions(sections) ? of(documents, new Limits(length), true) : sections;
+    return Section.hasConditions(sections) ? dotted(documents, length) : sections;
+  }
+
+  /** The same for a file whose dots are known to separate segments, as in Spring Boot. */
+  public static List<Section> dotted(List<Tree> documents, int length) {
+    return of(documents, new Limits(length), true);
   }
 
   private static List<Section> of(List<Tree> documents, Limits limits, boolean spring) {

@@ -28,6 +28,7 @@ final class CommandList {
               "rollback",
               "config",
               "schema"),
+          new Section("GitOps", "plan", "apply", "pull"),
           new Section("Rollout", "draft", "rollout", "approval"),
           new Section("Coordination", "lease", "lock", "elect"),
           new Section("Cluster", "member", "endpoint", "move-leader", "downgrade"),

@@ -19,6 +19,9 @@ public final class ExitCodes {
   /** The rollout that the command waited for was rolled back. */
   public static final int ROLLED_BACK = 7;
 
+  /** With {@code --exit-code}: the comparison succeeded, and found differences. */
+  public static final int DRIFT = 8;
+
   /** Whoever read the output has gone: what a shell says of a program that SIGPIPE has ended. */
   public static final int OUTPUT_CLOSED = 141;
 

@@ -167,7 +167,7 @@ public record Changes(List<Change> all, List<Change> spared) {
    *
    * @return the revision of the last one
    */
-  long makeInSteps(
+  public long makeInSteps(
       Connection store,
       List<List<Change>> steps,
       Function<HoldfastException, CommandFailure> explain) {

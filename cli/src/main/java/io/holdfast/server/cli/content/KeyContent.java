@@ -30,7 +30,7 @@ public record KeyContent(Bytes value, Optional<Bytes> contentType, long modRevis
   }
 
   /** Whether a program keeps the key alive; nobody holds the lease of a default TTL. */
-  boolean hasLeaseHolder() {
+  public boolean hasLeaseHolder() {
     return leased() && !DefaultTtlLeases.contains(leaseId);
   }
 

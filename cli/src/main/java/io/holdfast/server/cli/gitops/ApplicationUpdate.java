@@ -1,0 +1,389 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.exporting.Export;
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.importing.ApplicationFiles.Setting;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpecifiedNames;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.Changes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The writes after which an application has the properties of its files. A property keeps the key
+ * that it is stored under. Layers are named by their profile, which is empty for the base layer.
+ */
+final class ApplicationUpdate {
+  private final StoredApplication stored;
+  private final FolderOptions options;
+  private final boolean prune;
+  private final Predicate<String> encrypted;
+  private final SortedMap<String, Map<String, Setting>> settings = new TreeMap<>();
+
+  /** The properties and lists that the files set elsewhere, and whose keys would hide that. */
+  private final Map<String, Set<String>> superseded = new HashMap<>();
+
+  private final SortedMap<String, Map<Octets, StoredValue>> wanted = new TreeMap<>();
+  private final SortedMap<String, SortedMap<Octets, Optional<StoredValue>>> writes =
+      new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
+
+  /**
+   * Compares the selected layers; throws a {@link CommandFailure} if no revision can do it.
+   *
+   * @param encrypted whether the value of a key is encrypted at rest
+   */
+  ApplicationUpdate(
+      ApplicationFiles files,
+      StoredApplication stored,
+      FolderOptions options,
+      boolean prune,
+      Predicate<String> encrypted) {
+    this.stored = stored;
+    this.options = options;
+    this.prune = prune;
+    this.encrypted = encrypted;
+    stored.layers().keySet().forEach(this::settings);
+    files
+        .layers()
+        .forEach(
+            (profile, layer) -> {
+              if (options.hasProfile(profile)) {
+                settings(profile).putAll(layer);
+              }
+            });
+    if (options.hasProfile("")) {
+      settings.keySet().stream().filter(ProfileExpression::isName).toList().forEach(this::inline);
+    }
+    files.documents().values().forEach(this::addDocument);
+    settings.forEach(this::compare);
+    if (!writes.isEmpty() && keepsAllProperties()) {
+      writes.clear();
+    }
+    writes.forEach(this::checkEncryption);
+  }
+
+  private Map<String, Setting> settings(String profile) {
+    return settings.computeIfAbsent(profile, any -> new HashMap<>());
+  }
+
+  private Set<String> superseded(String profile) {
+    return superseded.computeIfAbsent(profile, any -> new HashSet<>());
+  }
+
+  private Map<Octets, StoredValue> wanted(String profile) {
+    return wanted.computeIfAbsent(profile, any -> new HashMap<>());
+  }
+
+  /**
+   * Moves properties of a profile to {@code %profile} keys of the base layer: those that are stored
+   * like that, and the sections of a file that only the base layer would encrypt.
+   */
+  private void inline(String profile) {
+    String mark = "%" + profile + ".";
+    Set<String> inBase =
+        roots(stored.layer("").names().values().stream().filter(one -> one.startsWith(mark)));
+    Set<String> inLayer = roots(stored.layer(profile).names().values().stream());
+    boolean exposed =
+        encrypted.test(stored.prefix("") + mark) && !encrypted.test(stored.prefix(profile));
+    if (inBase.isEmpty() && !exposed) {
+      return;
+    }
+    for (Map.Entry<String, Setting> entry : List.copyOf(settings(profile).entrySet())) {
+      String root = ListNames.root(entry.getKey());
+      Setting setting = entry.getValue();
+      if ((inBase.contains(mark + root) && !inLayer.contains(root))
+          || (exposed && setting.file().profile().isEmpty())) {
+        settings("")
+            .put(
+                mark + entry.getKey(),
+                new Setting(mark + setting.path(), setting.value(), setting.file()));
+        settings(profile).remove(entry.getKey());
+        superseded(profile).add(root);
+      } else {
+        superseded("").add(mark + root);
+      }
+    }
+  }
+
+  private static Set<String> roots(Stream<String> names) {
+    return names.map(ListNames::root).collect(Collectors.toSet());
+  }
+
+  private void addDocument(ApplicationFile file) {
+    String profile = file.source().profile();
+    if (!options.hasProfile(profile)) {
+      notes.add(
+          "warning: "
+              + file.source().path()
+              + " is stored whole in the base layer, which --profile does not select");
+      return;
+    }
+    StoredLayer layer = stored.layer(profile);
+    Optional<StoredKey> present =
+        layer
+            .conditionalDocument()
+            .filter(key -> key.document().orElseThrow().syntax() == file.syntax());
+    Octets key = present.map(StoredKey::key).orElse(Octets.utf8("application." + file.syntax()));
+    wanted(profile)
+        .put(
+            key,
+            present.map(layer::textOf).filter(file.text()::equals).isPresent()
+                ? layer.all().get(key).at(0)
+                : StoredValue.of(Octets.utf8(file.text()), Optional.empty()));
+    for (Section section : file.sections()) {
+      List<String> layers =
+          section.condition().isEmpty()
+              ? List.of(profile)
+              : profile.isEmpty()
+                  ? ProfileExpression.alternatives(section.condition().get())
+                  : List.of();
+      layers.forEach(one -> superseded(one).addAll(roots(section.entries().keySet().stream())));
+    }
+  }
+
+  private void compare(String profile, Map<String, Setting> properties) {
+    StoredLayer layer = stored.layer(profile);
+    Map<Octets, StoredValue> source = wanted(profile);
+    properties.forEach(
+        (name, setting) -> {
+          Octets key =
+              layer
+                  .keyOf(name)
+                  .filter(
+                      one ->
+                          one.toString().equals(setting.path()) || givesSpecifiedName(one, setting))
+                  .orElseGet(() -> Octets.utf8(setting.path()));
+          source.put(key, value(key, setting.value(), layer.all().get(key)));
+        });
+    SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
+    if (source.keySet().containsAll(layer.all().keySet())) {
+      // One key for each property, so that their order decides nothing.
+      source.forEach(
+          (key, value) -> {
+            if (!layer.all().containsKey(key) || !layer.all().get(key).sameAs(value)) {
+              changes.put(key, Optional.of(value));
+            }
+          });
+    } else {
+      merge(profile, changes);
+    }
+    for (Octets key : List.copyOf(changes.keySet())) {
+      if (stored.isLeased(profile, key)) {
+        changes.remove(key);
+        notes.add(stored.prefix(profile) + key + " has a lease and is left alone");
+      }
+    }
+    if (!changes.isEmpty()) {
+      writes.put(profile, changes);
+    }
+  }
+
+  /** Only a key with slashes gives a name such as {@code a/mp-rest/url}. */
+  private static boolean givesSpecifiedName(Octets key, Setting setting) {
+    Optional<String> name = SpecifiedNames.of(setting.path());
+    return name.isEmpty() || name.equals(SpecifiedNames.of(key.toString()));
+  }
+
+  /** The stored value if an application reads the same from it; {@code held} may be null. */
+  private static StoredValue value(Octets key, Octets value, StoredValue held) {
+    Optional<String> text = value.text();
+    if (text.isEmpty()) {
+      return held != null && held.value().equals(value)
+          ? held.at(0)
+          : StoredValue.of(value, Optional.empty());
+    }
+    if (held != null && StoredLayer.valueOf(key, held).equals(text)) {
+      return held.at(0);
+    }
+    StoredValue typed =
+        StoredValue.of(
+            value,
+            held == null || held.plainText().isEmpty() ? Optional.empty() : held.contentType());
+    return StoredLayer.valueOf(key, typed).equals(text)
+        ? typed
+        : StoredValue.of(value, Optional.of(StoredValue.VERBATIM));
+  }
+
+  /** For a layer that has keys beside those of the files. */
+  private void merge(String profile, SortedMap<Octets, Optional<StoredValue>> changes) {
+    StoredLayer layer = stored.layer(profile);
+    Map<Octets, StoredValue> source = wanted(profile);
+    layer
+        .names()
+        .forEach(
+            (key, name) -> {
+              if (!settings(profile).containsKey(name)
+                  && (prune || superseded(profile).contains(ListNames.root(name)))) {
+                changes.put(key, Optional.empty());
+              }
+            });
+    if (prune) {
+      layer.documents().keySet().stream()
+          .filter(key -> !source.containsKey(key))
+          .forEach(key -> changes.put(key, Optional.empty()));
+      layer.others().stream()
+          .filter(key -> !source.containsKey(key))
+          .forEach(
+              key ->
+                  notes.add(stored.prefix(profile) + key + " gives no property and is left alone"));
+    }
+    Map<Octets, StoredValue> kept = new HashMap<>(layer.all());
+    changes.keySet().forEach(kept::remove);
+    LayerUpdate update = LayerUpdate.merging(kept, source);
+    if (!update.conflicts().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              "one revision cannot keep the order of these keys: "
+                  + update.describeConflicts(stored.prefix(profile))),
+          "Delete one key of each pair, or use --prune.");
+    }
+    changes.putAll(update.changes());
+  }
+
+  /** Whether the store gives the same properties already, in another form such as a document. */
+  private boolean keepsAllProperties() {
+    if (stored.layers().isEmpty() || writes.keySet().stream().anyMatch(this::changesAValue)) {
+      return false;
+    }
+    Export export =
+        new Export(stored.prefix(""), Export.Style.APPLICATION, Syntax.PROPERTIES, true);
+    try {
+      return export.write(readable(false)).equals(export.write(readable(true)));
+    } catch (IllegalArgumentException dependsOnSeveralProfiles) {
+      // No list of properties describes such layers, so their keys decide.
+      return false;
+    }
+  }
+
+  private boolean changesAValue(String profile) {
+    return writes.get(profile).entrySet().stream()
+        .anyMatch(
+            one ->
+                one.getValue().isPresent()
+                    && stored.layer(profile).names().containsKey(one.getKey()));
+  }
+
+  /** The keys that give properties, by their whole names. */
+  private SortedMap<Octets, StoredValue> readable(boolean afterwards) {
+    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
+    for (String profile : settings.keySet()) {
+      StoredLayer layer = stored.layer(profile);
+      Octets prefix = Octets.utf8(stored.prefix(profile));
+      (afterwards ? after(profile) : layer.all())
+          .forEach(
+              (key, held) -> {
+                if (!layer.others().contains(key) || !held.sameAs(layer.all().get(key))) {
+                  keys.put(prefix.concat(key), held);
+                }
+              });
+    }
+    return keys;
+  }
+
+  /** Refuses to write a profile's value in plain text if that of the base layer is encrypted. */
+  private void checkEncryption(String profile, Map<Octets, Optional<StoredValue>> changes) {
+    changes.forEach(
+        (key, value) -> {
+          String path = key.toString();
+          String whole = stored.prefix(profile) + path;
+          if (value.isEmpty()
+              || (profile.isEmpty() && !path.startsWith("%"))
+              || encrypted.test(whole)) {
+            return;
+          }
+          String name = PropertyName.of(path).orElseThrow();
+          String plain = name.startsWith("%") ? name.substring(name.indexOf('.') + 1) : name;
+          if (encrypted.test(stored.prefix("") + plain)
+              || encrypted.test(stored.prefix("") + plain.replace('.', '/'))) {
+            throw new CommandFailure(
+                ExitCodes.FAILED,
+                TerminalText.line(
+                    plain
+                        + " is encrypted at rest in "
+                        + stored.prefix("")
+                        + ", and would not be in "
+                        + whole),
+                TerminalText.line("First run: holdfast encryption add " + stored.prefix(profile)));
+          }
+        });
+  }
+
+  /** The keys that the files stand for, by layer. */
+  SortedMap<String, Map<Octets, StoredValue>> wanted() {
+    return wanted;
+  }
+
+  /** The keys of a layer once the changes are made. */
+  Map<Octets, StoredValue> after(String profile) {
+    Map<Octets, StoredValue> keys = new HashMap<>(stored.layer(profile).all());
+    writes
+        .getOrDefault(profile, new TreeMap<>())
+        .forEach(
+            (key, value) ->
+                keys.compute(
+                    key, (same, old) -> value.map(one -> one.at(Long.MAX_VALUE)).orElse(null)));
+    return keys;
+  }
+
+  /** Whether a key stays that the files do not stand for. */
+  boolean leavesOtherKeys() {
+    return wanted.keySet().stream()
+        .anyMatch(
+            profile ->
+                stored.layer(profile).all().keySet().stream()
+                    .anyMatch(
+                        key ->
+                            !wanted.get(profile).containsKey(key)
+                                && !(writes.containsKey(profile)
+                                    && writes.get(profile).containsKey(key))));
+  }
+
+  /** The names of the properties whose keys are deleted. */
+  Set<String> deletedNames() {
+    Set<String> names = new HashSet<>();
+    writes.forEach(
+        (profile, changes) ->
+            changes.forEach(
+                (key, value) -> {
+                  if (value.isEmpty()) {
+                    PropertyName.of(key.toString()).ifPresent(names::add);
+                  }
+                }));
+    return names;
+  }
+
+  Changes changes() {
+    List<Change> all = new ArrayList<>();
+    writes.forEach((profile, values) -> all.addAll(stored.changes(profile, values)));
+    return new Changes(all, List.of());
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+}

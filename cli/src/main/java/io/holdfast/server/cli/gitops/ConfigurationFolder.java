@@ -1,0 +1,229 @@
+package io.holdfast.server.cli.gitops;
+
+import static io.holdfast.formats.keys.LayerNames.SHARED;
+
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFile.Source;
+import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.Reasons;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Which files of a folder belong to which application and profile. Their paths have slashes. */
+final class ConfigurationFolder {
+  /** Twice what one revision takes, to leave room for UTF-16. */
+  private static final int FILE_MEBIBYTES_MAX = 16;
+
+  private static final int RANK_OF_OWN_FOLDER = 1;
+  private static final int RANK_OF_OWN_NAME = 2;
+
+  private final Path directory;
+  private final FolderOptions options;
+  private final List<PathMatcher> excluded = new ArrayList<>();
+  private final SortedMap<String, List<Source>> applications = new TreeMap<>();
+  private final List<String> skipped = new ArrayList<>();
+
+  /** Lists the folder without reading a file; throws {@link CommandFailure}. */
+  ConfigurationFolder(Path directory, FolderOptions options) {
+    this.directory = directory;
+    this.options = options;
+    options.check();
+    for (String glob : options.excluded()) {
+      try {
+        excluded.add(directory.getFileSystem().getPathMatcher("glob:" + glob));
+      } catch (PatternSyntaxException invalid) {
+        throw CommandFailure.usage("--exclude " + glob + ": " + invalid.getDescription(), "");
+      }
+    }
+    List<String> flat = new ArrayList<>();
+    for (String name : list("")) {
+      if (Files.isDirectory(directory.resolve(name))) {
+        addFolder(name);
+      } else if (isConfiguration(name) && Syntax.ofName(name).orElseThrow() != Syntax.JSON) {
+        flat.add(name);
+      } else {
+        skipped.add(name);
+      }
+    }
+    addFlat(flat);
+  }
+
+  /** Leaves out what is excluded, and folders such as .git and a mounted ConfigMap's ..data. */
+  private List<String> list(String folder) {
+    try (Stream<Path> entries = Files.list(directory.resolve(folder))) {
+      return entries
+          .filter(
+              entry -> !entry.getFileName().toString().startsWith(".") || !Files.isDirectory(entry))
+          .map(entry -> entry.getFileName().toString())
+          .filter(name -> excluded.stream().noneMatch(glob -> glob.matches(Path.of(folder, name))))
+          .sorted()
+          .toList();
+    } catch (IOException unreadable) {
+      throw invalid(
+          folder,
+          Files.isRegularFile(directory.resolve(folder)) ? "not a folder" : Reasons.of(unreadable));
+    }
+  }
+
+  private static boolean isConfiguration(String name) {
+    return !name.startsWith(".") && Syntax.ofName(name).isPresent();
+  }
+
+  private static String stem(String name) {
+    return name.substring(0, name.lastIndexOf('.'));
+  }
+
+  /** The profile in a name that starts with this one; an empty text for the name itself. */
+  private static Optional<String> profile(String stem, String name) {
+    if (stem.equals(name)) {
+      return Optional.of("");
+    }
+    return stem.startsWith(name + "-") && stem.length() > name.length() + 1
+        ? Optional.of(stem.substring(name.length() + 1))
+        : Optional.empty();
+  }
+
+  private void addFolder(String application) {
+    for (String name : list(application)) {
+      String path = application + "/" + name;
+      boolean isFolder = Files.isDirectory(directory.resolve(path));
+      inFolder(application, name)
+          .filter(any -> !isFolder)
+          .ifPresentOrElse(
+              file -> add(application, file), () -> skipped.add(isFolder ? path + "/" : path));
+    }
+  }
+
+  /** What a file of this name is in an application's own folder; empty if it is skipped. */
+  static Optional<Source> inFolder(String application, String name) {
+    String path = application + "/" + name;
+    String stem = isConfiguration(name) ? stem(name) : "";
+    return profile(stem, application)
+        .filter(any -> !application.equals(SHARED))
+        .map(profile -> new Source(path, profile, RANK_OF_OWN_FOLDER + RANK_OF_OWN_NAME, true))
+        .or(
+            () ->
+                profile(stem, SHARED)
+                    .map(profile -> new Source(path, profile, RANK_OF_OWN_FOLDER, false)));
+  }
+
+  private void addFlat(List<String> files) {
+    FlatNames names =
+        new FlatNames(
+            files.stream().map(ConfigurationFolder::stem).collect(Collectors.toSet()),
+            Set.copyOf(applications.keySet()),
+            options.knownApplications());
+    boolean spring = files.stream().anyMatch(file -> profile(stem(file), SHARED).isEmpty());
+    for (String file : files) {
+      List<String> readings = names.applications(stem(file));
+      if (readings.size() > 1) {
+        throw ambiguous(file, readings);
+      }
+      String application = readings.get(0);
+      String profile = profile(stem(file), application).orElseThrow();
+      add(
+          application,
+          new Source(file, profile, application.equals(SHARED) ? 0 : RANK_OF_OWN_NAME, spring));
+    }
+  }
+
+  private CommandFailure ambiguous(String file, List<String> applications) {
+    String readings =
+        applications.stream()
+            .map(
+                name ->
+                    profile(stem(file), name)
+                        .filter(profile -> !profile.isEmpty())
+                        .map(profile -> "the profile " + profile + " of " + name)
+                        .orElse("the application " + name))
+            .collect(Collectors.joining(", or "));
+    return CommandFailure.usage(
+        TerminalText.line(directory.resolve(file) + " is ambiguous: it can be " + readings),
+        TerminalText.line(
+            "Name its application, as in --known-applications "
+                + applications.get(0)
+                + ", or skip the file with --exclude."));
+  }
+
+  private void add(String application, Source file) {
+    if (!FolderOptions.isName(application)
+        || !(file.profile().isEmpty() || FolderOptions.isName(file.profile()))) {
+      throw invalid(
+          file.path(),
+          "an application or profile name cannot have commas, asterisks or surrounding spaces;"
+              + " rename the file, or use --exclude");
+    }
+    applications.computeIfAbsent(application, any -> new ArrayList<>()).add(file);
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** All applications that have a file, whatever the options select. */
+  Set<String> applications() {
+    return applications.keySet();
+  }
+
+  /** The files that can set a selected layer: those of its profile, and those with sections. */
+  List<Source> files(String application) {
+    return applications.getOrDefault(application, List.of()).stream()
+        .filter(file -> file.profile().isEmpty() || options.hasProfile(file.profile()))
+        .toList();
+  }
+
+  List<String> skipped() {
+    return skipped;
+  }
+
+  /** Reads and parses a file; throws a {@link CommandFailure} with its path and line. */
+  ApplicationFile read(Source source) {
+    Path file = directory.resolve(source.path());
+    try {
+      // A pull request could otherwise have its plan print any file of the build machine.
+      if (!options.followsExternalLinks()
+          && !file.toRealPath().startsWith(directory.toRealPath())) {
+        throw invalid(
+            source.path(), "a symbolic link leads out of the folder; --external-links allows that");
+      }
+      if (Files.size(file) > FILE_MEBIBYTES_MAX << 20 || !Files.isRegularFile(file)) {
+        throw invalid(source.path(), "not a regular file of up to " + FILE_MEBIBYTES_MAX + " MiB");
+      }
+      return new ApplicationFile(source, Files.readAllBytes(file));
+    } catch (IOException unreadable) {
+      throw invalid(source.path(), Reasons.of(unreadable));
+    } catch (InvalidFileException invalid) {
+      throw CommandFailure.usage(TerminalText.line(file + ", " + invalid.getMessage()), "");
+    } catch (IllegalArgumentException unfit) {
+      throw invalid(source.path(), unfit.getMessage());
+    }
+  }
+
+  /** Merges the files of one application; throws {@link CommandFailure}. */
+  static ApplicationFiles merge(List<ApplicationFile> files) {
+    try {
+      return new ApplicationFiles(files);
+    } catch (IllegalArgumentException unfit) {
+      throw CommandFailure.usage(TerminalText.line(unfit.getMessage()), "");
+    }
+  }
+
+  private CommandFailure invalid(String path, String problem) {
+    return CommandFailure.usage(TerminalText.line(directory.resolve(path) + ": " + problem), "");
+  }
+}

@@ -1,0 +1,97 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.keys.LayerNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Splits the file names of Spring Cloud Config's flat layout into application and profile. Both may
+ * contain hyphens, so the other files of the folder decide.
+ */
+final class FlatNames {
+  /** A name that ends with one of these is not taken for an application without evidence. */
+  private static final Set<String> USUAL_PROFILES =
+      Set.of(
+          "cloud",
+          "default",
+          "dev",
+          "development",
+          "docker",
+          "local",
+          "prod",
+          "production",
+          "qa",
+          "stage",
+          "staging",
+          "test",
+          "uat");
+
+  private final Set<String> stems;
+  private final Set<String> given;
+  private final Set<String> folders;
+  private final Set<String> profiles = new HashSet<>(USUAL_PROFILES);
+
+  /**
+   * Takes the evidence.
+   *
+   * @param stems the names of the top-level files, without their extensions
+   * @param folders the applications that have a folder of their own
+   * @param given the applications that the user has named
+   */
+  FlatNames(Set<String> stems, Set<String> folders, Collection<String> given) {
+    this.stems = stems;
+    this.folders = folders;
+    this.given = Set.copyOf(given);
+    for (String stem : stems) {
+      if (!given.contains(stem)) {
+        owners(stem).forEach(owner -> profiles.add(stem.substring(owner.length() + 1)));
+      }
+    }
+  }
+
+  /** The applications that a name may belong to, the shortest first; one if that is decided. */
+  List<String> applications(String stem) {
+    List<String> named = new ArrayList<>(beginnings(stem));
+    named.add(stem);
+    named.removeIf(name -> !given.contains(name) && !folders.contains(name));
+    List<String> owners = owners(stem);
+    if (!named.isEmpty()) {
+      // With orders/ and orders-api.yml, orders-api-prod.yml is still open.
+      String longest = named.get(named.size() - 1);
+      if (given.contains(longest)
+          || owners.stream().allMatch(one -> one.length() <= longest.length())) {
+        return List.of(longest);
+      }
+    }
+    if (!owners.isEmpty()) {
+      return owners;
+    }
+    List<String> readings = new ArrayList<>(beginnings(stem));
+    readings.removeIf(name -> !profiles.contains(stem.substring(name.length() + 1)));
+    readings.add(stem);
+    return readings;
+  }
+
+  /** The beginnings of a name that another file or a folder has as its whole name. */
+  private List<String> owners(String stem) {
+    if (stem.startsWith(LayerNames.SHARED + "-")) {
+      return List.of(LayerNames.SHARED);
+    }
+    return beginnings(stem).stream()
+        .filter(name -> stems.contains(name) || folders.contains(name))
+        .toList();
+  }
+
+  private static List<String> beginnings(String stem) {
+    List<String> beginnings = new ArrayList<>();
+    for (int end = 1; end < stem.length() - 1; end++) {
+      if (stem.charAt(end) == '-') {
+        beginnings.add(stem.substring(0, end));
+      }
+    }
+    return beginnings;
+  }
+}

@@ -1,0 +1,119 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.server.cli.access.CommandFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** How a folder is read, and which layers of the store it is compared with. */
+final class FolderOptions {
+  private static final String DEFAULT_PREFIX = "config/";
+  private static final Pattern NAME = Pattern.compile("[^/,*\\p{Cntrl}]+");
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "prefix",
+      defaultValue = DEFAULT_PREFIX,
+      description = "What the layers start with (default: ${DEFAULT-VALUE}).")
+  private String prefix = DEFAULT_PREFIX;
+
+  @Option(
+      names = "--application",
+      paramLabel = "name",
+      split = ",",
+      description = "Only these applications; application is the shared layer. Repeatable.")
+  private List<String> applications = new ArrayList<>();
+
+  @Option(
+      names = "--profile",
+      paramLabel = "name",
+      split = ",",
+      description = "Only the layers of these profiles; '' is the base layer. Repeatable.")
+  private List<String> profiles = new ArrayList<>();
+
+  @Option(
+      names = "--known-applications",
+      paramLabel = "name",
+      split = ",",
+      description = "Application names that decide how to read a name such as a-b-c.yml.")
+  private List<String> known = new ArrayList<>();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "glob",
+      description = "Skip the files and folders whose path in DIR matches. Repeatable.")
+  private List<String> excluded = new ArrayList<>();
+
+  @Option(names = "--external-links", description = "Follow symbolic links that lead out of DIR.")
+  private boolean externalLinks;
+
+  /** Whether an application or a profile can have this name. */
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches() && name.equals(name.strip());
+  }
+
+  void check() {
+    for (List<String> names :
+        List.of(applications, known, profiles.stream().filter(one -> !one.isEmpty()).toList())) {
+      for (String name : names) {
+        if (!isName(name)) {
+          throw CommandFailure.usage(
+              "invalid application or profile name: \"" + name + "\"",
+              "Use a name without slashes, asterisks or surrounding spaces; see --prefix.");
+        }
+      }
+    }
+  }
+
+  String root() {
+    return ProfileLayers.asFolder(prefix);
+  }
+
+  /** Empty for all. */
+  List<String> applications() {
+    return applications;
+  }
+
+  /** Empty for all. */
+  List<String> profiles() {
+    return profiles;
+  }
+
+  boolean hasApplication(String name) {
+    return applications.isEmpty() || applications.contains(name);
+  }
+
+  boolean hasProfile(String name) {
+    return profiles.isEmpty() || profiles.contains(name);
+  }
+
+  List<String> knownApplications() {
+    return known;
+  }
+
+  List<String> excluded() {
+    return excluded;
+  }
+
+  boolean followsExternalLinks() {
+    return externalLinks;
+  }
+
+  /** The command-line arguments that give these options; none for the defaults. */
+  List<String> arguments() {
+    List<String> words = new ArrayList<>();
+    if (!root().equals(DEFAULT_PREFIX)) {
+      words.add("--prefix=" + prefix);
+    }
+    applications.forEach(name -> words.add("--application=" + name));
+    profiles.forEach(name -> words.add("--profile=" + name));
+    known.forEach(name -> words.add("--known-applications=" + name));
+    excluded.forEach(glob -> words.add("--exclude=" + glob));
+    if (externalLinks) {
+      words.add("--external-links");
+    }
+    return words;
+  }
+}

@@ -1,0 +1,85 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.Notes;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast plan}: what {@code apply} would change. */
+@Command(
+    name = "plan",
+    description = "Show what applying a folder of configuration files would change.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast plan config-repo",
+      "  holdfast plan config-repo --prune --exit-code      # exits with 8 on drift",
+      "  holdfast plan config-repo -w markdown --out reviewed.plan",
+      "",
+      "DIR has files such as orders/application.yaml and orders/application-prod.properties, or"
+          + " orders.yml and orders-prod.yml. It needs only read permission."
+    })
+public final class PlanCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ConnectionOptions connection;
+  @Mixin private FolderOptions options;
+  @Mixin private PlanOptions planOptions;
+
+  @Parameters(paramLabel = "DIR", description = "The folder of configuration files.")
+  private Path directory;
+
+  @Option(
+      names = {"-w", "--write-out"},
+      paramLabel = "format",
+      defaultValue = "simple",
+      description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+  private PlanReport.Form form;
+
+  @Option(names = "--exit-code", description = "Exit with 8 if there is something to change.")
+  private boolean exitCode;
+
+  @Option(names = "--out", paramLabel = "file", description = "Save the plan for holdfast apply.")
+  private Path out;
+
+  @Option(
+      names = "--override-schema",
+      description = "Report schema violations without failing, for apply --override-schema.")
+  private boolean overrideSchema;
+
+  @Override
+  public Integer call() {
+    Access access = connection.access();
+    ConfigurationFolder folder = new ConfigurationFolder(directory, options);
+    return access.use(
+        Folder.of(options.root()).action("read", "read"),
+        store -> {
+          Planner planner = new Planner(store, access, folder, options, planOptions.prune());
+          PlanReport report =
+              new PlanReport(store, spec, form, options.root(), planOptions.reveal());
+          WriteChecks checks = new WriteChecks(store);
+          planner.plan(report, false, one -> checks.warnings(one.changes()).forEach(report::note));
+          if (!overrideSchema) {
+            planner.checkValid();
+          }
+          if (out != null) {
+            planner.saved().write(out);
+            Notes.print(
+                spec,
+                "saved the plan to "
+                    + out
+                    + ", for its owner only: it holds no value, but a hash of all files, which can"
+                    + " confirm a guess at a secret in them");
+          }
+          return exitCode && !planner.changed().isEmpty() ? ExitCodes.DRIFT : 0;
+        });
+  }
+}

@@ -1,0 +1,24 @@
+package io.holdfast.server.cli.gitops;
+
+import picocli.CommandLine.Option;
+
+/** The options that {@code plan} and {@code apply} have beside the {@link FolderOptions}. */
+final class PlanOptions {
+  @Option(
+      names = "--prune",
+      description =
+          "Delete the properties that the files lack, in the applications that DIR has or"
+              + " --application names.")
+  private boolean prune;
+
+  @Option(names = "--reveal", description = "Print the values of secrets.")
+  private boolean reveal;
+
+  boolean prune() {
+    return prune;
+  }
+
+  boolean reveal() {
+    return reveal;
+  }
+}

@@ -1,0 +1,190 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.content.LineDifference;
+import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.PlanJson;
+import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Prints the plan of a folder while it is made. Notes go to standard error in every form. */
+final class PlanReport {
+  /** The forms by the name they have on the command line. */
+  enum Form {
+    simple,
+    json,
+    markdown
+  }
+
+  private final Connection store;
+  private final CommandSpec command;
+  private final Form form;
+  private final Plan.Options options;
+  private final MarkdownPlan markdown = new MarkdownPlan();
+  private final Set<String> generalNotes = new LinkedHashSet<>();
+  private int applications;
+  private int changed;
+  private long keys;
+
+  PlanReport(Connection store, CommandSpec command, Form form, String root, boolean reveal) {
+    this.store = store;
+    this.command = command;
+    this.form = form;
+    options = Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal);
+  }
+
+  /** A note that belongs to no single application. Each is printed once. */
+  void note(String text) {
+    if (generalNotes.add(text)) {
+      print(text);
+    }
+  }
+
+  private void print(String note) {
+    Notes.print(command, note);
+    markdown.addNote(note);
+  }
+
+  /**
+   * Adds an application.
+   *
+   * @param changes its own, with those of the shared layer
+   * @param shown for the shared layer, the applications to leave out
+   */
+  void add(Comparison one, List<Change> changes, Set<String> shown, List<String> notes) {
+    Plan.Options scope =
+        one.name().equals(LayerNames.SHARED)
+            ? options.withExcluded(List.copyOf(shown))
+            : options.withApplications(List.of(one.name()));
+    Optional<Plan> plan =
+        changes.isEmpty()
+            ? Optional.empty()
+            : Plans.of(store, changes.stream().map(Change::conditional).toList(), scope);
+    String files =
+        one.name()
+            + ": read "
+            + one.files().stream().map(PlanReport::describe).collect(Collectors.joining(", "));
+    if (!one.files().isEmpty()) {
+      Notes.print(command, files);
+    }
+    notes.forEach(this::print);
+    if (form == Form.json) {
+      Output.print(
+          (applications == 0 ? "{\"applications\":[" : ",") + JsonText.of(json(one, plan, notes)));
+    } else if (!changes.isEmpty() && form == Form.simple) {
+      Output.print(text(one, plan));
+    } else if (!changes.isEmpty()) {
+      text(one, plan).lines().forEach(markdown::addChange);
+      markdown.addFiles(files);
+    }
+    applications++;
+    changed += changes.isEmpty() ? 0 : 1;
+    keys += one.changes().all().size();
+  }
+
+  private static String describe(ApplicationFile file) {
+    String profile = file.source().profile();
+    return file.source().path()
+        + (profile.isEmpty() ? "" : " as the profile " + profile)
+        + (file.isDocument() ? " (stored whole, for its profile expressions)" : "");
+  }
+
+  private String text(Comparison one, Optional<Plan> plan) {
+    if (plan.filter(Plan::hasChanges).isPresent()) {
+      return PlanText.of(plan.get());
+    }
+    // Either the store makes no plans, or only the form of the properties changes.
+    return TerminalText.line(one.name())
+        + ", by key:\n"
+        + one.changes().all().stream().map(this::text).collect(Collectors.joining())
+        + plan.map(PlanText::of).orElse("");
+  }
+
+  private String text(Change change) {
+    String key = change.key().asUtf8();
+    boolean secret =
+        Secrets.isName(key)
+            || Stream.concat(change.before().stream(), change.after().stream())
+                .anyMatch(held -> Secrets.isIn(held.value().asUtf8()));
+    return TerminalText.line(key)
+        + "\n"
+        + (secret && !options.reveal()
+            ? change.before().map(any -> "- ***\n").orElse("")
+                + change.after().map(any -> "+ ***\n").orElse("")
+            : LineDifference.of(
+                change.before().map(KeyContent::value), change.after().map(KeyContent::value)));
+  }
+
+  private static Map<String, Object> json(Comparison one, Optional<Plan> plan, List<String> notes) {
+    return JsonText.object(
+        "application", one.name(),
+        "files", one.files().stream().map(PlanReport::json).toList(),
+        "keys", one.changes().all().stream().map(PlanReport::json).toList(),
+        "plan", plan.map(PlanJson::of).orElse(null),
+        "notes", notes);
+  }
+
+  private static Map<String, Object> json(ApplicationFile file) {
+    return JsonText.object(
+        "path",
+        file.source().path(),
+        "profile",
+        file.source().profile(),
+        "document",
+        file.isDocument());
+  }
+
+  private static Map<String, Object> json(Change change) {
+    return JsonText.object(
+        "key",
+        change.key().asUtf8(),
+        "action",
+        change.after().isEmpty() ? "delete" : change.before().isEmpty() ? "create" : "update");
+  }
+
+  /** Prints the summary. At least one application has been added. */
+  void end(int violations) {
+    String all = applications + (applications == 1 ? " application" : " applications");
+    String summary =
+        (changed == 0
+                ? "Nothing to change in " + all + "."
+                : "Plan: "
+                    + keys
+                    + (keys == 1 ? " key" : " keys")
+                    + " to change in "
+                    + changed
+                    + " of "
+                    + all
+                    + ".")
+            + (violations == 0 ? "" : " Schema violations: " + violations + ".");
+    Output.print(
+        switch (form) {
+          case simple -> summary + "\n";
+          case markdown -> markdown.text(summary);
+          case json ->
+              "],"
+                  + JsonText.of(
+                          JsonText.object(
+                              "changed", changed, "violations", violations, "notes", generalNotes))
+                      .substring(1)
+                  + "\n";
+        });
+  }
+}

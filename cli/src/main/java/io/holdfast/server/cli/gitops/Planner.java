@@ -1,0 +1,397 @@
+package io.holdfast.server.cli.gitops;
+
+import static io.holdfast.formats.keys.LayerNames.SHARED;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.SchemaFinding;
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.Changes;
+import io.holdfast.server.cli.content.SchemaPreview;
+import io.holdfast.server.input.Spelling;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Compares a folder with the store, one application at a time, and reports what would change. */
+final class Planner {
+  private static final int NAMED_MAX = 20;
+  private static final int SUGGESTION_DISTANCE_MAX = 2;
+
+  private final Connection store;
+  private final Access access;
+  private final ConfigurationFolder folder;
+  private final FolderOptions options;
+  private final boolean prune;
+  private final Optional<List<KeyRange>> encrypted;
+
+  private final SortedMap<String, String> versions = new TreeMap<>();
+  private final SortedMap<String, String> changed = new TreeMap<>();
+  private final Digest files = new Digest();
+
+  /** The applications that are written in the shared layer's revision, and all changes of that. */
+  private final SortedSet<String> joined = new TreeSet<>();
+
+  private Changes withShared = new Changes(List.of(), List.of());
+  private Set<String> leavingShared = Set.of();
+  private boolean writesProfiles;
+  private int violations;
+
+  Planner(
+      Connection store,
+      Access access,
+      ConfigurationFolder folder,
+      FolderOptions options,
+      boolean prune) {
+    this.store = store;
+    this.access = access;
+    this.folder = folder;
+    this.options = options;
+    this.prune = prune;
+    encrypted = encryptedRanges(store);
+  }
+
+  /** Empty if the user may not know. */
+  private static Optional<List<KeyRange>> encryptedRanges(Connection store) {
+    try {
+      return Optional.of(Administration.of(store).encryption().status().keys());
+    } catch (HoldfastException failed) {
+      return switch (failed.errorState()) {
+        case PERMISSION_DENIED -> Optional.empty();
+        case NOT_SUPPORTED -> Optional.of(List.of());
+        default -> throw failed;
+      };
+    }
+  }
+
+  private boolean isEncrypted(String key) {
+    for (KeyRange range : encrypted.orElse(List.of())) {
+      if (range.contains(Bytes.utf8(key))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Reads an application's files and keys, as they are now. */
+  Comparison compare(String name) {
+    List<ApplicationFile> parsed = folder.files(name).stream().map(folder::read).toList();
+    ApplicationFiles merged = ConfigurationFolder.merge(parsed);
+    // Pruning has to know every profile's layer.
+    StoredApplication stored =
+        StoredApplication.read(
+            store, access, options, name, prune ? List.of() : merged.layers().keySet());
+    ApplicationUpdate update =
+        new ApplicationUpdate(merged, stored, options, prune, this::isEncrypted);
+    return new Comparison(parsed, merged, stored, update, update.changes());
+  }
+
+  /**
+   * Reports all selected applications.
+   *
+   * @param drafts whether each application is to become a draft, which is checked alone
+   * @param check is called for each application that changes
+   */
+  void plan(PlanReport report, boolean drafts, Consumer<Comparison> check) {
+    SortedSet<String> names = selected();
+    if (!folder.skipped().isEmpty()) {
+      report.note("skipped, as no application has such a file: " + some(folder.skipped()));
+    }
+    Optional<Comparison> shared =
+        names.remove(SHARED) ? Optional.of(compare(SHARED)) : Optional.empty();
+    shared.ifPresent(
+        one -> {
+          withShared = one.changes();
+          leavingShared = drafts ? Set.of() : one.update().deletedNames();
+          record(one, check);
+        });
+    List<Change> ofShared = withShared.all();
+    for (String name : names) {
+      Comparison one = compare(name);
+      record(one, check);
+      List<String> notes = notes(one, shared);
+      if (!join(one)) {
+        checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
+      }
+      report.add(
+          one,
+          one.changes().isEmpty() ? List.of() : both(ofShared, one.changes().all()),
+          Set.of(),
+          notes);
+    }
+    // Last, since it shows only the applications that have no changes of their own.
+    shared.ifPresent(
+        one -> {
+          List<String> notes = notes(one, Optional.empty());
+          checkSchemas(withShared, List.of(), notes);
+          Set<String> shown = new HashSet<>(changed.keySet());
+          shown.remove(SHARED);
+          report.add(one, ofShared, shown, notes);
+        });
+    noteAbsent(report);
+    if (writesProfiles && encrypted.isEmpty()) {
+      report.note(
+          "only administrators see which prefixes are encrypted at rest; a rule for a base layer"
+              + " does not cover the layers of its profiles");
+    }
+    report.end(violations);
+  }
+
+  private SortedSet<String> selected() {
+    if (options.applications().isEmpty()) {
+      if (folder.applications().isEmpty()) {
+        throw CommandFailure.usage(
+            TerminalText.line(folder.directory() + " contains no configuration files"),
+            "Expected files such as orders/application.yaml or orders.yml.");
+      }
+      return new TreeSet<>(folder.applications());
+    }
+    for (String name : options.applications()) {
+      if (!prune && !folder.applications().contains(name)) {
+        throw CommandFailure.usage(
+            TerminalText.line(folder.directory() + " has no files of the application " + name),
+            Spelling.nearest(name, folder.applications(), SUGGESTION_DISTANCE_MAX)
+                .map(near -> TerminalText.line("Did you mean " + near + "?"))
+                .orElse("To delete its keys, add --prune; see also --known-applications."));
+      }
+    }
+    return new TreeSet<>(options.applications());
+  }
+
+  private void record(Comparison one, Consumer<Comparison> check) {
+    versions.put(one.name(), one.stored().version());
+    one.files().forEach(file -> files.add(file.source().path()).add(file.text()));
+    if (!one.changes().isEmpty()) {
+      changed.put(one.name(), one.digestOfChanges());
+      Bytes profiles = Bytes.utf8(options.root() + one.name() + ",");
+      writesProfiles |=
+          one.changes().all().stream()
+              .anyMatch(key -> key.after().isPresent() && key.key().startsWith(profiles));
+      check.accept(one);
+    }
+  }
+
+  /** A property that moves out of the shared layer must not be missing between two revisions. */
+  private boolean join(Comparison one) {
+    if (leavingShared.isEmpty() || one.changes().all().stream().noneMatch(this::takesOver)) {
+      return false;
+    }
+    Changes together = new Changes(both(withShared.all(), one.changes().all()), List.of());
+    if (!together.fitsOneRevision()) {
+      return false;
+    }
+    withShared = together;
+    return joined.add(one.name());
+  }
+
+  private boolean takesOver(Change change) {
+    String key = change.key().asUtf8();
+    String path = key.substring(Layer.of(key, options.root()).orElseThrow().prefix().length());
+    return change.after().isPresent()
+        && PropertyName.of(path).filter(leavingShared::contains).isPresent();
+  }
+
+  private static List<Change> both(List<Change> some, List<Change> others) {
+    return Stream.concat(some.stream(), others.stream()).toList();
+  }
+
+  private List<String> notes(Comparison one, Optional<Comparison> shared) {
+    List<String> notes = new ArrayList<>(one.merged().notes());
+    if (!folder.applications().contains(one.name())) {
+      notes.add(
+          one.name()
+              + (one.changes().isEmpty()
+                  ? " has no files, and no keys to delete"
+                  : " has no files, so its keys are deleted"));
+    }
+    notes.addAll(bounded(one.update().notes()));
+    notes.addAll(
+        bounded(
+            HiddenValues.of(
+                one.stored(),
+                one.update(),
+                shared.map(all -> all.update().wanted()).orElse(new TreeMap<>()))));
+    if (!prune && one.update().leavesOtherKeys()) {
+      notes.add(one.name() + " keeps stored keys that its files lack; see --prune");
+    }
+    shared.ifPresent(all -> notes.addAll(differencesFromSpring(one, all.merged())));
+    return notes;
+  }
+
+  /** Spring Cloud Config prefers application-prod.yml to orders.yml. */
+  private static List<String> differencesFromSpring(Comparison one, ApplicationFiles shared) {
+    Map<String, ApplicationFiles.Setting> base =
+        one.merged().layers().getOrDefault("", new TreeMap<>());
+    List<String> notes = new ArrayList<>();
+    shared
+        .layers()
+        .forEach(
+            (profile, settings) ->
+                settings.forEach(
+                    (name, weaker) -> {
+                      ApplicationFiles.Setting own = base.get(name);
+                      if (own != null
+                          && own.file().spring()
+                          && !weaker.file().profile().isEmpty()
+                          && !own.value().equals(weaker.value())
+                          && !one.merged()
+                              .layers()
+                              .getOrDefault(profile, new TreeMap<>())
+                              .containsKey(name)) {
+                        notes.add(
+                            "warning: %s wins over %s for %s, unlike in Spring Cloud Config"
+                                .formatted(own.file().path(), weaker.file().path(), name));
+                      }
+                    }));
+    return bounded(notes);
+  }
+
+  /** Changes that violate a schema alone may be valid after the earlier ones. */
+  private void checkSchemas(Changes changes, List<Change> earlier, List<String> notes) {
+    SchemaPreview preview = SchemaPreview.of(store, changes, notes::add);
+    if (!earlier.isEmpty() && preview.findings().stream().anyMatch(SchemaFinding::violation)) {
+      Set<SchemaFinding> later =
+          new HashSet<>(
+              SchemaPreview.of(
+                      store, new Changes(both(earlier, changes.all()), List.of()), notes::add)
+                  .findings());
+      preview =
+          new SchemaPreview(preview.findings().stream().filter(later::contains).toList(), true);
+    }
+    preview.report(true, notes::add);
+    violations += (int) preview.findings().stream().filter(SchemaFinding::violation).count();
+  }
+
+  private void noteAbsent(PlanReport report) {
+    if (!options.applications().isEmpty()) {
+      return;
+    }
+    try {
+      SortedSet<String> absent = StoredApplication.names(store, options.root());
+      absent.removeAll(folder.applications());
+      if (!absent.isEmpty()) {
+        report.note(
+            "in the store, but not in the folder: "
+                + some(absent)
+                + "; --prune deletes an application only if --application names it");
+      }
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failed;
+      }
+      report.note("this user may not list the other applications under " + options.root());
+    }
+  }
+
+  private static String some(Collection<String> names) {
+    return String.join(", ", bounded(List.copyOf(names)));
+  }
+
+  private static List<String> bounded(List<String> texts) {
+    if (texts.size() <= NAMED_MAX) {
+      return texts;
+    }
+    List<String> first = new ArrayList<>(texts.subList(0, NAMED_MAX));
+    first.add("and " + (texts.size() - NAMED_MAX) + " more");
+    return first;
+  }
+
+  /** Throws a {@link CommandFailure} if the plan has found a schema violation. */
+  void checkValid() {
+    if (violations > 0) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          violations + (violations == 1 ? " schema violation" : " schema violations"),
+          "Nothing was changed. Correct the values, or see holdfast schema --help.");
+    }
+  }
+
+  /** The {@link Comparison#digestOfChanges} of each application that changes. */
+  SortedMap<String, String> changed() {
+    return changed;
+  }
+
+  /** The applications that change, by revision and in the order in which they are written. */
+  List<List<String>> revisions() {
+    List<List<String>> revisions = new ArrayList<>();
+    if (changed.containsKey(SHARED)) {
+      revisions.add(Stream.concat(Stream.of(SHARED), joined.stream()).toList());
+    }
+    changed.keySet().stream()
+        .filter(name -> !name.equals(SHARED) && !joined.contains(name))
+        .forEach(name -> revisions.add(List.of(name)));
+    return revisions;
+  }
+
+  /** The changes of the first of the {@link #revisions}, if the shared layer changes. */
+  Changes withShared() {
+    return withShared;
+  }
+
+  /** What the plan was made from; call it once. */
+  SavedPlan saved() {
+    versions.computeIfAbsent(SHARED, this::versionIfReadable);
+    String ofFiles = files.text();
+    Digest changes = new Digest().add(ofFiles);
+    changed.values().forEach(changes::add);
+    return new SavedPlan(
+        folder
+            .directory()
+            .toString()
+            .replace(folder.directory().getFileSystem().getSeparator(), "/"),
+        options.arguments(),
+        prune,
+        cluster(),
+        versions,
+        ofFiles,
+        changes.text());
+  }
+
+  /** The shared layer decides the reviewed values too, also if the folder does not change it. */
+  private String versionIfReadable(String name) {
+    try {
+      return StoredApplication.read(store, access, options, name, List.of("")).version();
+    } catch (CommandFailure failed) {
+      if (failed.exitCode() != ExitCodes.REFUSED) {
+        throw failed;
+      }
+      return null;
+    }
+  }
+
+  /** The cluster's ID, from whichever member answers. */
+  String cluster() {
+    HoldfastException failure = null;
+    for (String endpoint : store.endpoints()) {
+      try {
+        return Long.toHexString(
+            Administration.of(store).maintenance().status(endpoint).clusterId());
+      } catch (HoldfastException failed) {
+        failure = failed;
+      }
+    }
+    throw failure;
+  }
+}

@@ -1,0 +1,291 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.Notes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast pull}: writes the folder that {@code plan} and {@code apply} read. */
+@Command(
+    name = "pull",
+    description = "Write the stored applications into a folder of configuration files.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast pull config-repo",
+      "  holdfast pull config-repo --application orders --force",
+      "",
+      "Each layer becomes a file such as orders/application-prod.yaml. Files that already give the"
+          + " stored properties are left as they are. The files contain secrets, unless you add"
+          + " --no-secrets. Exits with 1 if an application was not written."
+    })
+public final class PullCommand implements Callable<Integer> {
+  /** What every platform takes as a part of a file's name, and what plan does not skip. */
+  private static final Pattern FILE_NAME =
+      Pattern.compile(
+          "(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?$|[. ])[^\\\\/:*?\"<>|,\\p{Cntrl}]{1,100}(?<![. ])");
+
+  @Spec private CommandSpec spec;
+  @Mixin private ConnectionOptions connection;
+  @Mixin private FolderOptions options;
+
+  @Parameters(paramLabel = "DIR", description = "The folder to write; it is created if necessary.")
+  private Path directory;
+
+  @Option(
+      names = {"-o", "--format"},
+      paramLabel = "format",
+      defaultValue = "yaml",
+      description =
+          "File format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). Names that it cannot"
+              + " hold are written as properties.")
+  private Syntax syntax;
+
+  @Option(
+      names = "--force",
+      description = "Replace an application's files if they differ from the store.")
+  private boolean force;
+
+  @Option(names = "--no-secrets", description = "Leave out the properties that look like secrets.")
+  private boolean withoutSecrets;
+
+  private final Set<String> foldedNames = new HashSet<>();
+  private boolean incomplete;
+
+  @Override
+  public Integer call() {
+    Access access = connection.access();
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException failed) {
+      throw CommandFailure.usage(
+          "cannot create the folder " + directory + ": " + Reasons.of(failed), "");
+    }
+    ConfigurationFolder folder = new ConfigurationFolder(directory, options);
+    return access.use(
+        Folder.of(options.root()).action("read", "read"),
+        store -> {
+          SortedSet<String> names = applications(store);
+          folder.applications().stream().filter(options::hasApplication).forEach(names::add);
+          if (names.isEmpty()) {
+            note("there is no application under " + options.root());
+          }
+          for (String name : names) {
+            pull(folder, StoredApplication.read(store, access, options, name, List.of()));
+          }
+          return incomplete ? ExitCodes.FAILED : 0;
+        });
+  }
+
+  private SortedSet<String> applications(Connection store) {
+    try {
+      return options.applications().isEmpty()
+          ? StoredApplication.names(store, options.root())
+          : new TreeSet<>(options.applications());
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failed;
+      }
+      throw new CommandFailure(
+          ExitCodes.REFUSED,
+          "this user may not list the applications under " + options.root(),
+          "Name them with --application.");
+    }
+  }
+
+  private void pull(ConfigurationFolder folder, StoredApplication all) {
+    String name = all.name();
+    if (all.layers().isEmpty()) {
+      boolean hasFiles = folder.applications().contains(name);
+      note(
+          name
+              + " has no keys in the selected layers"
+              + (hasFiles ? "; its files are left alone" : ""));
+      incomplete |= !hasFiles && !options.applications().isEmpty();
+      return;
+    }
+    PulledFiles pulled =
+        new PulledFiles(all.without((profile, key) -> isLeftOut(all, profile, key)), options);
+    List<ApplicationFile> present = folder.files(name).stream().map(folder::read).toList();
+    List<ApplicationFile> replaced =
+        present.stream().filter(file -> options.hasProfile(file.source().profile())).toList();
+    try {
+      if (pulled.areGivenBy(present)) {
+        Output.print(TerminalText.line(name) + ": unchanged\n");
+        return;
+      }
+      checkNames(pulled.stored());
+      if (!replaced.isEmpty() && !force) {
+        throw new IllegalArgumentException(
+            "its files differ from the store; holdfast plan shows how, and --force replaces them");
+      }
+      List<ApplicationFile> files =
+          pulled.files(syntax, present.stream().filter(file -> !replaced.contains(file)).toList());
+      if (withoutSecrets && !secretDocuments(pulled.stored()).isEmpty()) {
+        throw new IllegalArgumentException(
+            "--no-secrets cannot remove the secret from the document "
+                + secretDocuments(pulled.stored()).get(0));
+      }
+      write(pulled.stored(), files, replaced);
+    } catch (IllegalArgumentException unfit) {
+      note("error: " + name + " is not written: " + unfit.getMessage());
+      incomplete = true;
+    }
+  }
+
+  private boolean isLeftOut(StoredApplication stored, String profile, Octets key) {
+    StoredLayer layer = stored.layer(profile);
+    String reason;
+    if (stored.isLeased(profile, key)) {
+      reason = "has a lease";
+    } else if (layer.others().contains(key)) {
+      reason = "gives no property";
+    } else if (withoutSecrets && isSecret(layer, key)) {
+      reason = "is a secret, which apply --prune would delete,";
+    } else {
+      return false;
+    }
+    note(stored.prefix(profile) + key + " " + reason + " and is left out");
+    return true;
+  }
+
+  private static boolean isSecret(StoredLayer layer, Octets key) {
+    return layer.names().containsKey(key)
+        && (Secrets.isName(layer.names().get(key))
+            || StoredLayer.valueOf(key, layer.all().get(key)).filter(Secrets::isIn).isPresent());
+  }
+
+  private static boolean hasSecret(StoredLayer layer, StoredKey document) {
+    return Secrets.isName(document.key().toString()) || Secrets.isIn(layer.textOf(document));
+  }
+
+  private static List<String> secretDocuments(StoredApplication stored) {
+    return stored.layers().entrySet().stream()
+        .flatMap(
+            one ->
+                one.getValue().documents().values().stream()
+                    .filter(document -> hasSecret(one.getValue(), document))
+                    .map(document -> stored.prefix(one.getKey()) + document.key()))
+        .toList();
+  }
+
+  /** Names come from the store, and must not lead out of the folder or onto another file. */
+  private void checkNames(StoredApplication stored) {
+    checkName("", stored.name());
+    stored.layers().keySet().stream()
+        .filter(profile -> !profile.isEmpty())
+        .forEach(profile -> checkName(stored.name() + "/", profile));
+  }
+
+  private void checkName(String scope, String name) {
+    if (!FILE_NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("a file cannot be named after \"" + name + "\"");
+    }
+    if (!foldedNames.add((scope + name).toLowerCase(Locale.ROOT))) {
+      throw new IllegalArgumentException(name + " differs from another name only in case");
+    }
+  }
+
+  private void write(
+      StoredApplication stored, List<ApplicationFile> files, List<ApplicationFile> replaced) {
+    Set<String> written = new HashSet<>();
+    try {
+      for (ApplicationFile file : files) {
+        write(file, stored.layer(file.source().profile()));
+        written.add(file.source().path());
+      }
+      for (ApplicationFile file : replaced) {
+        Path path = directory.resolve(file.source().path());
+        if (!isOneOf(path, written)) {
+          Files.delete(path);
+          Output.print("deleted " + TerminalText.line(file.source().path()) + "\n");
+        }
+      }
+    } catch (IOException failed) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              "cannot write the files of " + stored.name() + ": " + Reasons.of(failed)),
+          "");
+    }
+    stored
+        .layers()
+        .forEach(
+            (profile, layer) ->
+                layer.documents().values().stream()
+                    .filter(document -> !layer.conditionalDocument().equals(Optional.of(document)))
+                    .forEach(
+                        document ->
+                            note(
+                                "the document "
+                                    + stored.prefix(profile)
+                                    + document.key()
+                                    + " is written as its properties")));
+  }
+
+  /** Where case is ignored, application.YAML is the file that was just written. */
+  private boolean isOneOf(Path path, Set<String> written) throws IOException {
+    for (String other : written) {
+      Path file = directory.resolve(other);
+      if (path.toString().equalsIgnoreCase(file.toString()) && Files.isSameFile(path, file)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void write(ApplicationFile file, StoredLayer layer) throws IOException {
+    Path path = directory.resolve(file.source().path());
+    Files.createDirectories(path.getParent());
+    boolean secret =
+        layer.names().keySet().stream().anyMatch(key -> isSecret(layer, key))
+            || layer.documents().values().stream().anyMatch(one -> hasSecret(layer, one));
+    // A link is replaced, not written through.
+    Files.deleteIfExists(path);
+    if (secret) {
+      PlatformFiles.createPrivateFile(path);
+      note(
+          "warning: "
+              + file.source().path()
+              + " contains secrets; review it before you commit it, or use --no-secrets");
+    }
+    Files.writeString(path, file.text());
+    Output.print("wrote " + TerminalText.line(file.source().path()) + "\n");
+  }
+
+  private void note(String text) {
+    Notes.print(spec, text);
+  }
+}

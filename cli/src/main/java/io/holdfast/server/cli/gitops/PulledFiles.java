@@ -1,0 +1,89 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.exporting.Export;
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFile.Source;
+import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.content.Change;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Writes an application's layers as files, and reads them back to prove that nothing is lost. */
+record PulledFiles(StoredApplication stored, FolderOptions options) {
+  /** Whether applying these files would change nothing, even with {@code --prune}. */
+  boolean areGivenBy(List<ApplicationFile> files) {
+    return firstChange(files).isEmpty();
+  }
+
+  private Optional<Change> firstChange(List<ApplicationFile> files) {
+    return new ApplicationUpdate(new ApplicationFiles(files), stored, options, true, key -> false)
+        .changes().all().stream().findFirst();
+  }
+
+  /**
+   * The files, in the preferred syntax if that can hold them, and otherwise as properties.
+   *
+   * @param kept the application's files that stay beside them
+   * @throws IllegalArgumentException with the reason why no files give the stored properties
+   */
+  List<ApplicationFile> files(Syntax preferred, List<ApplicationFile> kept) {
+    try {
+      return verified(preferred, kept);
+    } catch (IllegalArgumentException unfit) {
+      if (preferred == Syntax.PROPERTIES) {
+        throw unfit;
+      }
+      return verified(Syntax.PROPERTIES, kept);
+    }
+  }
+
+  private List<ApplicationFile> verified(Syntax syntax, List<ApplicationFile> kept) {
+    List<ApplicationFile> files = new ArrayList<>();
+    stored.layers().forEach((profile, layer) -> add(files, profile, layer, syntax));
+    List<ApplicationFile> all = new ArrayList<>(kept);
+    all.addAll(files);
+    Optional<Change> change = firstChange(all);
+    if (change.isPresent()) {
+      throw new IllegalArgumentException("no file stands for " + change.get().key().asUtf8());
+    }
+    return files;
+  }
+
+  private void add(List<ApplicationFile> files, String profile, StoredLayer layer, Syntax syntax) {
+    Octets prefix = Octets.utf8(stored.prefix(profile));
+    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
+    layer.all().forEach((key, held) -> keys.put(prefix.concat(key), held));
+    Optional<StoredKey> document = layer.conditionalDocument();
+    Syntax own = syntax;
+    String stem = "application";
+    if (document.isPresent()) {
+      Syntax ofDocument = document.get().document().orElseThrow().syntax();
+      files.add(file(stem, profile, ofDocument, layer.textOf(document.get())));
+      keys.remove(prefix.concat(document.get().key()));
+      // The other keys win over the document, so their file must do that too.
+      own = Syntax.PROPERTIES;
+      stem = ofDocument == own ? stored.name() : stem;
+    }
+    if (!keys.isEmpty()) {
+      Export export = new Export(stored.prefix(profile), Export.Style.APPLICATION, own, false);
+      files.add(file(stem, profile, own, export.write(keys)));
+    }
+    if (files.stream().map(ApplicationFile::source).distinct().count() < files.size()) {
+      throw new IllegalArgumentException("keys override a document in " + prefix);
+    }
+  }
+
+  private ApplicationFile file(String stem, String profile, Syntax syntax, String text) {
+    String name = stem + (profile.isEmpty() ? "" : "-" + profile) + "." + syntax;
+    Source source = ConfigurationFolder.inFolder(stored.name(), name).orElseThrow();
+    return new ApplicationFile(source, text.getBytes(StandardCharsets.UTF_8));
+  }
+}

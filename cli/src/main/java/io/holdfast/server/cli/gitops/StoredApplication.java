@@ -1,0 +1,205 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.KeyContent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/** Some or all layers of one application, by profile; that of the base layer is empty. */
+final class StoredApplication {
+  private static final String RESERVED = "holdfast/";
+
+  private final String root;
+  private final String name;
+  private final SortedMap<String, Map<Octets, KeyContent>> contents = new TreeMap<>();
+  private final SortedMap<String, StoredLayer> layers = new TreeMap<>();
+  private final Digest versions = new Digest();
+
+  private StoredApplication(String root, String name) {
+    this.root = root;
+    this.name = name;
+  }
+
+  /**
+   * Reads the selected layers.
+   *
+   * @param fallback the layers to read if the user may not read those of all profiles; empty to
+   *     fail then
+   */
+  static StoredApplication read(
+      Connection store,
+      Access access,
+      FolderOptions options,
+      String name,
+      Collection<String> fallback) {
+    StoredApplication stored = new StoredApplication(options.root(), name);
+    if ((options.root() + name + "/").startsWith(RESERVED)) {
+      throw CommandFailure.usage(
+          "the keys under " + RESERVED + " belong to the store", "Use another --prefix.");
+    }
+    Collection<String> profiles = options.profiles();
+    if (profiles.isEmpty()) {
+      profiles = List.of("");
+      Folder all = Folder.startingWith(options.root() + name + ",");
+      try {
+        stored.add(all, all.read(store, 0));
+      } catch (HoldfastException failed) {
+        if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+          throw failed;
+        }
+        if (fallback.isEmpty()) {
+          CommandFailure denied = access.explain(all.action("read", "read"), failed);
+          throw new CommandFailure(
+              denied.exitCode(),
+              denied.getMessage(),
+              "Select the layers with --profile. " + denied.remedy());
+        }
+        profiles = fallback;
+      }
+    }
+    for (String profile : new TreeSet<>(profiles)) {
+      Folder layer = Folder.of(stored.prefix(profile));
+      try {
+        stored.add(layer, layer.read(store, 0));
+      } catch (HoldfastException failed) {
+        throw access.explain(layer.action("read", "read"), failed);
+      }
+    }
+    stored.contents.forEach((profile, keys) -> stored.layers.put(profile, layerOf(keys)));
+    return stored;
+  }
+
+  /** The applications that have a key under a prefix. */
+  static SortedSet<String> names(Connection store, String root) {
+    SortedSet<String> names = new TreeSet<>();
+    try (Stream<KeyValue> keys = store.stream(RangeRequest.of(KeyRange.prefix(root)).keysOnly())) {
+      keys.map(key -> key.key().asUtf8())
+          .filter(key -> !key.startsWith(RESERVED))
+          .forEach(key -> Layer.of(key, root).ifPresent(layer -> names.add(layer.application())));
+    }
+    return names;
+  }
+
+  private void add(Folder folder, SortedMap<Bytes, KeyContent> keys) {
+    boolean ofProfiles = folder.path().endsWith(",");
+    String own = folder.path().substring((root + name).length());
+    String fixed = own.length() > 2 ? own.substring(1, own.length() - 1) : "";
+    keys.forEach(
+        (key, held) -> {
+          versions.add(own).add(key.toByteArray()).add(held.modRevision());
+          held.contentType().ifPresent(type -> versions.add(type.toByteArray()));
+          Octets path = Octets.of(key.toByteArray());
+          String profile = fixed;
+          if (ofProfiles) {
+            String text = key.asUtf8();
+            profile = text.substring(0, Math.max(0, text.indexOf('/')));
+            Octets start = Octets.utf8(profile + "/");
+            if (profile.isEmpty() || !path.startsWith(start)) {
+              return;
+            }
+            path = path.dropFirst(start.length());
+          }
+          contents.computeIfAbsent(profile, any -> new HashMap<>()).put(path, held);
+        });
+  }
+
+  private static StoredLayer layerOf(Map<Octets, KeyContent> keys) {
+    Map<Octets, StoredValue> values = new HashMap<>();
+    keys.forEach(
+        (key, held) ->
+            values.put(
+                key,
+                new StoredValue(
+                    Octets.of(held.value().toByteArray()),
+                    held.contentType().map(Bytes::asUtf8),
+                    held.modRevision())));
+    return new StoredLayer(values);
+  }
+
+  /** A copy without some keys, which are given by profile and by their names in the layer. */
+  StoredApplication without(BiPredicate<String, Octets> dropped) {
+    StoredApplication copy = new StoredApplication(root, name);
+    contents.forEach(
+        (profile, keys) -> {
+          Map<Octets, KeyContent> kept = new HashMap<>(keys);
+          kept.keySet().removeIf(key -> dropped.test(profile, key));
+          if (!kept.isEmpty()) {
+            copy.contents.put(profile, kept);
+            copy.layers.put(profile, kept.size() == keys.size() ? layer(profile) : layerOf(kept));
+          }
+        });
+    return copy;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** What the keys of a layer start with. */
+  String prefix(String profile) {
+    return new Layer(root, name, Optional.of(profile).filter(one -> !one.isEmpty())).prefix();
+  }
+
+  /** Those that have keys. */
+  SortedMap<String, StoredLayer> layers() {
+    return layers;
+  }
+
+  StoredLayer layer(String profile) {
+    return layers.getOrDefault(profile, StoredLayer.EMPTY);
+  }
+
+  /** Whether a running program keeps the key alive. */
+  boolean isLeased(String profile, Octets key) {
+    return content(profile, key).filter(KeyContent::hasLeaseHolder).isPresent();
+  }
+
+  private Optional<KeyContent> content(String profile, Octets key) {
+    return Optional.ofNullable(contents.getOrDefault(profile, Map.of()).get(key));
+  }
+
+  /** The changes that give keys of a layer these values, or delete them. */
+  List<Change> changes(String profile, Map<Octets, Optional<StoredValue>> values) {
+    Bytes prefix = Bytes.utf8(prefix(profile));
+    List<Change> changes = new ArrayList<>();
+    values.forEach(
+        (key, value) ->
+            changes.add(
+                new Change(
+                    prefix.concat(Bytes.of(key.toByteArray())),
+                    content(profile, key),
+                    value.map(
+                        one ->
+                            KeyContent.of(Bytes.of(one.value().toByteArray()))
+                                .withContentType(one.contentType().map(Bytes::utf8))))));
+    return changes;
+  }
+
+  /** Changes when a key is added, written or deleted. It does not depend on any value. */
+  String version() {
+    return versions.text();
+  }
+}

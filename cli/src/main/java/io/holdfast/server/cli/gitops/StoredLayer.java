@@ -1,0 +1,113 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.text.Octets;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The keys of one layer, named within it, by what they are to an application. */
+final class StoredLayer {
+  static final StoredLayer EMPTY = new StoredLayer(Map.of());
+
+  private final Map<Octets, StoredValue> all;
+  private final Map<Octets, String> names = new HashMap<>();
+  private final Map<String, Octets> winners = new HashMap<>();
+  private final SortedMap<Octets, StoredKey> documents = new TreeMap<>();
+  private final SortedSet<Octets> others = new TreeSet<>();
+
+  StoredLayer(Map<Octets, StoredValue> all) {
+    this.all = all;
+    Comparator<Octets> strongestFirst = Overlaps.strongestFirst(all);
+    all.forEach(
+        (key, held) -> {
+          Optional<String> name = key.text().flatMap(PropertyName::of);
+          if (name.isPresent() && valueOf(key, held).isPresent()) {
+            names.put(key, name.get());
+            winners.merge(
+                name.get(),
+                key,
+                (one, other) -> strongestFirst.compare(one, other) < 0 ? one : other);
+            return;
+          }
+          StoredKey stored = new StoredKey(key, 0, held, true);
+          if (name.isPresent()
+              && stored.document().isPresent()
+              && read(stored).problem().isEmpty()) {
+            documents.put(key, stored);
+          } else {
+            others.add(key);
+          }
+        });
+  }
+
+  /** What an application reads from a plain key; empty for a document or a binary value. */
+  static Optional<String> valueOf(Octets key, StoredValue held) {
+    if (StoredDocument.of(key.toString(), held.contentType()).isEmpty()) {
+      return held.plainText();
+    }
+    // The value of a key such as quarkus.log.console.json only looks like a document.
+    return read(new StoredKey(key, 0, held, true)).claims().stream()
+        .findFirst()
+        .map(StoredClaim::property)
+        .filter(property -> property.isListed())
+        .map(property -> property.value());
+  }
+
+  private static StoredKey.Reading read(StoredKey key) {
+    return key.read(0, StoredKey.Profiles.NONE, List::of);
+  }
+
+  Map<Octets, StoredValue> all() {
+    return all;
+  }
+
+  /** The property of each plain key. */
+  Map<Octets, String> names() {
+    return names;
+  }
+
+  /** The plain key that gives a property. */
+  Optional<Octets> keyOf(String name) {
+    return Optional.ofNullable(winners.get(name));
+  }
+
+  SortedMap<Octets, StoredKey> documents() {
+    return documents;
+  }
+
+  /** The first document that can be an application's file, and that keys cannot replace. */
+  Optional<StoredKey> conditionalDocument() {
+    return documents.values().stream()
+        .filter(
+            key ->
+                key.document()
+                    .filter(one -> one.prefix().isEmpty() && one.profile().isEmpty())
+                    .isPresent())
+        .filter(key -> ApplicationFile.needsDocument(key.sections()))
+        .findFirst();
+  }
+
+  /** The text of a document, as {@link ApplicationFile#text} has it. */
+  String textOf(StoredKey document) {
+    return ApplicationFile.normalized(
+        document.document().orElseThrow().text(all.get(document.key()).value()));
+  }
+
+  /** The keys that give no property, such as binary values and invalid documents. */
+  SortedSet<Octets> others() {
+    return others;
+  }
+}

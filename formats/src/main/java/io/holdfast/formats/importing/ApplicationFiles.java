@@ -1,0 +1,169 @@
+package io.holdfast.formats.importing;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpecifiedNames;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Merges the files of one application into its layers, with one key for each property. Layers are
+ * named by their profile, which is empty for the base layer.
+ */
+public final class ApplicationFiles {
+  /** The weakest first. The two frameworks disagree about properties and YAML. */
+  private static final List<String> SPRING_ORDER = List.of("json", "yaml", "yml", "properties");
+
+  private static final List<String> QUARKUS_ORDER = List.of("json", "properties", "yml", "yaml");
+
+  /**
+   * The value of one property in one layer.
+   *
+   * @param path the key within the layer, as the file spells it
+   */
+  public record Setting(String path, Octets value, ApplicationFile.Source file) {}
+
+  private final SortedMap<String, NavigableMap<String, Setting>> layers = new TreeMap<>();
+  private final SortedMap<String, ApplicationFile> documents = new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
+  private final Set<List<String>> reportedPairs = new HashSet<>();
+
+  /**
+   * Merges the files.
+   *
+   * @throws IllegalArgumentException if no keys give the properties that the files give together
+   */
+  public ApplicationFiles(List<ApplicationFile> files) {
+    boolean spring = files.stream().anyMatch(ApplicationFile::isSpring);
+    List<String> extensions = spring ? SPRING_ORDER : QUARKUS_ORDER;
+    List<ApplicationFile> weakestFirst = new ArrayList<>(files);
+    weakestFirst.sort(
+        Comparator.comparing((ApplicationFile file) -> file.source().profile())
+            .thenComparingInt(file -> file.source().rank())
+            .thenComparingInt(file -> extensions.indexOf(extension(file.source().path()))));
+    for (ApplicationFile file : weakestFirst) {
+      file.warnings().forEach(text -> notes.add(file.source().path() + ": " + text));
+      if (file.isDocument()) {
+        addDocument(file);
+      } else {
+        file.keys().forEach((profile, keys) -> add(profile, settings(keys, file), file.source()));
+      }
+    }
+  }
+
+  private static String extension(String path) {
+    return path.substring(path.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+  }
+
+  private static Map<String, Setting> settings(
+      Map<Octets, StoredValue> keys, ApplicationFile file) {
+    Map<String, Setting> settings = new HashMap<>();
+    keys.forEach(
+        (key, held) -> {
+          String path = key.toString();
+          // The key a/mp-rest/url also gives a.mp-rest.url, but not the other way round.
+          settings.merge(
+              PropertyName.of(path).orElseThrow(),
+              new Setting(path, held.value(), file.source()),
+              (one, other) -> SpecifiedNames.isOne(one.path()) ? one : other);
+        });
+    return settings;
+  }
+
+  private void add(String profile, Map<String, Setting> stronger, ApplicationFile.Source file) {
+    NavigableMap<String, Setting> layer = layers.computeIfAbsent(profile, any -> new TreeMap<>());
+    // A stronger file also wins over the profile sections of weaker ones.
+    for (NavigableMap<String, Setting> weaker :
+        profile.isEmpty() ? layers.values() : List.of(layer)) {
+      if (!weaker.isEmpty()) {
+        stronger.forEach((name, setting) -> noteOverride(name, weaker.remove(name), setting));
+        WholeLists.removeElements(weaker, stronger.keySet());
+        WholeLists.indexed(stronger.keySet()).forEach(weaker::remove);
+      }
+    }
+    layer.putAll(stronger);
+    ApplicationFile document = documents.get(profile);
+    if (document != null) {
+      // Beside a document, an indexed key replaces one element and not the list.
+      Set<String> roots = roots(document);
+      for (String list : WholeLists.indexed(stronger.keySet())) {
+        if (roots.contains(list)) {
+          throw inexpressible(document, file, "both set the list " + list);
+        }
+      }
+    }
+  }
+
+  private void noteOverride(String name, Setting loser, Setting winner) {
+    if (loser != null
+        && !loser.value().equals(winner.value())
+        && loser.file().profile().equals(winner.file().profile())
+        && reportedPairs.add(List.of(winner.file().path(), loser.file().path()))) {
+      notes.add(
+          "%s wins over %s where both set a property, such as %s"
+              .formatted(winner.file().path(), loser.file().path(), name));
+    }
+  }
+
+  private void addDocument(ApplicationFile file) {
+    String profile = file.source().profile();
+    ApplicationFile other = documents.put(profile, file);
+    if (other != null) {
+      throw inexpressible(file, other.source(), "both have such expressions");
+    }
+    // Keys win over a document, although their files are weaker.
+    Set<String> roots = roots(file);
+    layers.forEach(
+        (layer, settings) ->
+            settings.forEach(
+                (name, setting) -> {
+                  if ((layer.equals(profile) || profile.isEmpty())
+                      && roots.contains(ListNames.root(name))) {
+                    throw inexpressible(file, setting.file(), "both set " + name);
+                  }
+                }));
+    layers.computeIfAbsent(profile, any -> new TreeMap<>());
+  }
+
+  private static Set<String> roots(ApplicationFile document) {
+    Set<String> roots = new HashSet<>();
+    document
+        .sections()
+        .forEach(one -> one.entries().keySet().forEach(name -> roots.add(ListNames.root(name))));
+    return roots;
+  }
+
+  private static IllegalArgumentException inexpressible(
+      ApplicationFile document, ApplicationFile.Source other, String reason) {
+    return new IllegalArgumentException(
+        ("%s has a profile expression with !, & or default, and cannot be merged with %s, as %s;"
+                + " combine the two files")
+            .formatted(document.source().path(), other.path(), reason));
+  }
+
+  /** The properties of each layer by name, without those of its {@link #documents}. */
+  public SortedMap<String, NavigableMap<String, Setting>> layers() {
+    return layers;
+  }
+
+  /** The files that are stored whole, one at most for a layer. */
+  public SortedMap<String, ApplicationFile> documents() {
+    return documents;
+  }
+
+  /** The warnings of all files; none quotes a value. */
+  public List<String> notes() {
+    return notes;
+  }
+}

@@ -1,0 +1,648 @@
+package io.holdfast.server.cli.gitops;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.Lease;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.server.audit.RecordedAudit;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.admin.AuthCommand;
+import io.holdfast.server.cli.admin.DraftCommand;
+import io.holdfast.server.cli.admin.RoleCommand;
+import io.holdfast.server.cli.admin.UserCommand;
+import io.holdfast.server.crypto.KeyRing;
+import io.holdfast.server.grpc.LiveMember;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Runs plan, apply and pull against one secured member; each test has a prefix of its own. */
+@Tag("unit")
+@Timeout(120)
+class GitOpsTest {
+  private static final String ROOT = "--user=root:pw";
+  private static final String SPRING =
+      """
+      size: 1
+      ---
+      spring.config.activate.on-profile: default
+      id: random
+      ---
+      spring.config.activate.on-profile: "!test"
+      port: 80
+      ---
+      spring.config.activate.on-profile: docker
+      size: 2
+      """;
+
+  private static LiveMember member;
+  private static Connection store;
+
+  @TempDir Path work;
+  private Path folder;
+  private String prefix;
+
+  private record Result(int exit, String out, String err) {
+    Result exits(int expected) {
+      assertEquals(expected, exit, out + err);
+      return this;
+    }
+
+    Result says(String... texts) {
+      for (String text : texts) {
+        assertTrue((out + err).contains(text), "missing " + text + " in:\n" + out + err);
+      }
+      return this;
+    }
+
+    Result omits(String text) {
+      assertFalse((out + err).contains(text), out + err);
+      return this;
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    member =
+        LiveMember.startConfigured(
+            directory.resolve("data"),
+            new RecordedAudit(),
+            config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
+    Path password = Files.writeString(directory.resolve("password"), "pw");
+    run(new AuthCommand(), "init", "--new-password-file=" + password).exits(0);
+    Properties login = new Properties();
+    login.putAll(Map.of("user", "root", "password", "pw"));
+    store =
+        Drivers.connect("etcd://" + endpoint() + "?connectTimeout=60s&requestTimeout=60s", login);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    store.close();
+    member.close();
+  }
+
+  @BeforeEach
+  void choosePrefix(TestInfo test) throws IOException {
+    prefix = test.getTestMethod().orElseThrow().getName() + "/";
+    folder = Files.createDirectory(work.resolve("repo"));
+  }
+
+  @Test
+  void eachApplicationChangesInOneRevisionAndOnlyOnce() throws IOException {
+    file("application.yml", "region: eu\n");
+    file("orders/application.yaml", "mail: {port: 25}\n\"%dev\": {mail: {port: 26}}\n");
+    file("orders/application-prod.properties", lines(100));
+    file("till/application.properties", "a=1\n");
+    long before = revision();
+
+    plan("--exit-code").exits(ExitCodes.DRIFT).says("+ mail.port: 26", "as the profile prod");
+    assertEquals(before, revision());
+    apply().exits(0).says("orders: changed 102 keys at revision " + (before + 2));
+
+    assertEquals(before + 3, revision());
+    assertEquals("26", properties("orders", "dev").get("mail.port"));
+    assertEquals("eu", properties("orders", "prod").get("region"));
+    assertSettled("--prune");
+  }
+
+  @Test
+  void aPropertyKeepsTheKeyThatItIsStoredUnder() throws IOException {
+    put("orders/mail.port", "25\n");
+    put("orders/%prod.mail.port", "26");
+    file("orders/application.yaml", "mail: {port: 25}\n");
+    file("orders/application-prod.yaml", "mail: {port: 26}\n");
+    assertSettled("--prune");
+
+    file("orders/application.yaml", "mail: {port: 587}\n");
+    file("orders/application-prod.yaml", "mail: {port: 588}\n");
+    apply().exits(0);
+
+    assertEquals(Map.of("orders/mail.port", "587", "orders/%prod.mail.port", "588"), keys());
+  }
+
+  @Test
+  void filesOfOneLayerMergeAsTheirFrameworkDoes() throws IOException {
+    String yaml = "a: {b: yaml}\nhosts: [x, y, z]\n\"%prod\": {c: section, d: section}\n";
+    file("quarkus/application.yaml", yaml);
+    file("quarkus/application.properties", "a.b=properties\nhosts=p\n");
+    file("quarkus/application-prod.properties", "c=file\n");
+    file("spring.yml", "a: {b: yaml}\nhosts: [x, y, z]\nlog: {org.acme: INFO}\n");
+    file("spring.properties", "a.b=properties\nhosts[0]=p\n");
+
+    apply().exits(0).says("spring.properties wins over spring.yml");
+
+    assertEquals(
+        Map.of(
+            "quarkus/a/b", "yaml",
+            "quarkus/hosts[0]", "x",
+            "quarkus/hosts[1]", "y",
+            "quarkus/hosts[2]", "z",
+            "quarkus,prod/c", "file",
+            "quarkus,prod/d", "section",
+            "spring/a.b", "properties",
+            "spring/hosts[0]", "p",
+            "spring/log/org/acme", "INFO"),
+        keys());
+  }
+
+  @Test
+  void flatNamesAreDecidedByTheirSiblingsOrRefused() throws IOException {
+    file("order-service-prod.yml", "a: 2\n");
+    plan().exits(ExitCodes.USAGE).says("the profile prod of order-service", "--known-applications");
+
+    file("order-service.yml", "a: 1\n");
+    file("auth-service.yml", "a: 3\n");
+    plan().exits(0).says("order-service-prod.yml as the profile prod", "auth-service: read");
+
+    file("order.yml", "a: 4\n");
+    plan().exits(ExitCodes.USAGE).says("ambiguous");
+    apply("--known-applications=order-service").exits(0);
+    assertEquals(
+        Map.of(
+            "order-service,prod/a",
+            "2",
+            "order-service/a",
+            "1",
+            "auth-service/a",
+            "3",
+            "order/a",
+            "4"),
+        keys());
+  }
+
+  @Test
+  void encodingsLinksAndOtherFiles() throws IOException {
+    file("..2026/orders.YML", "");
+    Files.write(folder.resolve("..2026/orders.YML"), "name: Müller\r\n".getBytes(UTF_16));
+    Files.createSymbolicLink(folder.resolve("..data"), Path.of("..2026"));
+    Files.createSymbolicLink(folder.resolve("orders.YML"), Path.of("..data/orders.YML"));
+    file("till/application.properties", "\ufeffa=1\r\n");
+    file("till/notes.yaml", "[");
+    file(".github/application.yml", "[");
+    file("docker-compose.yml", "[");
+
+    apply("--exclude=docker-*").exits(0).says("till/notes.yaml").omits(".github");
+    assertEquals(Map.of("orders/name", "Müller", "till/a", "1"), keys());
+
+    Path outside = Files.writeString(work.resolve("outside"), "b=private\n");
+    Files.createSymbolicLink(folder.resolve("other.properties"), outside);
+    plan("--exclude=docker-*").exits(ExitCodes.USAGE).says("--external-links").omits("private");
+    plan("--exclude=docker-*", "--external-links").exits(0).says("private");
+  }
+
+  @Test
+  void profileExpressionsAreStoredAsADocument() throws IOException {
+    put("vets/size", "9");
+    put("vets,docker/size", "9");
+    file("vets.yml", SPRING);
+
+    apply().exits(0).says("stored whole");
+
+    assertEquals(Map.of("size", "1", "id", "random", "port", "80"), ownProperties("vets"));
+    assertEquals(Map.of("size", "1"), ownProperties("vets", "test"));
+    assertEquals(Map.of("size", "2", "port", "80"), ownProperties("vets", "docker"));
+    file("vets.yml", SPRING.replace("\n", "\r\n"));
+    assertSettled("--prune");
+
+    file("vets.yaml", "port: 81\n");
+    plan().exits(ExitCodes.USAGE).says("cannot be merged with vets.yaml");
+  }
+
+  @Test
+  void nothingIsWrittenIfALaterApplicationWouldFail() throws IOException {
+    file("a.yml", "size: 1\n");
+    file("z.yml", "size: 1\nlist: [\n");
+    apply().exits(ExitCodes.USAGE).says("z.yml, line ");
+
+    file("z.yml", "size: ten\n");
+    Administration.of(store).schemas().set(prefix + "z/size", Bytes.utf8("{\"type\":\"integer\"}"));
+    plan("--exit-code").exits(ExitCodes.FAILED);
+    apply().exits(ExitCodes.FAILED).says("1 schema violation");
+
+    file("z.yml", "size: 10\n");
+    String ann = user("ann", "a", "editor", "*");
+    grant("ann", "z", "viewer", "*");
+    plan(ann).exits(0);
+    apply(ann).exits(ExitCodes.REFUSED).says("may not write keys under " + prefix + "z/");
+    apply(ann, "--draft=d").exits(ExitCodes.REFUSED);
+    assertEquals(List.of(), Administration.of(store).rollouts().list(prefix + "a/"));
+
+    requireApproval("z/");
+    plan().exits(0).says("requires approval");
+    apply().exits(ExitCodes.REFUSED).says("--draft");
+    assertEquals(Map.of(), keys());
+
+    apply("--emergency").exits(0);
+    assertEquals(Map.of("a/size", "1", "z/size", "10"), keys());
+  }
+
+  @Test
+  void aRuleForOneProfileAllowsBaseValuesThatItOverrides() throws IOException {
+    file("orders.yml", "size: 1\n");
+    file("orders-prod.yml", "size: 2\n");
+    apply().exits(0);
+    requireApproval("orders,prod/");
+
+    file("orders.yml", "size: 3\n");
+    apply().exits(0);
+  }
+
+  @Test
+  void pruneRemovesWhatTheFilesLackAndNothingElse() throws IOException {
+    file("orders.yml", "size: 1\n");
+    put("orders/old", "1");
+    put("orders,prod/size", "2");
+    put("other/a", "1");
+    put("orders-api/a", "1");
+    try (Lease lease = store.lease(Duration.ofMinutes(10), (reason, deadline) -> {})) {
+      store.put(
+          PutRequest.of(Bytes.utf8(prefix + "orders/lock"), Bytes.EMPTY).withLease(lease.id()));
+
+      apply()
+          .exits(0)
+          .says(prefix + "orders,prod/size hides the files' value of size in the profile prod");
+      assertEquals(6, keys().size());
+
+      apply("--prune").exits(0).says("not in the folder: orders-api, other").omits("hides");
+      assertEquals(
+          Map.of("orders/size", "1", "orders/lock", "", "other/a", "1", "orders-api/a", "1"),
+          keys());
+
+      apply("--application=ordrs").exits(ExitCodes.USAGE).says("Did you mean orders?");
+      apply("--prune", "--application=other").exits(0);
+      assertEquals(Map.of("orders/size", "1", "orders/lock", "", "orders-api/a", "1"), keys());
+    }
+  }
+
+  @Test
+  void aRoleForOneProfileAppliesItsLayer() throws IOException {
+    file("orders/application.yaml", "a: 1\n\"%prod\": {b: 2}\n\"%dev\": {b: 3}\n");
+    put("orders,prod/old", "1");
+    String eve = user("eve", "orders", "editor", "prod");
+
+    apply(eve, "--prune").exits(ExitCodes.REFUSED).says("--profile");
+    apply(eve, "--prune", "--profile=prod").exits(0);
+
+    assertEquals(Map.of("orders,prod/b", "2"), keys());
+  }
+
+  @Test
+  void aPropertyThatLeavesTheSharedLayerIsNeverMissing() throws IOException {
+    put("application/size", "1");
+    file("application.yml", "region: eu\n");
+    file("orders.yml", "size: 1\n");
+    long before = revision();
+
+    apply("--prune").exits(0);
+
+    assertEquals(before + 1, revision());
+    assertEquals(Map.of("application/region", "eu", "orders/size", "1"), keys());
+  }
+
+  @Test
+  void anIdenticalDraftKeepsItsApproval() throws IOException {
+    requireApproval("orders/");
+    file("orders.yml", "password: one\n");
+    file("till.yml", "size: 1\n");
+    String bob = user("bob", "orders", "approver", "*");
+
+    apply("--draft=git").exits(0).says("created the draft git@till", "needs approval");
+    run(new DraftCommand(), "approve", "git@" + draft().id(), bob).exits(0);
+    apply("--draft=git").exits(0).says("kept the draft git@orders", "approved by bob");
+
+    file("orders.yml", "password: two\n");
+    apply("--draft=git").exits(0).says("replaced the draft git@orders");
+    assertEquals(Optional.empty(), draft().approver());
+    assertEquals(Map.of(), keys());
+
+    run(new DraftCommand(), "approve", "git@" + draft().id(), bob).exits(0);
+    Administration.of(store).rollouts().start("git@" + draft().id(), Plan.AT_ONCE);
+    assertSettled("--application=orders");
+  }
+
+  @Test
+  void aSavedPlanIsRefusedOnceItIsStale() throws IOException {
+    file("orders.yml", "size: 1\nword: hunter2\n");
+    put("orders,dev/other", "1");
+    Path saved = work.resolve("plan");
+    List<Runnable> interferences =
+        List.of(
+            () -> put("orders,prod/added", "1"),
+            () -> put("orders,dev/other", "1"),
+            () -> store.delete(DeleteRequest.of(KeyRange.single(prefix + "orders,prod/added"))),
+            () -> put("application/region", "eu"));
+    for (Runnable interference : interferences) {
+      plan("--out=" + saved).exits(0);
+      interference.run();
+      applySaved(saved).exits(ExitCodes.FAILED).says("stale: keys of");
+    }
+    plan("--out=" + saved, "--prune").exits(0);
+    String text = Files.readString(saved);
+    assertFalse(text.contains("hunter2"));
+
+    file("orders.yml", "size: 1\nword: hunter3\n");
+    applySaved(saved).exits(ExitCodes.FAILED).says("stale: the files");
+    file("orders.yml", "size: 1\nword: hunter2\n");
+    Path foreign =
+        Files.writeString(
+            work.resolve("foreign"), text.replace("\"cluster\":\"", "\"cluster\":\"1"));
+    applySaved(foreign).exits(ExitCodes.FAILED).says("made for the cluster");
+    applySaved(folder.resolve("orders.yml")).exits(ExitCodes.USAGE);
+    run(new ApplyCommand(), saved.toString(), "--profile=dev", ROOT).exits(ExitCodes.USAGE);
+
+    applySaved(saved).exits(0);
+    assertEquals(
+        Map.of("application/region", "eu", "orders/size", "1", "orders/word", "hunter2"), keys());
+    applySaved(saved).exits(ExitCodes.FAILED);
+  }
+
+  @Test
+  void aChangeBetweenPlanningAndWritingIsNotOverwritten() throws IOException {
+    file("a.yml", "size: 1\n");
+    file("z.yml", "size: 1\n");
+    ByteArrayOutputStream rival =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            if (new String(bytes, offset, length, UTF_8).startsWith("a: changed")) {
+              put("z/size", "9");
+            }
+          }
+        };
+
+    run(rival, new ApplyCommand(), folder.toString(), "--prefix=" + prefix, ROOT)
+        .exits(ExitCodes.FAILED)
+        .says("conflict", "1 of 2 applications");
+
+    assertEquals(Map.of("a/size", "1", "z/size", "9"), keys());
+  }
+
+  @Test
+  void valuesOfAnEncryptedLayerAreNotExposed() throws IOException {
+    Administration.of(store).encryption().encrypt(Bytes.utf8(prefix + "orders/"));
+    file("orders/application.properties", "%prod.pin=1\n");
+    apply().exits(0);
+    assertEquals(Map.of("orders/%prod.pin", "1"), keys());
+    assertSettled("--prune");
+
+    file("orders/application-dev.properties", "pin=2\n");
+    apply().exits(ExitCodes.FAILED).says("holdfast encryption add " + prefix + "orders,dev/");
+  }
+
+  @Test
+  void jsonAndMarkdownMaskSecretsAndStayWellFormed() throws IOException {
+    file("orders.properties", "a=```\\n@team <b>\ndb.password=hunter2\n" + lines(1_500));
+
+    String markdown = plan("-w", "markdown").exits(0).omits("hunter2").out();
+    assertTrue(
+        markdown.getBytes(UTF_8).length < 65_536 && markdown.contains("more lines are left out"));
+    assertTrue(markdown.contains("\n````diff\n") && !markdown.contains("\n@team"), markdown);
+
+    JsonObject json =
+        JsonParser.parseString(plan("-w", "json").omits("hunter2").out()).getAsJsonObject();
+    assertEquals(1, json.get("changed").getAsInt());
+    JsonObject orders = json.getAsJsonArray("applications").get(0).getAsJsonObject();
+    assertEquals(1_502, orders.getAsJsonArray("keys").size());
+    file("orders.properties", "db.password=hunter2\n");
+    plan().omits("hunter2");
+    plan("--reveal").says("hunter2");
+  }
+
+  @Test
+  void pulledFilesGiveTheSamePropertiesInEveryProfile() throws IOException {
+    put("application/region", "eu");
+    put("orders/mail.port", "25");
+    put("orders/mail/port", "587");
+    put("orders/%dev,test.mail.port", "26");
+    put("orders/hosts[0]", "a");
+    put("orders/hosts[1]", "b,c");
+    put("orders/flag", "yes");
+    put("orders/log.json", "true");
+    put("orders/base.yaml", "pool: {size: 1}\n\"%prod\": {pool: {size: 2}}\n");
+    put("orders,prod/hosts", "z");
+    put("orders,prod/db/password", "hunter2");
+    put("flat/\"a.b\"", "1");
+    put("rest/client/mp-rest/url", "http://a");
+    put("vets/vets.yml", SPRING);
+    put("vets/size", "5");
+    store.put(PutRequest.of(Bytes.utf8(prefix + "orders/logo"), Bytes.of(new byte[] {-1, 0})));
+
+    pull().exits(0).says("logo gives no property", "application-prod.yaml contains secrets");
+    assertSettled("--prune");
+    pull().exits(0).omits("wrote");
+
+    String original = prefix;
+    for (String application : List.of("orders", "flat", "rest", "vets")) {
+      for (String[] profiles : new String[][] {{}, {"dev"}, {"test"}, {"prod"}, {"docker"}}) {
+        prefix = original;
+        Map<String, String> expected = properties(application, profiles);
+        prefix = "copy-" + original;
+        if (keys().isEmpty()) {
+          apply().exits(0);
+        }
+        assertEquals(expected, properties(application, profiles));
+      }
+    }
+  }
+
+  @Test
+  void pullNamesWhatItReplacesOrCannotWrite() throws IOException {
+    put("orders/size", "1");
+    put("orders/token", "hunter2");
+    put("../a", "1");
+    put("two/a.yaml", SPRING);
+    put("two/b.yaml", SPRING);
+    file("orders.yml", "size: 2\n");
+    file("orders-gone.yml", "size: 3\n");
+
+    pull().exits(ExitCodes.FAILED).says("--force", "two is not written", ".. is not written");
+    assertEquals("size: 2\n", Files.readString(folder.resolve("orders.yml")));
+
+    pull("--application=orders", "--force", "--no-secrets")
+        .exits(0)
+        .says("deleted orders-gone.yml");
+    assertEquals("size: 1\n", Files.readString(folder.resolve("orders/application.yaml")));
+    assertFalse(Files.exists(work.resolve("application.yaml")));
+  }
+
+  private void assertSettled(String option) {
+    long before = revision();
+    assertNotEquals(Map.of(), keys());
+    plan("--exit-code", option).exits(0).says("Nothing to change");
+    apply(option).exits(0);
+    assertEquals(before, revision());
+  }
+
+  private static String lines(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(one -> "p" + one + "=1\n")
+        .collect(Collectors.joining());
+  }
+
+  private void file(String path, String text) throws IOException {
+    Files.createDirectories(folder.resolve(path).getParent());
+    Files.writeString(folder.resolve(path), text);
+  }
+
+  private void put(String key, String value) {
+    store.put(prefix + key, value);
+  }
+
+  private long revision() {
+    return store.range(KeyRange.single(prefix)).revision();
+  }
+
+  private Map<String, String> keys() {
+    Map<String, String> keys = new TreeMap<>();
+    for (KeyValue pair : store.range(KeyRange.prefix(prefix)).keyValues()) {
+      keys.put(pair.key().asUtf8().substring(prefix.length()), pair.value().asUtf8());
+    }
+    return keys;
+  }
+
+  /** As the member resolves them. */
+  private Map<String, String> properties(String application, String... profiles) {
+    Map<String, String> values = new TreeMap<>();
+    Administration.of(store)
+        .schemas()
+        .properties(prefix, application, List.of(profiles), true)
+        .properties()
+        .forEach(one -> values.put(one.name(), one.source().orElseThrow().value().orElseThrow()));
+    return values;
+  }
+
+  private Map<String, String> ownProperties(String application, String... profiles) {
+    Map<String, String> values = properties(application, profiles);
+    values.keySet().removeIf(name -> name.startsWith("spring."));
+    return values;
+  }
+
+  private Rollout.Content draft() {
+    return Administration.of(store).rollouts().list(prefix + "orders/").get(0).draft();
+  }
+
+  private void requireApproval(String layer) {
+    Administration.of(store)
+        .rollouts()
+        .requireApproval(new ApprovalRule(prefix + layer, Optional.empty()));
+  }
+
+  /** Returns the option that signs in as the new user. */
+  private String user(String name, String application, String kind, String profile) {
+    run(new UserCommand(), "add", name, "--new-user-password=pw", ROOT).exits(0);
+    grant(name, application, kind, profile);
+    run(new UserCommand(), "grant-role", name, name, ROOT).exits(0);
+    return "--user=" + name + ":pw";
+  }
+
+  private void grant(String role, String application, String kind, String profile) {
+    run(
+            new RoleCommand(),
+            "grant-application",
+            role,
+            application,
+            "--as=" + kind,
+            "--profile=" + profile,
+            "--prefix=" + prefix,
+            ROOT)
+        .exits(0);
+  }
+
+  private Result plan(String... options) {
+    return onFolder(new PlanCommand(), options);
+  }
+
+  private Result apply(String... options) {
+    return onFolder(new ApplyCommand(), options);
+  }
+
+  private Result pull(String... options) {
+    return onFolder(new PullCommand(), options);
+  }
+
+  private static Result applySaved(Path plan) {
+    return run(new ApplyCommand(), plan.toString(), ROOT);
+  }
+
+  private Result onFolder(Object command, String... options) {
+    List<String> words = new ArrayList<>(List.of(folder.toString(), "--prefix=" + prefix, ROOT));
+    words.addAll(List.of(options));
+    return run(command, words.toArray(String[]::new));
+  }
+
+  private static Result run(Object command, String... arguments) {
+    return run(new ByteArrayOutputStream(), command, arguments);
+  }
+
+  private static Result run(ByteArrayOutputStream out, Object command, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(
+        List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    StringWriter err = new StringWriter();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try {
+      int exit =
+          new CommandLine(command)
+              .setOverwrittenOptionsAllowed(true)
+              .setErr(new PrintWriter(err, true))
+              .setExecutionExceptionHandler(
+                  (thrown, line, parsed) -> {
+                    if (thrown instanceof CommandFailure failure) {
+                      err.append(failure.getMessage()).append('\n').append(failure.remedy());
+                      return failure.exitCode();
+                    }
+                    throw new AssertionError(thrown);
+                  })
+              .execute(words.toArray(String[]::new));
+      return new Result(exit, out.toString(UTF_8), err.toString());
+    } finally {
+      System.setOut(original);
+    }
+  }
+
+  private static String endpoint() {
+    return "127.0.0.1:" + member.address().getPort();
+  }
+}
