@@ -245,7 +245,14 @@ public enum DriverProperty {
       Kind.BOOLEAN,
       "false",
       "Whether `loadBalanceHosts` picks one member at random, and keeps it for new requests until it"
-          + " fails or one times out. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection.");
+          + " fails or one times out. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection."),
+  /** {@code message}. */
+  MESSAGE(
+      "message",
+      Kind.TEXT,
+      "",
+      "Why this connection's writes are made, in up to 1,000 characters. It is recorded in the"
+          + " history of the applications that they change.");
 
   /** What a property's value looks like. */
   public enum Kind {

@@ -198,6 +198,8 @@ public enum EtcdError {
   NO_AUDIT(
       StatusCode.FAILED_PRECONDITION,
       "holdfast: the audit log is disabled on this member: start it with --audit-log=FILE"),
+  /** Has no counterpart in etcd. The detail names the cause and the remedy. */
+  HISTORY_UNAVAILABLE(StatusCode.FAILED_PRECONDITION, "holdfast: history not available"),
   AUTHENTICATION_IS_NOT_ENABLED(
       StatusCode.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
   NOT_LEADER(StatusCode.FAILED_PRECONDITION, "etcdserver: not leader"),

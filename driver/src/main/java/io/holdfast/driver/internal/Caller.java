@@ -43,6 +43,8 @@ final class Caller {
       Metadata.Key.of("holdfast-override-schema", Metadata.ASCII_STRING_MARSHALLER);
   static final Metadata.Key<String> EMERGENCY =
       Metadata.Key.of("holdfast-emergency", Metadata.ASCII_STRING_MARSHALLER);
+  static final Metadata.Key<byte[]> MESSAGE =
+      Metadata.Key.of("holdfast-message-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final Metadata.Key<String> NOTE =
       Metadata.Key.of("holdfast-note", Metadata.ASCII_STRING_MARSHALLER);

@@ -63,6 +63,13 @@ enum Failure {
       Next.NEVER,
       "",
       Code.FAILED_PRECONDITION),
+  HISTORY_UNAVAILABLE(
+      "holdfast: history not available",
+      ErrorState.WRONG_STATE,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.FAILED_PRECONDITION),
   APPROVAL_REQUIRED(
       "holdfast: approval required",
       ErrorState.PERMISSION_DENIED,

@@ -12,6 +12,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.observe.Answer;
 import io.holdfast.driver.shared.internal.Failures;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -376,6 +377,9 @@ final class UnaryCall<Q, A> {
       }
       if (caller.settings().isEmergency()) {
         headers.put(Caller.EMERGENCY, "true");
+      }
+      if (!caller.settings().message().isEmpty()) {
+        headers.put(Caller.MESSAGE, caller.settings().message().getBytes(StandardCharsets.UTF_8));
       }
       // A call must not be cancelled by another thread while it is being started.
       synchronized (this) {

@@ -34,7 +34,8 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
 
   /** The use cases on behalf of the call that is being handled. */
   private KeyValueService keyValues() {
-    return keyValues(false).writing(WriteHeaders.exemptions(), WriteHeaders.notes());
+    return keyValues(false)
+        .writing(WriteHeaders.exemptions(), WriteHeaders.message(), WriteHeaders.notes());
   }
 
   /** Only a range that stands alone can be cut short: its response says that there is more. */

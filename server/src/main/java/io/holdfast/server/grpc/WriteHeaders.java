@@ -9,8 +9,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.undo.Annotation;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,10 +21,12 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Carries what etcd's messages have no field for as metadata: the exemptions that a write asks for,
- * and what it could not be checked against.
+ * its message, and what it could not be checked against.
  */
 public final class WriteHeaders implements ServerInterceptor {
   private static final String NAME = "Holdfast-Note";
@@ -33,6 +38,15 @@ public final class WriteHeaders implements ServerInterceptor {
       Context.keyWithDefault("holdfast-exemptions", Set.of());
   private static final int CHARS_MAX = 500;
 
+  /** The message as percent-encoded UTF-8, for clients that send only text. */
+  private static final Metadata.Key<String> MESSAGE_TEXT =
+      Metadata.Key.of("holdfast-message", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<byte[]> MESSAGE_BYTES =
+      Metadata.Key.of("holdfast-message-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Context.Key<String> MESSAGE = Context.keyWithDefault("holdfast-message", "");
+  private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
+
   /** Returns the service with this interceptor. */
   public static BindableService around(BindableService service) {
     return () -> ServerInterceptors.intercept(service, new WriteHeaders());
@@ -43,18 +57,45 @@ public final class WriteHeaders implements ServerInterceptor {
     return EXEMPTIONS.get();
   }
 
+  /** Returns why the current call writes; empty if it does not say. */
+  public static String message() {
+    return MESSAGE.get();
+  }
+
   /** Takes the notes for the call that is being handled. */
   public static Consumer<String> notes() {
     return CURRENT.get();
   }
 
-  /** Passes the HTTP headers that ask for an exemption on as the metadata of a call. */
-  public static void forwardExemptions(UnaryOperator<String> http, Metadata metadata) {
+  /** Passes the HTTP headers of a write on as the metadata of a call. */
+  public static void forwardRequest(UnaryOperator<String> http, Metadata metadata) {
     for (Metadata.Key<String> header : List.of(ClientApi.OVERRIDE_SCHEMA, ClientApi.EMERGENCY)) {
       if (Boolean.parseBoolean(http.apply(header.name()))) {
         metadata.put(header, "true");
       }
     }
+    String message = http.apply(MESSAGE_TEXT.name());
+    if (message != null) {
+      metadata.put(MESSAGE_BYTES, unescaped(message));
+    }
+  }
+
+  /**
+   * Each character of a header is a byte. A percent sign that starts no escape stands for itself.
+   */
+  private static byte[] unescaped(String header) {
+    return ESCAPE
+        .matcher(header)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))))
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  private static String messageOf(Metadata request) {
+    String text = request.get(MESSAGE_TEXT);
+    byte[] bytes = text == null ? request.get(MESSAGE_BYTES) : unescaped(text);
+    return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
   }
 
   /** Passes the notes of a gRPC response on as an HTTP header. */
@@ -71,6 +112,14 @@ public final class WriteHeaders implements ServerInterceptor {
         .getFullMethodName()
         .equals(KVGrpc.getRangeMethod().getFullMethodName())) {
       return next.startCall(call, request);
+    }
+    String message = messageOf(request);
+    if (message.length() > Annotation.MESSAGE_CHARS_MAX) {
+      call.close(
+          Status.INVALID_ARGUMENT.withDescription(
+              "holdfast: a message can have at most 1,000 characters"),
+          new Metadata());
+      return new ServerCall.Listener<>() {};
     }
     Set<Exemption> asked = EnumSet.noneOf(Exemption.class);
     if (Boolean.parseBoolean(request.get(ClientApi.OVERRIDE_SCHEMA))) {
@@ -93,7 +142,7 @@ public final class WriteHeaders implements ServerInterceptor {
           }
         };
     return Contexts.interceptCall(
-        Context.current().withValues(CURRENT, notes::add, EXEMPTIONS, asked),
+        Context.current().withValues(CURRENT, notes::add, EXEMPTIONS, asked, MESSAGE, message),
         noting,
         request,
         next);

@@ -32,7 +32,7 @@ public record AccessControl(Set<String> origins, Set<String> hosts, Set<String> 
   private static final String REQUEST_HEADERS =
       ETCD_HEADERS
           + ", if-match, if-none-match, last-event-id, grpc-timeout,"
-          + " holdfast-override-schema, holdfast-emergency";
+          + " holdfast-override-schema, holdfast-emergency, holdfast-message";
   private static final String RESPONSE_HEADERS =
       "accept-patch, allow, etag, link, retry-after, www-authenticate, holdfast-create-revision,"
           + " holdfast-ignored-fields, holdfast-lease, holdfast-mod-revision, holdfast-revision,"

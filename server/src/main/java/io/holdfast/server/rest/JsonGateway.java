@@ -224,7 +224,7 @@ final class JsonGateway {
         }
       }
     }
-    WriteHeaders.forwardExemptions(request::getHeader, metadata);
+    WriteHeaders.forwardRequest(request::getHeader, metadata);
     CallerAddress.put(metadata, String.valueOf(request.remoteAddress()));
     return metadata;
   }

@@ -34,8 +34,11 @@ public interface KeyValueService {
     return this;
   }
 
-  /** The same, with exemptions for its writes, and reporting what they were not checked against. */
-  KeyValueService writing(Set<Exemption> exemptions, Consumer<String> notes);
+  /**
+   * The same, with exemptions and a message for its writes, and reporting what they were not
+   * checked against.
+   */
+  KeyValueService writing(Set<Exemption> exemptions, String message, Consumer<String> notes);
 
   /**
    * Reads keys.

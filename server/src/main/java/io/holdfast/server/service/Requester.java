@@ -2,6 +2,7 @@ package io.holdfast.server.service;
 
 import com.google.common.collect.Sets;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.undo.Annotation;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -13,15 +14,18 @@ import java.util.function.Consumer;
  * @param gone whether the client has given up; its write is not proposed then
  * @param viewer checks use only the values that this caller may read
  * @param notes receives what could not be checked
+ * @param annotation for the history of the applications that the write changes
  */
 public record Requester(
     Caller caller,
     Set<Exemption> exemptions,
     BooleanSupplier gone,
     Caller viewer,
-    Consumer<String> notes) {
+    Consumer<String> notes,
+    Annotation annotation) {
   public static Requester of(Caller caller, Exemption... exemptions) {
-    return new Requester(caller, Set.of(exemptions), () -> false, caller, note -> {});
+    return new Requester(
+        caller, Set.of(exemptions), () -> false, caller, note -> {}, Annotation.NONE);
   }
 
   public boolean has(Exemption exemption) {
@@ -38,10 +42,14 @@ public record Requester(
 
   /** Returns the same request with other permissions; the viewer stays. */
   public Requester as(Caller other, Set<Exemption> granted) {
-    return new Requester(other, granted, gone, viewer, notes);
+    return new Requester(other, granted, gone, viewer, notes, annotation);
   }
 
   public Requester until(BooleanSupplier cancelled) {
-    return new Requester(caller, exemptions, cancelled, viewer, notes);
+    return new Requester(caller, exemptions, cancelled, viewer, notes, annotation);
+  }
+
+  public Requester annotated(Annotation other) {
+    return new Requester(caller, exemptions, gone, viewer, notes, other);
   }
 }

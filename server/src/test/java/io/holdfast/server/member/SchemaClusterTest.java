@@ -75,7 +75,7 @@ class SchemaClusterTest {
 
       cluster.stopMember(2);
       cluster.startMember(2);
-      awaitTrue("the upgrade", () -> FeatureLevelTest.level(first) == FeatureLevel.SCHEMAS);
+      awaitTrue("the upgrade", () -> FeatureLevelTest.level(first) == FeatureLevel.LATEST);
       for (int i = 0; i < TestCluster.SIZE; i++) {
         cluster.put(i, SIZE, "1");
       }

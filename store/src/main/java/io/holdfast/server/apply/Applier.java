@@ -3,6 +3,8 @@ package io.holdfast.server.apply;
 import io.holdfast.server.alarm.AlarmBook;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.AuthStore;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.TokenBook;
 import io.holdfast.server.backend.Backend;
 import io.holdfast.server.crypto.EncryptionBook;
@@ -22,13 +24,19 @@ import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
+import io.holdfast.server.undo.UndoBounds;
+import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The state machine: executes committed entries in the order of the log, each exactly once.
@@ -101,7 +109,12 @@ public final class Applier implements StateMachine {
   private long answerBytes;
   private volatile Backend backend;
   private volatile MvccStore store;
+  private volatile UndoLog undo;
   private KeySpaceWriter keySpace;
+
+  /** The entry whose command is being executed; null between commands. */
+  private byte[] executing;
+
   private long index;
   private long term;
   private volatile long appliedIndex;
@@ -175,6 +188,11 @@ public final class Applier implements StateMachine {
   /** The file of the store as it is now; a snapshot may replace it. Any thread. */
   public Backend backend() {
     return backend;
+  }
+
+  /** The history of applications; never older than a {@link #store} taken before. Any thread. */
+  public UndoLog undo() {
+    return undo;
   }
 
   /** Who belongs to the cluster. Any thread. */
@@ -349,16 +367,28 @@ public final class Applier implements StateMachine {
   }
 
   private void adopt(Backend newBackend, MvccStore newStore) {
+    undo =
+        new UndoLog(
+            newBackend.bucket(Backend.UNDO_BUCKET),
+            newStore.seal(),
+            UndoBounds.DEFAULT,
+            newStore::progressed,
+            this::describeWriter);
     backend = newBackend;
     store = newStore;
     store.keepCommitted();
     store.onProgress(() -> progress.run());
     removing = false;
-    keySpace = new KeySpaceWriter(newStore, lessor);
+    keySpace = new KeySpaceWriter(newStore, lessor, undo);
     index = newBackend.appliedIndex();
     term = newBackend.appliedTerm();
     appliedIndex = index;
     appliedTerm = term;
+  }
+
+  private UndoEntry describeWriter(long revision) {
+    String user = format.caller(executing) instanceof Caller.SignedIn known ? known.user() : "";
+    return new UndoEntry(revision, revision, user, format.annotation(executing));
   }
 
   /** Returns whether the entry was applied. */
@@ -393,6 +423,13 @@ public final class Applier implements StateMachine {
     if (command instanceof Operation write) {
       return WriteCost.isQuick(write);
     }
+    if (command instanceof Command.EncryptionChange
+        || command instanceof Command.HistoryChange
+        || command instanceof Command.TenantSet
+        || command instanceof Command.TenantDelete) {
+      // These may go through the whole undo log.
+      return false;
+    }
     return !(command instanceof Command.LeaseRevoke revoke)
         || lessor.keyCount(revoke.leaseId()) <= QUICK_LEASE_KEYS_MAX;
   }
@@ -409,6 +446,7 @@ public final class Applier implements StateMachine {
             ? lessor.keysToRevoke(revoke.leaseId(), progress)
             : List.of();
     long start = nanoTime.getAsLong();
+    executing = data;
     try {
       checkPermission(data, command);
       AlarmGate.check(alarms, command);
@@ -416,6 +454,7 @@ public final class Applier implements StateMachine {
     } catch (StoreException e) {
       refusal = e;
     }
+    executing = null;
     observer.executed(command, refusal != null, nanoTime.getAsLong() - start);
     tell(data, command, result, refusal, ended);
     long readBytes = keySpace.takeReadBytes();
@@ -511,8 +550,7 @@ public final class Applier implements StateMachine {
       members.apply(change);
       return new CommandResult.SetDowngrade(store.currentRevision());
     } else if (command instanceof Command.SetClusterLevel change) {
-      members.apply(change);
-      membershipApplied();
+      setLevel(change);
       return new CommandResult.MemberAttributes(store.currentRevision());
     } else if (command instanceof Command.MemberAttributes attributes) {
       members.apply(attributes);
@@ -520,14 +558,49 @@ public final class Applier implements StateMachine {
       return new CommandResult.MemberAttributes(store.currentRevision());
     } else if (command instanceof Command.EncryptionChange change) {
       encryption.change(change.marked(), change.unmarked(), change.keyId());
+      undo.reseal();
       return new CommandResult.EncryptionChange(store.currentRevision());
+    } else if (command instanceof Command.HistoryChange change) {
+      switch (change.action()) {
+        case PURGE -> undo.purgeApplication(change.prefix());
+        case ADD_ROOT -> undo.addRoot(change.prefix(), store.currentRevision());
+        case REMOVE_ROOT -> undo.removeRoot(change.prefix());
+      }
+      return new CommandResult.HistoryChange(store.currentRevision());
     }
     return executeAuth(command);
   }
 
+  private void setLevel(Command.SetClusterLevel change) {
+    if (change.level().features().includes(FeatureLevel.HISTORY)
+        && !members.featureLevel().includes(FeatureLevel.HISTORY)) {
+      undo.begin(store.currentRevision());
+    }
+    members.apply(change);
+    membershipApplied();
+  }
+
+  /** Keys that change hands must not show their earlier values to the next owner. */
+  private void purgeIfHandedOver(Tenant before, Tenant after) {
+    boolean kept =
+        before != null
+            && after != null
+            && before.prefix().equals(after.prefix())
+            && before.owner().equals(after.owner());
+    if (!kept) {
+      Stream.of(before, after).filter(Objects::nonNull).forEach(one -> undo.purge(one.prefix()));
+    }
+  }
+
   private CommandResult executeAuth(Command command) {
     if (command instanceof Command.AuthChange change) {
+      Map<String, Tenant> tenants = auth.state().tenants().byName();
       authExecutor.execute(change);
+      if (change instanceof Command.TenantSet set) {
+        purgeIfHandedOver(tenants.get(set.tenant().name()), set.tenant());
+      } else if (change instanceof Command.TenantDelete delete) {
+        purgeIfHandedOver(tenants.get(delete.name()), null);
+      }
       return new CommandResult.AuthChange(store.currentRevision());
     } else if (command instanceof Command.Authenticate signIn) {
       authExecutor.execute(signIn, index, nanoTime.getAsLong());

@@ -294,6 +294,20 @@ public sealed interface Command {
   }
 
   /**
+   * Changes what the undo log holds or records. Members of an earlier release cannot read it.
+   *
+   * @param prefix of an application for a purge, such as {@code config/shop/}; otherwise the root
+   */
+  record HistoryChange(Action action, Key prefix) implements Command {
+    /** Named as in {@code command.proto}. */
+    public enum Action {
+      PURGE,
+      ADD_ROOT,
+      REMOVE_ROOT
+    }
+  }
+
+  /**
    * Signs a user in on all members, whose password was checked before proposing.
    *
    * @param tokenDigest of the token's secret, which only the member that proposes it knows

@@ -57,6 +57,8 @@ public sealed interface CommandResult {
 
   record EncryptionChange(long revision) implements CommandResult {}
 
+  record HistoryChange(long revision) implements CommandResult {}
+
   /**
    * @param index the entry's, which is a part of the token
    */

@@ -13,7 +13,9 @@ public enum Feature {
   /** Members below the level check no write, and cannot read the privilege to override. */
   SCHEMAS(FeatureLevel.SCHEMAS, "schemas"),
   /** Members below the level enforce no approval, and would not continue a rollout as leader. */
-  ROLLOUTS(FeatureLevel.SCHEMAS, "drafts and rollouts");
+  ROLLOUTS(FeatureLevel.SCHEMAS, "drafts and rollouts"),
+  /** Members below the level would record nothing, and cannot read the command. */
+  HISTORY(FeatureLevel.HISTORY, FeatureLevel.HISTORY.features());
 
   private final FeatureLevel level;
   private final String title;

@@ -22,10 +22,12 @@ public enum FeatureLevel {
    */
   ENCRYPTION(3, "+seal+roles+companions", "encryption at rest and OIDC roles"),
   /** Schemas, rollouts and approval rules, and the privileges to override them. */
-  SCHEMAS(4, "+4+seal+roles+companions", "schemas and rollouts");
+  SCHEMAS(4, "+4+seal+roles+companions", "schemas and rollouts"),
+  /** The undo log of applications, and the time and message of a write in its log entry. */
+  HISTORY(5, "+5+seal+roles+companions", "the history of applications");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = SCHEMAS;
+  public static final FeatureLevel LATEST = HISTORY;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");

@@ -10,6 +10,7 @@ import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.WriteTxn;
+import io.holdfast.server.undo.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,25 +18,27 @@ import java.util.function.Consumer;
 
 /**
  * Executes the commands that change keys: one store transaction each, with the keys' attachments to
- * leases kept in step. Loop thread only.
+ * leases and the undo log kept in step. Loop thread only.
  */
 final class KeySpaceWriter {
   private final MvccStore store;
   private final Lessor lessor;
+  private final UndoLog undo;
   private final long readBytesMax;
   private long readBytes;
   private boolean answered = true;
 
-  KeySpaceWriter(MvccStore store, Lessor lessor) {
-    this(store, lessor, ReadBudget.BYTES_MAX);
+  KeySpaceWriter(MvccStore store, Lessor lessor, UndoLog undo) {
+    this(store, lessor, undo, ReadBudget.BYTES_MAX);
   }
 
   /**
    * @param readBytesMax what one command may read; the same on all members
    */
-  KeySpaceWriter(MvccStore store, Lessor lessor, long readBytesMax) {
+  KeySpaceWriter(MvccStore store, Lessor lessor, UndoLog undo, long readBytesMax) {
     this.store = store;
     this.lessor = lessor;
+    this.undo = undo;
     this.readBytesMax = readBytesMax;
   }
 
@@ -66,7 +69,7 @@ final class KeySpaceWriter {
       throw EtcdError.KEY_NOT_FOUND.asException();
     }
     write(txn, put, previous);
-    long revision = txn.end();
+    long revision = end(txn);
     readBytes = put.previousWanted() ? previous.map(pair -> pair.value().length).orElse(0) : 0;
     return new CommandResult.Put(revision, put.previousWanted() ? previous : Optional.empty());
   }
@@ -88,7 +91,7 @@ final class KeySpaceWriter {
       readBytes = budget.bytes();
     }
     CommandResult.DeleteRange done = delete(txn, delete, previous);
-    txn.end();
+    end(txn);
     return done;
   }
 
@@ -112,7 +115,7 @@ final class KeySpaceWriter {
       throw refused;
     }
     List<CommandResult.OperationResult> results = execute(txn, plan, reads);
-    return new CommandResult.Txn(txn.end(), plan.succeeded(), results);
+    return new CommandResult.Txn(end(txn), plan.succeeded(), results);
   }
 
   /**
@@ -124,9 +127,9 @@ final class KeySpaceWriter {
     List<Key> keys = lessor.keysToRevoke(leaseId, store::progressed);
     WriteTxn txn = store.beginWrite();
     for (Key key : keys) {
-      txn.deleteRange(KeyRange.single(key));
+      txn.deleteRange(KeyRange.single(key), deleted -> undo.written(txn, deleted, null));
     }
-    long revision = txn.end();
+    long revision = end(txn);
     // Last, so that nobody who sees that the lease has gone still finds its keys.
     lessor.remove(leaseId);
     return new CommandResult.LeaseRevoke(revision);
@@ -164,11 +167,23 @@ final class KeySpaceWriter {
     long leaseId = put.ignoreLease() ? previous.orElseThrow().leaseId() : put.leaseId();
     txn.put(put.key(), value, leaseId);
     lessor.attach(put.key(), leaseId);
+    undo.written(txn, put.key(), value);
+  }
+
+  private long end(WriteTxn txn) {
+    undo.ending(txn);
+    return txn.end();
   }
 
   private CommandResult.DeleteRange delete(
       WriteTxn txn, Command.DeleteRange delete, List<KeyValue> previous) {
-    long deleted = txn.deleteRange(delete.range(), lessor::detach);
+    long deleted =
+        txn.deleteRange(
+            delete.range(),
+            key -> {
+              lessor.detach(key);
+              undo.written(txn, key, null);
+            });
     return new CommandResult.DeleteRange(txn.revision(), deleted, previous);
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.server.apply;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
+import io.holdfast.server.undo.Annotation;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +67,12 @@ public final class PendingRequests {
    * @throws io.holdfast.server.error.StoreException TOO_MANY_REQUESTS when too many wait already
    */
   public Pending register(Caller caller, Command command, long deadlineNanos) {
+    return register(caller, Annotation.NONE, command, deadlineNanos);
+  }
+
+  /** The same for a write that may change an application. */
+  public Pending register(
+      Caller caller, Annotation annotation, Command command, long deadlineNanos) {
     if (size.incrementAndGet() > pendingMax) {
       size.decrementAndGet();
       throw EtcdError.TOO_MANY_REQUESTS.asException();
@@ -75,7 +82,7 @@ public final class PendingRequests {
         new Pending(
             id,
             command,
-            format.encode(id, caller, command),
+            format.encode(id, caller, annotation, command),
             deadlineNanos,
             new CompletableFuture<>());
     pendingById.put(id, pending);

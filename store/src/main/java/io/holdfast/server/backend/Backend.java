@@ -38,6 +38,9 @@ import org.h2.mvstore.MVStoreException;
  * last synced version needs, so a backend that is never synced grows.
  */
 public final class Backend implements AutoCloseable {
+  /** The bucket of the undo log. It has its own bound, and {@link #logicalBytes} leaves it out. */
+  public static final String UNDO_BUCKET = "undo";
+
   private static final String COMMIT_MAP = "commit";
   private static final byte[] COMMIT_KEY = {1};
 
@@ -113,7 +116,7 @@ public final class Backend implements AutoCloseable {
     this.hasCommitRecord = !fresh;
     this.applied = new Applied(last.appliedIndex(), last.appliedTerm());
     this.expected = new TreeMap<>(last.tallies());
-    this.revisions = new RevisionMap(store, this::beforeRevisionWrite);
+    this.revisions = new RevisionMap(store, this::beforeLargeWrite);
     revisions.whenDamaged(this::distrustIndexFile);
     tallies.put(RevisionMap.NAME, revisions.tally());
     for (String name : last.tallies().keySet()) {
@@ -523,7 +526,7 @@ public final class Backend implements AutoCloseable {
   public long logicalBytes() {
     long sum = revisions.tally().bytes();
     for (ByteBucket bucket : buckets.values()) {
-      sum += bucket.tally().bytes();
+      sum += bucket.name().equals(UNDO_BUCKET) ? 0 : bucket.tally().bytes();
     }
     return sum;
   }
@@ -604,7 +607,8 @@ public final class Backend implements AutoCloseable {
   }
 
   private ByteBucket openBucket(String name) {
-    ByteBucket bucket = new ByteBucket(name, store, this::markDirty);
+    Runnable onWrite = name.equals(UNDO_BUCKET) ? this::beforeLargeWrite : this::markDirty;
+    ByteBucket bucket = new ByteBucket(name, store, onWrite);
     bucket.verify(expected.getOrDefault(name, new Tally()), (key, value) -> true);
     buckets.put(name, bucket);
     tallies.put(name, bucket.tally());
@@ -619,7 +623,7 @@ public final class Backend implements AutoCloseable {
     return CommitRecord.decode(record);
   }
 
-  private void beforeRevisionWrite() {
+  private void beforeLargeWrite() {
     if (store.getUnsavedMemory() >= dirtyBytesMax) {
       spill();
     }

@@ -2,6 +2,7 @@ package io.holdfast.server.backend;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 
 /**
  * A small ordered map of bytes to bytes inside the store file, for state beside the key space
@@ -26,4 +27,7 @@ public interface Bucket {
 
   /** Every record in unsigned key order, as of the call. */
   void forEach(BiConsumer<byte[], byte[]> consumer);
+
+  /** The same for the records whose keys have a prefix, until the visitor returns false. */
+  void scanPrefix(byte[] prefix, BiPredicate<byte[], byte[]> visitor);
 }

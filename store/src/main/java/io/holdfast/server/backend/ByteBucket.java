@@ -1,8 +1,10 @@
 package io.holdfast.server.backend;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.h2.mvstore.MVStore;
 
 /** A bucket as an MVStore map. */
@@ -64,5 +66,15 @@ final class ByteBucket extends CheckedMap<byte[]> implements Bucket {
           consumer.accept(key, value);
           return true;
         });
+  }
+
+  @Override
+  public void scanPrefix(byte[] prefix, BiPredicate<byte[], byte[]> visitor) {
+    Visitor<byte[]> within =
+        (key, value) ->
+            key.length >= prefix.length
+                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)
+                && visitor.test(key, value);
+    scan(prefix, within);
   }
 }

@@ -57,6 +57,10 @@ abstract class CheckedMap<K> {
 
   abstract int keyLength(K key);
 
+  final String name() {
+    return name;
+  }
+
   final Tally tally() {
     return tally;
   }

@@ -48,6 +48,7 @@ public final class MvccStore {
   private static final byte[] REMOVED_REVISION = ascii("removedRevision");
 
   private final Bucket state;
+  private final ValueSeal seal;
   private final KeyTree tree;
   private final ValueCache cache;
   private final StoreReader reader;
@@ -74,6 +75,7 @@ public final class MvccStore {
 
   private MvccStore(Backend backend, MvccOptions options, KeyTree tree) {
     this.state = backend.bucket(BUCKET);
+    this.seal = options.seal();
     this.tree = tree;
     this.cache = new ValueCache(tree, options.valueCacheBytesMax());
     this.doubt = backend::distrustIndexFile;
@@ -206,6 +208,11 @@ public final class MvccStore {
       requireOvertaken(before, 0);
       return Optional.empty();
     }
+  }
+
+  /** What encrypts this store's values. Any thread. */
+  public ValueSeal seal() {
+    return seal;
   }
 
   /** How often the store was used. Any thread. */

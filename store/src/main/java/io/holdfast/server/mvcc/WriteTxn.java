@@ -87,6 +87,29 @@ public final class WriteTxn {
     return latest == null || latest.isTombstone() ? Optional.empty() : Optional.of(guarded(latest));
   }
 
+  /** The key as it was before this transaction. */
+  public Optional<KeyValue> getBefore(Key key) {
+    requireOpen();
+    try {
+      return Optional.ofNullable(reader.get(key.bytes(), beginRevision));
+    } catch (StoreReader.Overtaken e) {
+      store.markBroken();
+      throw new IllegalStateException("a version at " + beginRevision + " is not stored", e);
+    }
+  }
+
+  /** Whether any key of the range is alive as this transaction sees it. */
+  public boolean hasKeys(KeyRange range) {
+    requireOpen();
+    List<byte[]> living = new ArrayList<>();
+    byte[] from = range.start();
+    while (from != null && living.isEmpty()) {
+      from = reader.livingKeys(range, from, DELETE_STRETCH_KEYS, living);
+      store.progressed();
+    }
+    return !living.isEmpty();
+  }
+
   /** Whether the key is alive as this transaction sees it; reads no value. */
   public boolean exists(Key key) {
     requireOpen();

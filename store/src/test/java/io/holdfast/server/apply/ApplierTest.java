@@ -25,6 +25,7 @@ import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
+import io.holdfast.server.undo.Annotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -347,8 +348,13 @@ class ApplierTest {
     private int decoded;
 
     @Override
-    public byte[] encode(long requestId, Caller caller, Command command) {
-      return codec.encode(requestId, caller, command);
+    public byte[] encode(long requestId, Caller caller, Annotation annotation, Command command) {
+      return codec.encode(requestId, caller, annotation, command);
+    }
+
+    @Override
+    public Annotation annotation(byte[] entry) {
+      return codec.annotation(entry);
     }
 
     @Override

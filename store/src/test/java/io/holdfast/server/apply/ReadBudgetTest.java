@@ -47,7 +47,8 @@ class ReadBudgetTest {
   @BeforeEach
   void open() {
     state = new StateFixture(directory);
-    writer = new KeySpaceWriter(state.applier.store(), state.lessor, BYTES_MAX);
+    writer =
+        new KeySpaceWriter(state.applier.store(), state.lessor, state.applier.undo(), BYTES_MAX);
     // Five small families: a, b, c, d and e; all together are too much.
     for (char family = 'a'; family <= 'e'; family++) {
       for (int i = 0; i < 5; i++) {
@@ -128,7 +129,8 @@ class ReadBudgetTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void readsSeeWhatWasWrittenBefore(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    KeySpaceWriter unbounded = new KeySpaceWriter(state.applier.store(), state.lessor);
+    KeySpaceWriter unbounded =
+        new KeySpaceWriter(state.applier.store(), state.lessor, state.applier.undo());
     for (int round = 0; round < 300; round++) {
       List<Operation> operations = new ArrayList<>();
       operations.add(put("p" + round));

@@ -178,6 +178,9 @@ public record Access(
     set(properties, DriverProperty.CONNECT_TIMEOUT, Durations.text(dialTimeout));
     set(properties, DriverProperty.OVERRIDE_SCHEMA, Boolean.toString(override.isGiven()));
     set(properties, DriverProperty.EMERGENCY, Boolean.toString(override.isEmergency()));
+    if (!override.message().isEmpty()) {
+      set(properties, DriverProperty.MESSAGE, override.message());
+    }
     login.ifPresent(
         who -> {
           set(properties, DriverProperty.USER, who.name());

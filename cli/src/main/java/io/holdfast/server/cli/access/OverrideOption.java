@@ -18,6 +18,17 @@ public final class OverrideOption {
               + " audited.")
   private boolean emergency;
 
+  @Option(
+      names = {"-m", "--message"},
+      paramLabel = "text",
+      description = "Why the change is made; shown by holdfast config history.")
+  private String message;
+
+  /** Empty if none is given. */
+  public String message() {
+    return message == null ? "" : message;
+  }
+
   public boolean isEmergency() {
     return emergency;
   }

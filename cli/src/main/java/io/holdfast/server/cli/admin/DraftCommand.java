@@ -62,12 +62,6 @@ public final class DraftCommand extends Group {
               description = "A name that is unique in the application and profile.")
           String name,
       @Option(
-              names = {"-m", "--message"},
-              paramLabel = "text",
-              defaultValue = "",
-              description = "Why the change is made.")
-          String message,
-      @Option(
               names = "--force",
               description = "Replace a draft or an ended rollout of that name, and its approval.")
           boolean force) {
@@ -80,7 +74,8 @@ public final class DraftCommand extends Group {
         connection -> {
           Rollouts rollouts = Administration.of(connection).rollouts();
           Rollout created =
-              rollouts.create(new Draft(name, target, message, changes.apply(connection), force));
+              rollouts.create(
+                  new Draft(name, target, override.message(), changes.apply(connection), force));
           store.print(review(store, rollouts, created, false));
           return 0;
         });

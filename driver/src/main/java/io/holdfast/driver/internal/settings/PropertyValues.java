@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /** Reads the values of properties, and refuses what cannot be used in words that help. */
 public final class PropertyValues {
+  private static final int MESSAGE_CHARS_MAX = 1_000;
   private static final int TYPOS_MAX = 3;
   private static final int CHARACTERS_PER_TYPO = 3;
   private static final int PREFIX_LENGTH_MIN = 4;
@@ -29,6 +30,9 @@ public final class PropertyValues {
 
   /** Refuses a value that is not of the property's kind. */
   static void check(DriverProperty property, String value) {
+    if (property == DriverProperty.MESSAGE && value.length() > MESSAGE_CHARS_MAX) {
+      throw unusable(property, "can have at most 1,000 characters, but has " + value.length());
+    }
     switch (property.kind()) {
       case DURATION -> duration(property, value);
       case NUMBER -> number(property, value);

@@ -204,6 +204,10 @@ public final class Settings {
     return Boolean.parseBoolean(values.get(DriverProperty.EMERGENCY));
   }
 
+  public String message() {
+    return values.get(DriverProperty.MESSAGE);
+  }
+
   public boolean batchesRenewals() {
     return Boolean.parseBoolean(values.get(DriverProperty.BATCH_RENEWALS));
   }

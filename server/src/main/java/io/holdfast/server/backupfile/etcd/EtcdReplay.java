@@ -13,6 +13,7 @@ import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.undo.Annotation;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -177,13 +178,18 @@ public final class EtcdReplay {
   /** Gives the applier what was read of the entry that it is given. */
   private final class Logged implements CommandFormat {
     @Override
-    public byte[] encode(long requestId, Caller proposer, Command proposed) {
+    public byte[] encode(long requestId, Caller proposer, Annotation annotation, Command proposed) {
       throw new IllegalStateException("nothing is proposed in a replay");
     }
 
     @Override
     public Caller caller(byte[] entry) {
       return caller;
+    }
+
+    @Override
+    public Annotation annotation(byte[] entry) {
+      return Annotation.NONE;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.holdfast.server.auth.AuthStore;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
+import io.holdfast.server.backend.Backend;
 import io.holdfast.server.backend.RevisionMap;
 import io.holdfast.server.backend.StoredRecord;
 import io.holdfast.server.lease.StoredLease;
@@ -128,8 +129,8 @@ public final class EtcdStoreWriter {
       case MvccStore.BUCKET ->
           MvccStore.compactRevisionIn(record.key(), record.value())
               .ifPresent(revision -> compacted = revision);
-      case MemberDirectory.BUCKET -> {
-        // Of this cluster alone.
+      case MemberDirectory.BUCKET, Backend.UNDO_BUCKET -> {
+        // The members belong to this cluster alone, and etcd has no history of applications.
       }
       default ->
           throw new IOException(

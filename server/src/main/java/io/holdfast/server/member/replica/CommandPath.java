@@ -16,6 +16,7 @@ import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.service.WritePhase;
+import io.holdfast.server.undo.Annotation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -119,6 +120,9 @@ public final class CommandPath {
           ? recordLevel().thenCompose(done -> checkCapacity(write, next))
           : CompletableFuture.failedStage(refusal);
     }
+    if (rules.missesHistory(command)) {
+      return recordLevel().thenCompose(done -> checkCapacity(write, next));
+    }
     heap.check(command);
     Optional<CompletionStage<Void>> refusal = space.refusal(command);
     if (refusal.isPresent()) {
@@ -149,7 +153,7 @@ public final class CommandPath {
     long start = member.nanoTime();
     PendingRequests.Pending request;
     try {
-      request = register(write.caller(), write.command(), start + member.requestTimeoutNanos());
+      request = register(write, start + member.requestTimeoutNanos());
     } catch (StoreException e) {
       failed.increment();
       return CompletableFuture.failedStage(e);
@@ -224,10 +228,12 @@ public final class CommandPath {
   }
 
   /** Encodes again if the encryption rules changed before {@link EarlierWrites} could see it. */
-  private PendingRequests.Pending register(Caller caller, Command command, long deadlineNanos) {
+  private PendingRequests.Pending register(WriteRequest write, long deadlineNanos) {
+    Annotation annotation = rules.annotationOf(write);
     while (true) {
       EncryptionRules encodedBy = member.config().encryption().rules();
-      PendingRequests.Pending request = pending.register(caller, command, deadlineNanos);
+      PendingRequests.Pending request =
+          pending.register(write.caller(), annotation, write.command(), deadlineNanos);
       if (encodedBy.equals(member.config().encryption().rules())) {
         return request;
       }

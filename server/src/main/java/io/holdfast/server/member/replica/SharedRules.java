@@ -1,5 +1,6 @@
 package io.holdfast.server.member.replica;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.FeatureLevel;
@@ -8,6 +9,7 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.lease.Lessor;
+import io.holdfast.server.undo.Annotation;
 import java.util.Set;
 
 /**
@@ -38,6 +40,9 @@ final class SharedRules {
     } else if (command instanceof Command.ExtendedAuthChange) {
       levels.require(Feature.ROLES);
     }
+    if (command instanceof Command.HistoryChange) {
+      levels.require(Feature.HISTORY);
+    }
     if (privilegesOf(command).contains(Privilege.OVERRIDE_SCHEMA)) {
       levels.require(Feature.SCHEMAS);
     }
@@ -53,6 +58,40 @@ final class SharedRules {
         caller,
         command,
         lessor::unsortedKeys);
+  }
+
+  /** Whether a write would be in an application's history if the level were recorded first. */
+  boolean missesHistory(Command command) {
+    return !levels.supports(FeatureLevel.HISTORY) && canChangeLayer(command) && levels.mayRise();
+  }
+
+  /** What the log entry of a write says for the history: nothing, unless it may be recorded. */
+  Annotation annotationOf(WriteRequest write) {
+    if (!canChangeLayer(write.command()) || !levels.supports(FeatureLevel.HISTORY)) {
+      return Annotation.NONE;
+    }
+    Annotation given = write.requester().annotation();
+    if (write.command() instanceof Command.LeaseRevoke) {
+      boolean expired = write.caller() instanceof Caller.Cluster;
+      given = new Annotation(0, "", expired ? "lease expired" : "lease revoked");
+    }
+    return given.at(member.environment().wallMillis());
+  }
+
+  private boolean canChangeLayer(Object step) {
+    if (step instanceof Command.Put put) {
+      return isInLayer(put.key().bytes());
+    } else if (step instanceof Command.DeleteRange delete) {
+      return !delete.range().isSingle() || isInLayer(delete.range().start());
+    } else if (step instanceof Command.Txn txn) {
+      return Iterables.any(Iterables.concat(txn.success(), txn.failure()), this::canChangeLayer);
+    }
+    return step instanceof Command.LeaseRevoke revoke
+        && Iterables.any(lessor.unsortedKeys(revoke.leaseId()), key -> isInLayer(key.bytes()));
+  }
+
+  private boolean isInLayer(byte[] key) {
+    return !member.applier().undo().layers().of(key).isEmpty();
   }
 
   private static Set<Privilege> privilegesOf(Command command) {

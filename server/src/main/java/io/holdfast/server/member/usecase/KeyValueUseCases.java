@@ -21,6 +21,7 @@ import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.undo.Annotation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,11 +38,12 @@ record KeyValueUseCases(
     Caller caller,
     Optional<ResponseMemory> memory,
     Set<Exemption> exemptions,
+    String message,
     Consumer<String> notes)
     implements KeyValueService {
 
   KeyValueUseCases(Replica replica, List<ReadCheck> readChecks, HiddenValues hidden) {
-    this(replica, readChecks, hidden, Caller.ANONYMOUS, Optional.empty(), Set.of(), note -> {});
+    this(replica, readChecks, hidden, Caller.ANONYMOUS, Optional.empty(), Set.of(), "", note -> {});
   }
 
   private MemberContext member() {
@@ -52,18 +54,19 @@ record KeyValueUseCases(
   public KeyValueService as(Caller other) {
     return other.equals(caller)
         ? this
-        : new KeyValueUseCases(replica, readChecks, hidden, other, memory, exemptions, notes);
+        : new KeyValueUseCases(
+            replica, readChecks, hidden, other, memory, exemptions, message, notes);
   }
 
   @Override
   public KeyValueService within(ResponseMemory other) {
     return new KeyValueUseCases(
-        replica, readChecks, hidden, caller, Optional.of(other), exemptions, notes);
+        replica, readChecks, hidden, caller, Optional.of(other), exemptions, message, notes);
   }
 
   @Override
-  public KeyValueService writing(Set<Exemption> asked, Consumer<String> reader) {
-    return new KeyValueUseCases(replica, readChecks, hidden, caller, memory, asked, reader);
+  public KeyValueService writing(Set<Exemption> asked, String why, Consumer<String> reader) {
+    return new KeyValueUseCases(replica, readChecks, hidden, caller, memory, asked, why, reader);
   }
 
   @Override
@@ -172,7 +175,8 @@ record KeyValueUseCases(
 
   @SuppressWarnings("unchecked") // A command determines the type of its result; this saves a stage.
   private <T extends CommandResult> CompletionStage<Response<T>> write(Command command) {
-    Requester who = new Requester(caller, exemptions, () -> false, caller, notes);
+    Requester who =
+        new Requester(caller, exemptions, () -> false, caller, notes, Annotation.of(message));
     CompletionStage<?> written =
         replica.commands().chain().submit(new WriteRequest(who, command, memory));
     return (CompletionStage<Response<T>>) written;

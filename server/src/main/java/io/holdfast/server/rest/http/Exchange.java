@@ -330,7 +330,7 @@ public final class Exchange {
           .ifPresent(name -> CertifiedName.put(headers, name));
     }
     CallerAddress.put(headers, String.valueOf(routing.request().remoteAddress()));
-    WriteHeaders.forwardExemptions(routing.request()::getHeader, headers);
+    WriteHeaders.forwardRequest(routing.request()::getHeader, headers);
     callMemory.attachTo(headers);
     CallOptions options =
         CallOptions.DEFAULT.withExecutor(task -> context.runOnContext(turn -> task.run()));

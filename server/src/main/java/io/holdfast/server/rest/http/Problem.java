@@ -56,6 +56,7 @@ public final class Problem extends RuntimeException {
           EtcdError.INVALID_ROLLOUT,
           EtcdError.NO_SUCH_ROLLOUT,
           EtcdError.ROLLOUT_STATE,
+          EtcdError.HISTORY_UNAVAILABLE,
           EtcdError.DRAFT_CONFLICT,
           EtcdError.APPROVAL_REQUIRED,
           EtcdError.APPROVAL_DENIED,

@@ -38,6 +38,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Requester;
+import io.holdfast.server.undo.Annotation;
 import java.util.Optional;
 
 /** {@code holdfastpb.Rollouts}. */
@@ -61,7 +62,8 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
         WriteHeaders.exemptions(),
         () -> call.isCancelled() || memory.filter(Reservation::isClosed).isPresent(),
         caller(),
-        WriteHeaders.notes());
+        WriteHeaders.notes(),
+        Annotation.of(WriteHeaders.message()));
   }
 
   private static Name name(RolloutRequest request) {

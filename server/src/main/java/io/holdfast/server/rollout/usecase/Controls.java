@@ -82,7 +82,8 @@ record Controls(StepRunner steps) {
       Rollout delivering = withFirstInstances(reader, started, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }
-    return steps.ifValid(who, checked, steps.write(elevated, transaction, started));
+    return steps.ifValid(
+        who, checked, steps.write(StepRunner.publishing(elevated, started), transaction, started));
   }
 
   /**

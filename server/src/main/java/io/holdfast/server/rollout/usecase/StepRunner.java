@@ -13,6 +13,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
@@ -21,6 +22,7 @@ import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.undo.Annotation;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -191,7 +193,23 @@ record StepRunner(
             .markCompleted(active.draft())
             .deactivate(active, another(reader, active))
             .store(completed, stored.modRevision());
-    return write(elevated, transaction, completed);
+    return write(publishing(elevated, completed), transaction, completed);
+  }
+
+  /** Names the rollout in the application's history, with its message before the requester's. */
+  static Requester publishing(Requester who, Rollout rollout) {
+    Draft draft = rollout.draft();
+    String origin =
+        "rollout "
+            + rollout.title()
+            + (draft.author().isEmpty() ? "" : ", written by " + draft.author())
+            + (draft.approver().isEmpty() ? "" : ", approved by " + draft.approver());
+    String own = who.annotation().message();
+    String message =
+        own.isEmpty() || draft.message().isEmpty() || own.equals(draft.message())
+            ? (own.isEmpty() ? draft.message() : own)
+            : draft.message() + "; " + own;
+    return who.annotated(new Annotation(0, message, origin));
   }
 
   private Optional<String> another(RolloutReader reader, Rollout ending) {

@@ -6,15 +6,19 @@ import com.google.protobuf.MessageLite;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandFormat;
 import io.holdfast.server.apply.FeatureLevel;
+import io.holdfast.server.apply.codec.log.LogAnnotation;
 import io.holdfast.server.apply.codec.log.LogEntry;
 import io.holdfast.server.apply.codec.log.LogHeader;
 import io.holdfast.server.apply.codec.log.LogMemberAttributes;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.InvariantViolation;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.ValueSeal;
+import io.holdfast.server.undo.Annotation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -35,6 +39,9 @@ public final class CommandCodec implements CommandFormat {
       LogEntry.MEMBER_ATTRIBUTES_FIELD_NUMBER << 3 | LENGTH_DELIMITED;
   private static final int ID_TAG = LogHeader.ID_FIELD_NUMBER << 3;
 
+  /** Stands for the key when a message is encrypted. */
+  private static final byte[] NO_KEY = {};
+
   private final ValueSeal seal;
 
   /** For commands without encrypted values. */
@@ -50,8 +57,8 @@ public final class CommandCodec implements CommandFormat {
   }
 
   @Override
-  public byte[] encode(long requestId, Caller caller, Command command) {
-    LogHeader header = header(requestId, caller);
+  public byte[] encode(long requestId, Caller caller, Annotation annotation, Command command) {
+    LogHeader header = header(requestId, caller, annotation);
     MessageLite body = new CommandWriter(seal, requestId).message(command);
     int number = CommandWriter.fieldNumber(command);
     byte[] entry =
@@ -69,7 +76,7 @@ public final class CommandCodec implements CommandFormat {
     return entry;
   }
 
-  private static LogHeader header(long requestId, Caller caller) {
+  private LogHeader header(long requestId, Caller caller, Annotation annotation) {
     LogHeader.Builder header = LogHeader.newBuilder().setId(requestId);
     if (caller instanceof Caller.SignedIn known) {
       header
@@ -83,30 +90,60 @@ public final class CommandCodec implements CommandFormat {
     if (!origin.equals(Origin.UNKNOWN)) {
       header.setAddress(origin.address()).setCall(origin.call()).setTimeMillis(origin.timeMillis());
     }
+    if (!annotation.equals(Annotation.NONE)) {
+      header.setAnnotation(annotation(requestId, annotation));
+    }
     return header.build();
+  }
+
+  private LogAnnotation.Builder annotation(long requestId, Annotation annotation) {
+    LogAnnotation.Builder logged =
+        LogAnnotation.newBuilder()
+            .setTimeMillis(annotation.timeMillis())
+            .setOrigin(annotation.origin());
+    if (annotation.message().isEmpty() || !seal.covers(KeyRange.all())) {
+      return logged.setMessage(annotation.message());
+    }
+    byte[] message = annotation.message().getBytes(StandardCharsets.UTF_8);
+    return logged.setSealedMessage(CommandWriter.bytes(seal.seal(NO_KEY, requestId, message)));
+  }
+
+  @Override
+  public Annotation annotation(byte[] entry) {
+    LogAnnotation logged = headerOf(entry).getAnnotation();
+    byte[] sealed = logged.getSealedMessage().toByteArray();
+    String message =
+        sealed.length == 0
+            ? logged.getMessage()
+            : new String(seal.open(NO_KEY, sealed), StandardCharsets.UTF_8);
+    return new Annotation(logged.getTimeMillis(), message, logged.getOrigin());
   }
 
   @Override
   public Caller caller(byte[] entry) {
+    LogHeader header = headerOf(entry);
+    if (header.getByCluster()) {
+      return Caller.CLUSTER;
+    }
+    Caller caller =
+        header.getUsername().isEmpty()
+            ? Caller.ANONYMOUS
+            : new Caller.SignedIn(
+                header.getUsername(),
+                header.getAuthRevision(),
+                Origin.UNKNOWN,
+                header.getRolesList());
+    return header.getTimeMillis() == 0
+        ? caller
+        : caller.from(new Origin(header.getAddress(), header.getCall(), header.getTimeMillis()));
+  }
+
+  private static LogHeader headerOf(byte[] entry) {
     try {
       CodedInputStream in = CodedInputStream.newInstance(entry);
       InvariantViolation.check(
           in.readTag() == HEADER_TAG, READABLE, "an entry does not begin with its header");
-      LogHeader header = LogHeader.parseFrom(in.readByteArray());
-      if (header.getByCluster()) {
-        return Caller.CLUSTER;
-      }
-      Caller caller =
-          header.getUsername().isEmpty()
-              ? Caller.ANONYMOUS
-              : new Caller.SignedIn(
-                  header.getUsername(),
-                  header.getAuthRevision(),
-                  Origin.UNKNOWN,
-                  header.getRolesList());
-      return header.getTimeMillis() == 0
-          ? caller
-          : caller.from(new Origin(header.getAddress(), header.getCall(), header.getTimeMillis()));
+      return LogHeader.parseFrom(in.readByteArray());
     } catch (IOException e) {
       throw new InvariantViolation(READABLE, "an entry's header is malformed: " + e.getMessage());
     }

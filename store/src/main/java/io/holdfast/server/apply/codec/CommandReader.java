@@ -91,6 +91,10 @@ record CommandReader(ValueSeal seal) {
       case TENANT_SET -> AuthReader.tenantSet(entry.getTenantSet());
       case TENANT_DELETE -> new Command.TenantDelete(entry.getTenantDelete().getName());
       case ENCRYPTION_CHANGE -> encryptionChange(entry.getEncryptionChange());
+      case HISTORY_CHANGE ->
+          new Command.HistoryChange(
+              Command.HistoryChange.Action.valueOf(entry.getHistoryChange().getAction().name()),
+              Key.of(entry.getHistoryChange().getPrefix().toByteArray()));
       case COMMAND_NOT_SET ->
           throw new IllegalArgumentException("it holds no command that this version knows");
     };

@@ -20,6 +20,7 @@ import io.holdfast.server.apply.codec.log.LogDowngrade;
 import io.holdfast.server.apply.codec.log.LogEncryptionChange;
 import io.holdfast.server.apply.codec.log.LogEntry;
 import io.holdfast.server.apply.codec.log.LogFounding;
+import io.holdfast.server.apply.codec.log.LogHistoryChange;
 import io.holdfast.server.apply.codec.log.LogLeaseCheckpoint;
 import io.holdfast.server.apply.codec.log.LogLeaseCheckpoints;
 import io.holdfast.server.apply.codec.log.LogLeaseGrant;
@@ -76,6 +77,8 @@ record CommandWriter(ValueSeal seal, long requestId) {
       return LogEntry.MEMBERSHIP_CHANGE_FIELD_NUMBER;
     } else if (command instanceof Command.EncryptionChange) {
       return LogEntry.ENCRYPTION_CHANGE_FIELD_NUMBER;
+    } else if (command instanceof Command.HistoryChange) {
+      return LogEntry.HISTORY_CHANGE_FIELD_NUMBER;
     }
     return AuthWriter.fieldNumber(command);
   }
@@ -115,6 +118,11 @@ record CommandWriter(ValueSeal seal, long requestId) {
       return membershipChange(change);
     } else if (command instanceof Command.EncryptionChange change) {
       return encryptionChange(change);
+    } else if (command instanceof Command.HistoryChange change) {
+      return LogHistoryChange.newBuilder()
+          .setAction(LogHistoryChange.Action.valueOf(change.action().name()))
+          .setPrefix(bytes(change.prefix().bytes()))
+          .build();
     }
     return AuthWriter.message(command);
   }

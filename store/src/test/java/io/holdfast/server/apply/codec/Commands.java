@@ -30,7 +30,7 @@ final class Commands {
   }
 
   Command command() {
-    return switch (random.nextInt(18)) {
+    return switch (random.nextInt(19)) {
       case 0 -> put();
       case 1 -> deleteRange();
       case 2 -> txn(3);
@@ -55,6 +55,9 @@ final class Commands {
               list(3, () -> Key.of(bytes(9))), list(3, () -> Key.of(bytes(9))), text());
       case 16 ->
           new Command.SetClusterLevel(new ClusterLevel(FeatureLevel.of(random.nextInt(4)), text()));
+      case 17 ->
+          new Command.HistoryChange(
+              Command.HistoryChange.Action.values()[random.nextInt(3)], Key.of(bytes(9)));
       case 12 -> new Command.Founding(list(3, this::founder));
       default -> new Command.MemberAttributes(random.nextLong(), text(), list(3, this::text));
     };

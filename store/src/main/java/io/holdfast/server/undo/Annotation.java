@@ -1,0 +1,22 @@
+package io.holdfast.server.undo;
+
+/**
+ * When and why a write was made.
+ *
+ * @param timeMillis on the clock of the member that proposed it; 0 if unknown
+ * @param message the writer's own words
+ * @param origin what the server knows, such as the rollout that the write completes
+ */
+public record Annotation(long timeMillis, String message, String origin) {
+  public static final Annotation NONE = new Annotation(0, "", "");
+
+  public static final int MESSAGE_CHARS_MAX = 1_000;
+
+  public static Annotation of(String message) {
+    return message.isEmpty() ? NONE : new Annotation(0, message, "");
+  }
+
+  public Annotation at(long millis) {
+    return new Annotation(millis, message, origin);
+  }
+}

@@ -1,0 +1,60 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.mvcc.Key;
+import java.nio.ByteBuffer;
+
+/** The account of one layer. Changed by the loop thread, through {@link Ledgers#update}. */
+final class Ledger {
+  private static final int BYTES = 7 * Long.BYTES + 1;
+
+  final Key layer;
+  final long created;
+
+  /** The oldest revision at which the layer can be restored. */
+  long floor;
+
+  /** The first and the last revision of the newest entry. */
+  long newestFirst;
+
+  long newestLast;
+
+  /** The last revision that did more than write the same values again. */
+  long lastChange;
+
+  long entries;
+  long bytes;
+
+  /** Whether keys were deleted since the layer was last seen to have some. */
+  boolean mayBeEmpty;
+
+  Ledger(Key layer, long created, long floor) {
+    this.layer = layer;
+    this.created = created;
+    this.floor = floor;
+  }
+
+  static Ledger decode(Key layer, byte[] record) {
+    ByteBuffer in = ByteBuffer.wrap(record);
+    Ledger ledger = new Ledger(layer, in.getLong(), in.getLong());
+    ledger.newestFirst = in.getLong();
+    ledger.newestLast = in.getLong();
+    ledger.lastChange = in.getLong();
+    ledger.entries = in.getLong();
+    ledger.bytes = in.getLong();
+    ledger.mayBeEmpty = in.get() != 0;
+    return ledger;
+  }
+
+  byte[] encode() {
+    return ByteBuffer.allocate(BYTES)
+        .putLong(created)
+        .putLong(floor)
+        .putLong(newestFirst)
+        .putLong(newestLast)
+        .putLong(lastChange)
+        .putLong(entries)
+        .putLong(bytes)
+        .put((byte) (mayBeEmpty ? 1 : 0))
+        .array();
+  }
+}

@@ -1,0 +1,18 @@
+package io.holdfast.server.undo;
+
+import java.util.Optional;
+
+/**
+ * What a key was before an entry.
+ *
+ * @param modRevision 0 if it did not exist
+ * @param value empty if it did not exist, or if the entry wrote the same value again
+ */
+public record Undo(long modRevision, boolean leased, Optional<byte[]> value) {
+  static final Undo ABSENT = new Undo(0, false, Optional.empty());
+
+  /** Whether the key kept its value. */
+  public boolean isRewrite() {
+    return modRevision != 0 && value.isEmpty();
+  }
+}

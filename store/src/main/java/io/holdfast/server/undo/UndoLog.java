@@ -1,0 +1,256 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.backend.Bucket;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.ValueSeal;
+import io.holdfast.server.mvcc.WriteTxn;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+/**
+ * Records the changes of layers while their transaction runs, so that the records exist before the
+ * revision is published, and are in the same commit. Loop thread, unless a method says otherwise.
+ */
+public final class UndoLog {
+  private static final int ROOTS_MAX = 100;
+
+  private final UndoTable table;
+  private final UndoBounds bounds;
+  private final Runnable progress;
+  private final LongFunction<UndoEntry> writer;
+
+  /** By layer, the keys that the transaction has written with the values that they had. */
+  private final SortedMap<Key, SortedMap<Key, Undo>> rewritten = new TreeMap<>();
+
+  private volatile Ledgers ledgers;
+  private volatile RecordedLayers layers;
+  private boolean recording;
+
+  /** Of the running transaction; null until it touches a layer. */
+  private UndoEntry entry;
+
+  /**
+   * Reads what the bucket holds.
+   *
+   * @param progress runs after each small step of long work
+   * @param writer describes the command that is being applied, as the given revision
+   */
+  public UndoLog(
+      Bucket bucket,
+      ValueSeal seal,
+      UndoBounds bounds,
+      Runnable progress,
+      LongFunction<UndoEntry> writer) {
+    this.table = new UndoTable(bucket, seal);
+    this.bounds = bounds;
+    this.progress = progress;
+    this.writer = writer;
+    load();
+  }
+
+  private void load() {
+    recording = table.revision(UndoTable.FLOOR, UndoTable.NO_NAME).isPresent();
+    ledgers = new Ledgers(table, bounds, progress);
+    loadRoots();
+  }
+
+  private void loadRoots() {
+    List<Key> roots = new ArrayList<>();
+    table.forEach(UndoTable.ROOT, UndoTable.NO_NAME, (root, since) -> roots.add(root));
+    layers = new RecordedLayers(List.copyOf(roots));
+  }
+
+  /** Any thread. */
+  public UndoTable table() {
+    return table;
+  }
+
+  /** Any thread. */
+  public RecordedLayers layers() {
+    return layers;
+  }
+
+  /** What the entries count toward the total bound. Any thread. */
+  public long totalBytes() {
+    return ledgers.totalBytes();
+  }
+
+  /**
+   * Starts recording. Records that exist already have gaps: an earlier release restored them from a
+   * backup, and did not continue them.
+   */
+  public void begin(long revision) {
+    table.clear();
+    table.putRevision(UndoTable.FLOOR, UndoTable.NO_NAME, revision);
+    load();
+  }
+
+  /**
+   * To be called after each put or delete of a key.
+   *
+   * @param value null for a delete
+   */
+  public void written(WriteTxn txn, Key key, byte[] value) {
+    List<Key> found = recording ? layers.of(key.bytes()) : List.of();
+    for (int i = 0; i < found.size(); i++) {
+      written(txn, found.get(i), key, value);
+    }
+  }
+
+  private void written(WriteTxn txn, Key layer, Key key, byte[] value) {
+    if (entry == null) {
+      entry = writer.apply(txn.revision());
+    }
+    Ledger ledger = ledgerOf(txn, layer);
+    if (isLost(ledger)) {
+      return;
+    }
+    Undo undo = txn.getBefore(key).map(before -> undoOf(before, value)).orElse(Undo.ABSENT);
+    if (undo.isRewrite()) {
+      rewritten.computeIfAbsent(layer, first -> new TreeMap<>()).put(key, undo);
+      return;
+    }
+    ledgers.update(
+        ledger,
+        one -> {
+          one.lastChange = entry.lastRevision();
+          one.mayBeEmpty |= value == null;
+        });
+    if (ledger.newestLast != entry.lastRevision()) {
+      startEntry(ledger);
+    }
+    add(ledger, key, undo);
+  }
+
+  private static Undo undoOf(KeyValue before, byte[] value) {
+    return new Undo(
+        before.modRevision(),
+        before.leaseId() != 0,
+        Optional.of(before.value()).filter(old -> !Arrays.equals(old, value)));
+  }
+
+  private Ledger ledgerOf(WriteTxn txn, Key layer) {
+    return ledgers.open(
+        layer, entry.lastRevision(), other -> txn.hasKeys(KeyRange.prefix(other.bytes())));
+  }
+
+  /** Whether the running transaction has turned out too large to keep for this layer. */
+  private boolean isLost(Ledger ledger) {
+    return ledger.floor >= entry.lastRevision();
+  }
+
+  private void startEntry(Ledger ledger) {
+    long bytes = table.put(ledger.layer, entry);
+    ledgers.update(
+        ledger,
+        one -> {
+          one.newestFirst = entry.firstRevision();
+          one.newestLast = entry.lastRevision();
+          one.entries++;
+          one.bytes += bytes;
+        });
+  }
+
+  private void add(Ledger ledger, Key key, Undo undo) {
+    if (!isLost(ledger)) {
+      long bytes = table.add(ledger.layer, ledger.newestFirst, key, undo);
+      ledgers.update(ledger, one -> one.bytes += bytes);
+      ledgers.trim(ledger);
+    }
+  }
+
+  /** To be called before each transaction that has written is ended. */
+  public void ending(WriteTxn txn) {
+    if (entry == null) {
+      return;
+    }
+    rewritten.forEach(
+        (layer, keys) -> {
+          Ledger ledger = ledgerOf(txn, layer);
+          if (!isLost(ledger) && ledger.newestLast != entry.lastRevision() && !extend(ledger)) {
+            startEntry(ledger);
+          }
+          keys.forEach((key, undo) -> add(ledger, key, undo));
+        });
+    rewritten.clear();
+    ledgers.save();
+    entry = null;
+  }
+
+  /**
+   * Adds a revision that only rewrites keys to the newest entry, if no value of the application has
+   * changed since that began. Otherwise a job that writes all keys again would evict the history.
+   */
+  private boolean extend(Ledger ledger) {
+    if (ledger.entries == 0
+        || ledgers.anyOf(
+            RecordedLayers.applicationOf(ledger.layer), any -> any.lastChange >= ledger.newestFirst)
+        || !table.entry(ledger.layer, ledger.newestFirst).hasSameWriter(entry)) {
+      return false;
+    }
+    table.put(
+        ledger.layer,
+        new UndoEntry(ledger.newestFirst, entry.lastRevision(), entry.user(), entry.annotation()));
+    ledgers.update(ledger, one -> one.newestLast = entry.lastRevision());
+    return true;
+  }
+
+  /** Removes the entries of every layer that can hold keys with this prefix. */
+  public void purge(Key prefix) {
+    KeyRange keys = KeyRange.prefix(prefix.bytes());
+    ledgers.purge(layer -> KeyRange.prefix(layer.bytes()).overlaps(keys));
+  }
+
+  /** Removes the entries of an application, given by its prefix, with those of its profiles. */
+  public void purgeApplication(Key application) {
+    purge(application);
+    purge(RecordedLayers.profilesOf(application));
+  }
+
+  /**
+   * Records the applications under a root from now on, unless they are recorded already.
+   *
+   * @throws StoreException HISTORY_UNAVAILABLE
+   */
+  public void addRoot(Key root, long revision) {
+    if (RecordedLayers.isDefault(root) || layers.roots().contains(root)) {
+      return;
+    }
+    if (layers.roots().size() >= ROOTS_MAX) {
+      throw new StoreException(
+          EtcdError.HISTORY_UNAVAILABLE,
+          "at most " + ROOTS_MAX + " further prefixes can be recorded; stop recording another one");
+    }
+    table.putRevision(UndoTable.ROOT, root, revision);
+    loadRoots();
+  }
+
+  /**
+   * Stops recording under an added root, and removes its entries.
+   *
+   * @throws StoreException HISTORY_UNAVAILABLE
+   */
+  public void removeRoot(Key root) {
+    if (!layers.roots().contains(root)) {
+      throw new StoreException(
+          EtcdError.HISTORY_UNAVAILABLE, "only a prefix that was added can stop being recorded");
+    }
+    table.remove(UndoTable.ROOT, root);
+    loadRoots();
+    ledgers.purge(layer -> RecordedLayers.rootOf(layer).equals(root));
+  }
+
+  /** To be called when the encrypted prefixes or the key have changed. */
+  public void reseal() {
+    table.reseal(progress);
+  }
+}

@@ -1,0 +1,302 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.backend.Bucket;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.ValueSeal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The stored form of the undo log. Its version is the feature level.
+ *
+ * <pre>
+ * f                                 the floor of applications without a record
+ * r ROOT                            an added root, and since when
+ * a APPLICATION                     the floor of its layers without a ledger
+ * l LAYER                           a {@link Ledger}
+ * e length LAYER revision           an {@link UndoEntry}, by its first revision
+ * u length LAYER revision NAME      an {@link Undo} of that entry
+ * </pre>
+ *
+ * <p>A <em>floor</em> is the oldest revision at which a layer can be restored. It never decreases,
+ * and is raised before records are removed. So a reader that checks it <em>after</em> reading knows
+ * whether what it has read is complete.
+ */
+public final class UndoTable {
+  static final byte FLOOR = 'f';
+  static final byte ROOT = 'r';
+  static final byte APPLICATION = 'a';
+  static final byte LEDGER = 'l';
+  static final Key NO_NAME = Key.of("");
+
+  private static final byte ENTRY = 'e';
+  private static final byte UNDO = 'u';
+
+  /** The first byte of an entry or an undo says whether the rest needs and has encryption. */
+  private static final byte PUBLIC = 0;
+
+  private static final byte PLAIN = 1;
+  private static final byte SEALED = 2;
+
+  /** Counted for each record, so that encryption does not change what fits. */
+  private static final int RECORD_OVERHEAD_BYTES = 64;
+
+  private final Bucket bucket;
+  private final ValueSeal seal;
+
+  UndoTable(Bucket bucket, ValueSeal seal) {
+    this.bucket = bucket;
+    this.seal = seal;
+  }
+
+  /** Whether the layers of an application, given by its prefix, are recorded. */
+  public boolean records(Key application) {
+    Key root = RecordedLayers.rootOf(application);
+    return application.bytes().length <= RecordedLayers.PREFIX_BYTES_MAX
+        && revision(FLOOR, NO_NAME).isPresent()
+        && (RecordedLayers.isDefault(root) || revision(ROOT, root).isPresent());
+  }
+
+  /** The layers of an application that have changed, including deleted ones. */
+  public List<Key> layersOf(Key application) {
+    List<Key> layers = new ArrayList<>();
+    if (bucket.get(key(LEDGER, application)).isPresent()) {
+      layers.add(application);
+    }
+    forEach(LEDGER, RecordedLayers.profilesOf(application), (layer, record) -> layers.add(layer));
+    layers.removeIf(layer -> !RecordedLayers.applicationOf(layer).equals(application));
+    return layers;
+  }
+
+  /** The oldest revision at which a layer can be restored; {@code Long.MAX_VALUE} for none. */
+  public long floor(Key layer) {
+    if (layer.bytes().length > RecordedLayers.PREFIX_BYTES_MAX) {
+      return Long.MAX_VALUE;
+    }
+    return bucket
+        .get(key(LEDGER, layer))
+        .map(record -> Math.max(Ledger.decode(layer, record).floor, since(layer)))
+        .orElseGet(() -> floorOfOtherLayers(RecordedLayers.applicationOf(layer)));
+  }
+
+  /** The floor of an application's layers that {@link #layersOf} does not list. */
+  public long floorOfOtherLayers(Key application) {
+    return Math.max(inheritedFloor(application), since(application));
+  }
+
+  long inheritedFloor(Key application) {
+    return revision(APPLICATION, application)
+        .or(() -> revision(FLOOR, NO_NAME))
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private long since(Key layer) {
+    Key root = RecordedLayers.rootOf(layer);
+    return RecordedLayers.isDefault(root) ? 0 : revision(ROOT, root).orElse(Long.MAX_VALUE);
+  }
+
+  /** Visits the entries of a layer, the oldest first. */
+  public void forEachEntry(Key layer, Consumer<UndoEntry> visitor) {
+    bucket.scanPrefix(
+        start(ENTRY, layer, 0).array(),
+        (key, record) -> {
+          visitor.accept(decodeEntry(key, record));
+          return true;
+        });
+  }
+
+  /** Visits the keys of an entry, by their names within the layer. */
+  public void forEachUndo(Key layer, long firstRevision, BiConsumer<byte[], Undo> visitor) {
+    byte[] start = key(UNDO, layer, firstRevision);
+    bucket.scanPrefix(
+        start,
+        (key, record) -> {
+          ByteBuffer in = ByteBuffer.wrap(open(key, record));
+          long modRevision = in.getLong();
+          boolean leased = in.get() != 0;
+          Optional<byte[]> value =
+              record[0] == PUBLIC ? Optional.empty() : Optional.of(take(in, in.remaining()));
+          visitor.accept(
+              Arrays.copyOfRange(key, start.length, key.length),
+              new Undo(modRevision, leased, value));
+          return true;
+        });
+  }
+
+  Optional<Long> revision(byte kind, Key name) {
+    return bucket.get(key(kind, name)).map(record -> ByteBuffer.wrap(record).getLong());
+  }
+
+  void putRevision(byte kind, Key name, long revision) {
+    bucket.put(key(kind, name), ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+  }
+
+  void put(Ledger ledger) {
+    bucket.put(key(LEDGER, ledger.layer), ledger.encode());
+  }
+
+  void remove(byte kind, Key name) {
+    bucket.remove(key(kind, name));
+  }
+
+  void forEach(byte kind, Key start, BiConsumer<Key, byte[]> visitor) {
+    bucket.scanPrefix(
+        key(kind, start),
+        (key, record) -> {
+          visitor.accept(Key.of(Arrays.copyOfRange(key, 1, key.length)), record);
+          return true;
+        });
+  }
+
+  void clear() {
+    removeAll(new byte[0]);
+  }
+
+  UndoEntry entry(Key layer, long firstRevision) {
+    byte[] key = key(ENTRY, layer, firstRevision);
+    return decodeEntry(key, bucket.get(key).orElseThrow());
+  }
+
+  UndoEntry oldestEntry(Key layer) {
+    List<UndoEntry> oldest = new ArrayList<>(1);
+    bucket.scanPrefix(
+        start(ENTRY, layer, 0).array(), (key, record) -> !oldest.add(decodeEntry(key, record)));
+    return oldest.get(0);
+  }
+
+  /** Returns what it counts toward the bounds. */
+  long put(Key layer, UndoEntry entry) {
+    Annotation annotation = entry.annotation();
+    List<byte[]> texts =
+        List.of(utf8(entry.user()), utf8(annotation.message()), utf8(annotation.origin()));
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            2 * Long.BYTES + texts.stream().mapToInt(text -> Integer.BYTES + text.length).sum());
+    out.putLong(entry.lastRevision()).putLong(annotation.timeMillis());
+    texts.forEach(text -> out.putInt(text.length).put(text));
+    return write(key(ENTRY, layer, entry.firstRevision()), true, out.array());
+  }
+
+  /** Keeps an undo that the entry already has. Returns what it counts toward the bounds. */
+  long add(Key layer, long firstRevision, Key changed, Undo undo) {
+    int layerBytes = layer.bytes().length;
+    int nameBytes = changed.bytes().length - layerBytes;
+    byte[] key =
+        start(UNDO, layer, Long.BYTES + nameBytes)
+            .putLong(firstRevision)
+            .put(changed.bytes(), layerBytes, nameBytes)
+            .array();
+    if (bucket.get(key).isPresent()) {
+      return 0;
+    }
+    ByteBuffer out =
+        ByteBuffer.allocate(Long.BYTES + 1 + undo.value().map(value -> value.length).orElse(0));
+    out.putLong(undo.modRevision()).put((byte) (undo.leased() ? 1 : 0));
+    undo.value().ifPresent(out::put);
+    return write(key, undo.value().isPresent(), out.array());
+  }
+
+  /** Returns what the entry and its undos counted toward the bounds. */
+  long removeEntry(Key layer, long firstRevision) {
+    return removeAll(key(ENTRY, layer, firstRevision)) + removeAll(key(UNDO, layer, firstRevision));
+  }
+
+  /** Encrypts all values and messages with the current key, if any prefix is encrypted. */
+  void reseal(Runnable progress) {
+    for (byte kind : isSealing() ? new byte[] {ENTRY, UNDO} : new byte[0]) {
+      bucket.scanPrefix(
+          new byte[] {kind},
+          (key, record) -> {
+            if (record[0] != PUBLIC) {
+              write(key, true, open(key, record));
+            }
+            progress.run();
+            return true;
+          });
+    }
+  }
+
+  /** Like drafts, all copies of values are encrypted as soon as any prefix is. */
+  private boolean isSealing() {
+    return seal.covers(KeyRange.all());
+  }
+
+  private long write(byte[] key, boolean confidential, byte[] content) {
+    boolean sealed = confidential && isSealing();
+    byte[] stored = sealed ? seal.seal(key, 0, content) : content;
+    byte form = sealed ? SEALED : confidential ? PLAIN : PUBLIC;
+    byte[] record = ByteBuffer.allocate(1 + stored.length).put(form).put(stored).array();
+    bucket.put(key, record);
+    return cost(key, record);
+  }
+
+  private byte[] open(byte[] key, byte[] record) {
+    byte[] stored = Arrays.copyOfRange(record, 1, record.length);
+    return record[0] == SEALED ? seal.open(key, stored) : stored;
+  }
+
+  private long removeAll(byte[] start) {
+    long[] bytes = {0};
+    bucket.scanPrefix(
+        start,
+        (key, record) -> {
+          bucket.remove(key);
+          bytes[0] += cost(key, record);
+          return true;
+        });
+    return bytes[0];
+  }
+
+  private static long cost(byte[] key, byte[] record) {
+    int sealBytes = record[0] == SEALED ? ValueSeal.OVERHEAD_BYTES : 0;
+    return (long) RECORD_OVERHEAD_BYTES + key.length + record.length - sealBytes;
+  }
+
+  private UndoEntry decodeEntry(byte[] key, byte[] record) {
+    ByteBuffer in = ByteBuffer.wrap(open(key, record));
+    long last = in.getLong();
+    long timeMillis = in.getLong();
+    return new UndoEntry(
+        ByteBuffer.wrap(key).getLong(key.length - Long.BYTES),
+        last,
+        text(in),
+        new Annotation(timeMillis, text(in), text(in)));
+  }
+
+  private static String text(ByteBuffer in) {
+    return new String(take(in, in.getInt()), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] take(ByteBuffer in, int length) {
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static byte[] key(byte kind, Key name) {
+    return ByteBuffer.allocate(1 + name.bytes().length).put(kind).put(name.bytes()).array();
+  }
+
+  private static byte[] key(byte kind, Key layer, long revision) {
+    return start(kind, layer, Long.BYTES).putLong(revision).array();
+  }
+
+  private static ByteBuffer start(byte kind, Key layer, int moreBytes) {
+    byte[] prefix = layer.bytes();
+    return ByteBuffer.allocate(1 + Short.BYTES + prefix.length + moreBytes)
+        .put(kind)
+        .putShort((short) prefix.length)
+        .put(prefix);
+  }
+}
