@@ -118,6 +118,7 @@ final class GeneratedRequests {
       case "lease" -> isFor("lock|election") ? "7" : "";
       case "ttl" -> "9000";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
+      case "message" -> isFor("reject") ? "no" : "";
       case "as" -> "owner";
       case "status" -> "firing";
       case "currentpassword", "newpassword" -> "not-the-password";
