@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  holdfast apply config-repo",
+      "  holdfast apply config-repo -m 'Raise the pool size'",
       "  holdfast apply config-repo --prune --draft release-42",
       "  holdfast apply reviewed.plan                       # from holdfast plan --out",
       "",
@@ -132,7 +132,10 @@ public final class ApplyCommand implements Callable<Integer> {
             .map(
                 name ->
                     new ApplicationDrafts(
-                        Administration.of(store).rollouts(), options.root(), name, ""));
+                        Administration.of(store).rollouts(),
+                        options.root(),
+                        name,
+                        override.message()));
     PlanReport report =
         new PlanReport(store, spec, PlanReport.Form.simple, options.root(), planOptions.reveal());
     WriteChecks checks = new WriteChecks(store);

@@ -347,9 +347,10 @@ class GitOpsTest {
     file("till.yml", "size: 1\n");
     String bob = user("bob", "orders", "approver", "*");
 
-    apply("--draft=git").exits(0).says("created the draft git@till", "needs approval");
+    apply("--draft=git", "-m", "why").exits(0).says("created the draft git@till", "needs approval");
     run(new DraftCommand(), "approve", "git@" + draft().id(), bob).exits(0);
     apply("--draft=git").exits(0).says("kept the draft git@orders", "approved by bob");
+    assertEquals("why", draft().message());
 
     file("orders.yml", "password: two\n");
     apply("--draft=git").exits(0).says("replaced the draft git@orders");
