@@ -49,7 +49,7 @@ await play({
     await signIn('developer');
     await link('Access').click();
     await see('Permissions of developer');
-    assert.equal(await main.getByRole('button').count(), 0);
+    assert.deepEqual(await main.getByRole('button').allInnerTexts(), ['Change my password']);
     await open('search/needle');
     await see('3 found in 3 keys');
     await item('work/').waitFor();

@@ -100,8 +100,10 @@ await play({
 
   async 'several are edited and saved as one change, once the schema accepts them'() {
     await button('Edit basket.currency').click();
-    await page.getByRole('combobox', {name: 'basket.currency'}).selectOption('CHF');
+    await page.getByRole('combobox', {name: 'basket.currency', exact: true}).selectOption('CHF');
     await button('Edit basket.item-max').click();
+    await page.getByLabel('Write basket.currency to').selectOption('config/orders/');
+    await page.getByLabel('Write basket.item-max to').selectOption('config/orders/');
     await button('Remove basket.item-max').click();
     await filter('db.');
     await button('Edit db.password').click();
@@ -142,7 +144,9 @@ await play({
     await button('Edit mail.port').click();
     await button('Edit mail.port as text').click();
     await textbox('mail.port').fill('none');
-    await page.getByLabel('Write to').selectOption('config/orders/');
+    for (const name of ['mail.host', 'db.pool.size', 'mail.port']) {
+      await page.getByLabel(`Write ${name} to`).selectOption('config/orders/');
+    }
     await put('config/orders/db.pool.size', '11');
     await button('Review changes').click();
     await see(/Another client changed this key.*no effect here, because config\/orders,prod\/ overrides it/, dialog);
@@ -153,7 +157,7 @@ await play({
   },
 
   async 'two profiles are compared'() {
-    await link('Compare profiles').click();
+    await link('Profiles').click();
     await see('Differences: 4 of 500 properties');
     assert.deepEqual(await main.locator('td:first-child').allTextContents(), ['basket.express', 'db.password', 'db.pool.size', 'db.url']);
     await assertMasked();
@@ -218,7 +222,7 @@ await play({
     await see('45', cell('db.pool.size', 'Value'));
     await see('no permission to see instances');
     assert.equal(await button(/^Edit|Add property/).count(), 0);
-    await link('Compare profiles').click();
+    await link('Profiles').click();
     await see('The profiles may differ there.');
   },
 });

@@ -20,7 +20,7 @@ let bytesRead = 0;
 await play({
   async 'the keys are written while the console watches'() {
     await turnUsersOn();
-    await open();
+    await open('folder/');
     await signIn('root');
     await see('live');
     await Promise.all(Array.from({length: WRITERS}, (unused, writer) => write(writer)));

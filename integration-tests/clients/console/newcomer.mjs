@@ -23,7 +23,7 @@ async function press(...keys) {
 
 await play({
   async 'the first key of a store without users'() {
-    await open();
+    await open('folder/');
     await link('New key').click();
     await page.getByLabel('Key (use slashes').fill(KEY);
     await type('Hello');
@@ -40,7 +40,7 @@ await play({
   },
 
   async 'signs in, finds, changes, sees who, undoes'() {
-    await open();
+    await open('folder/');
     await signIn('root');
     await link('config/').waitFor();
     await page.getByLabel('Search keys and values').fill('WELCOME');
@@ -66,7 +66,8 @@ await play({
 
   async 'by keyboard alone, in the dark'() {
     await page.emulateMedia({colorScheme: 'dark'});
-    await open();
+    await page.goto('about:blank');
+    await open('folder/');
     await tabTo(item('config/'));
     await press('ArrowRight');
     await item('billing/').waitFor();

@@ -93,6 +93,13 @@ class ConsoleIT {
     visit("newcomer");
   }
 
+  /** Before the visits that leave applications behind. */
+  @Test
+  @Order(2)
+  void aTeamCreatesAnApplicationAndChangesItWithApproval() {
+    visit("team");
+  }
+
   @Test
   void keysAreEditedImportedPromotedAndRestored() {
     visit("keys");

@@ -50,11 +50,24 @@ function ssoOffer(settings) {
     failure, note('Or use a password:'));
 }
 
+async function authenticate(name, password) {
+  const answer = await send('/v3/auth/authenticate', posting({name, password}));
+  sessionStorage.setItem(TOKEN, (await answer.json()).token);
+}
+
+/** Settles once the session has its new token; the change revokes the old one. */
+let changingPassword;
+
+export async function changePassword(name, currentPassword, newPassword) {
+  const change = send(route('password'), posting({currentPassword, newPassword}), currentToken()).then(() => authenticate(name, newPassword));
+  changingPassword = Promise.allSettled([change]);
+  await change;
+}
+
 async function askToSignIn(reason) {
   const offer = await sso.loadSettings().then(ssoOffer, cause => problem(cause.message));
   return ask('Sign in', 'Sign in', async data => {
-    const answer = await send('/v3/auth/authenticate', posting(Object.fromEntries(data)));
-    sessionStorage.setItem(TOKEN, (await answer.json()).token);
+    await authenticate(data.get('name'), data.get('password'));
     signingIn = undefined;
     window.dispatchEvent(new Event('signedin'));
   },
@@ -99,6 +112,7 @@ export function signOut() {
 }
 
 const currentToken = () => sso.token() ?? sessionStorage.getItem(TOKEN);
+export const hasPassword = () => !sso.token() && sessionStorage.getItem(TOKEN) !== null;
 export const isSignedIn = () => currentToken() !== null;
 
 /** Resolves with undefined if the member wants another token. */
@@ -127,6 +141,7 @@ async function request(path, options = {}) {
   if (answer) {
     return answer;
   }
+  await changingPassword;
   // Another request may have led to signing in while this one was under way.
   if (!isSignedIn() || currentToken() === token) {
     const cause = sso.token() && problem(sso.renewalFailure() ?? sso.REJECTED);
@@ -150,6 +165,8 @@ export const get = (name, parameters) => json(route(name, parameters));
 export const post = (name, message, headers) => json(route(name), posting(message, headers));
 export const change = (method, name, parameters) => request(route(name, parameters), {method});
 export const check = changes => post('check', changes);
+export const plan = (changes, parameters) => json(route('plan', parameters), posting(changes));
+export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});
 export const parse = (parameters, file) => json(route('parse', parameters), {method: 'POST', body: file});
 export const exported = parameters => request(route('export', parameters));
 export const events = async (scope, signal) => (await request(route('watch', scope), {signal})).body;

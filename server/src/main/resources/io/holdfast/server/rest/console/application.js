@@ -1,19 +1,24 @@
 // The frame around the pages of one application. Each of its tabs is a page of the console.
-import {comparisonTab} from './comparison.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
 import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportsNote, withStates} from './instances.js';
 import {livePart} from './live.js';
-import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readSchemas, storedPlaces} from './places.js';
+import {SHARED, addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas, storedPlaces} from './places.js';
+import {profilesTab} from './profiles.js';
 import {propertiesTab} from './properties.js';
+import {mayCreateIn} from './rights.js';
 import {rolloutBanner, rolloutsTab} from './rollouts.js';
+import {setupTab} from './setup.js';
 import {shownName} from './text.js';
+import {importTab} from './transfer.js';
 
 /** By page. `render(place, signal, profiles)` gives a tab's content. */
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
-  compare: {title: 'Compare profiles', render: comparisonTab},
+  compare: {title: 'Profiles', render: profilesTab},
+  'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},
   instances: {title: 'Instances', render: instancesTab},
   'rollouts-of': {title: 'Rollouts', render: rolloutsTab},
+  setup: {title: 'Setup', render: setupTab},
 };
 
 /** No profile's name is a comma. */
@@ -25,7 +30,7 @@ export const APPLICATION_PAGES = Object.fromEntries(Object.entries(TABS).map(([p
   async render(name, signal) {
     const place = placeOf(name);
     const profiles = await profilesOf(place);
-    return [heading(page, place, profiles), render !== rolloutsTab && rolloutBanner(place, signal), render(place, signal, profiles)];
+    return [heading(page, place, profiles), render !== rolloutsTab && rolloutBanner(place, signal), await render(place, signal, profiles)];
   },
 }]));
 
@@ -53,8 +58,8 @@ function heading(current, place, profiles) {
     element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: '#/applications'}, 'All applications')),
     element('div', {class: 'bar title inline'}, element('h1', {}, shownName(place.application)), field('Profile', choice), element('span', {class: 'grow'}),
       element('a', {class: 'button', href: address('folder', folderOf(place))}, 'Browse keys')),
-    element('nav', {class: 'tabs', 'aria-label': 'Application'}, Object.entries(TABS).map(([page, {title}]) =>
-      element('a', {href: addressOf(page, place), 'aria-current': page === current && 'page'}, title))),
+    element('nav', {class: 'tabs', 'aria-label': 'Application'}, Object.entries(TABS).map(([page, {title, isOffered = () => true}]) =>
+      isOffered(place) && element('a', {href: addressOf(page, place), 'aria-current': page === current && 'page'}, title))),
   ];
 }
 

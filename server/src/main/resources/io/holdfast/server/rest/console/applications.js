@@ -1,18 +1,41 @@
 // All applications: those with keys, with a schema, or with instances that report.
-import {badge, bar, count, element, note, table} from './dom.js';
+import {address, badge, bar, button, count, element, note, table} from './dom.js';
 import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportsNote, withStates} from './instances.js';
 import {livePart} from './live.js';
-import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, storedPlaces} from './places.js';
-import {mayRead} from './rights.js';
+import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, storedPlaces, usualPrefixOf} from './places.js';
+import {mayChange, mayCreateIn, mayRead, nameOf, rights} from './rights.js';
+import {createApplication} from './setup.js';
+import {readTenants} from './tenants.js';
 import {shownName} from './text.js';
 
 const INSTANCES_SHOWN = 5;
+const PREFIXES_MAX = 30;
+
+/** Where applications are looked for: under config/, also that of each tenant and of each range that the user may read. */
+async function usualPrefixes() {
+  // Without the JSON gateway there is no list of tenants.
+  const tenants = await readTenants().catch(refusal => (refusal.status === 404 ? [] : Promise.reject(refusal)));
+  return [...new Set([DEFAULT_PREFIX, ...rights.roots.map(nameOf).filter(name => !name.startsWith('holdfast/')).map(usualPrefixOf).filter(Boolean),
+    ...tenants.map(({prefix}) => usualPrefixOf(prefix) ?? prefix.replace(/\/?$/, '/') + DEFAULT_PREFIX)])];
+}
+
+const firstStep = create => element('div', {class: 'card welcome'}, element('h2', {}, 'No applications yet'),
+  element('p', {}, 'An application is a set of properties, with a layer for each profile such as dev or prod. Its instances follow changes without a restart.'),
+  create ? element('ol', {}, ['Create the application.', 'Paste a dependency and its settings into your project.', 'Import its configuration file.']
+    .map(step => element('li', {}, step))) : note('You may not read or create any. Ask a user with the root role for access.'),
+  bar(create && button('Create your first application', create, {class: 'main'}), element('a', {class: 'button', href: address('folder')}, 'Browse keys')));
 
 export function applicationsPage(name, signal) {
   let watched = [];
+  let prefixes = [];
+  const create = () => createApplication(prefixes.filter(mayCreateIn));
+  const creation = button('Create application', create, {class: 'main', hidden: true});
   const sorting = instanceSorting(() => part.refresh());
-  const part = livePart(signal, key => [REPORTS, DEFAULT_PREFIX, 'holdfast/schemas/', ...watched].some(prefix => key.startsWith(prefix)), async () => {
-    const [read, schemas, stored] = await Promise.all([readReports(), readSchemas(), storedPlaces(DEFAULT_PREFIX)]);
+  const part = livePart(signal, key => [REPORTS, 'holdfast/schemas/', ...prefixes, ...watched].some(prefix => key.startsWith(prefix)), async () => {
+    const [read, schemas, known] = await Promise.all([readReports(), readSchemas(), usualPrefixes()]);
+    const all = name ? [name] : known;
+    prefixes = all.slice(0, PREFIXES_MAX);
+    const stored = (await Promise.all(prefixes.map(storedPlaces))).flat();
     const instances = (await withStates(read?.reports ?? [])).map(instance => ({...instance, place: placeOfReport(instance)}));
     watched = [...new Set(instances.flatMap(instance => instance.prefixes))];
     const places = [...instances, ...schemas].map(({place}) => place).concat(stored).filter(({application}) => application && application !== SHARED);
@@ -20,15 +43,19 @@ export function applicationsPage(name, signal) {
       const isOwn = ({place}) => folderOf(place) === folder;
       return {places: own, schemas: schemas.filter(isOwn), instances: instances.filter(isOwn)};
     });
+    const mayCreate = prefixes.some(mayCreateIn);
+    creation.hidden = !prefixes.some(prefix => mayChange({prefix})) || applications.length === 0;
     return [
-      applications.length === 0 ? note('No applications found. An application’s keys are under ', element('code', {}, `${DEFAULT_PREFIX}NAME/`), '.')
+      applications.length === 0 ? firstStep(mayCreate && create)
         : table('Applications', ['Application', 'Profiles', 'Schema', 'Instances'], applications.map(row)),
       applications.filter(one => one.instances.length > 0).map(one => section(one, sorting)),
       read?.invalid > 0 && note(`Skipped ${count(read.invalid, 'invalid report')} under ${REPORTS}.`),
-      reportsNote(read !== undefined),
+      all.length > PREFIXES_MAX && element('details', {}, element('summary', {}, 'Applications of further tenants'),
+        bar(all.slice(PREFIXES_MAX).map(prefix => element('a', {href: address('applications', prefix), class: 'key line'}, shownName(prefix))))),
+      applications.length > 0 && reportsNote(read !== undefined),
     ];
   });
-  return [element('h1', {}, 'Applications'), part];
+  return [element('div', {class: 'bar title'}, element('h1', {class: 'grow'}, 'Applications'), creation), part];
 }
 
 const isReadable = place => place.profile.split(',').every(one => mayRead({prefix: `${place.prefix}${place.application}${one && ','}${one}/`}));

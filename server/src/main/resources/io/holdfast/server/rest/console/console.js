@@ -8,6 +8,7 @@ import {address, element, fill, note, problem, say} from './dom.js';
 import {editPage, newKeyPage} from './editor.js';
 import {entryPage} from './entry.js';
 import {folderHistoryPage, folderPage} from './folder.js';
+import {inboxPage, readInbox} from './inbox.js';
 import {leasesPage} from './leases.js';
 import {changed, every, onChange, throttled, watch} from './live.js';
 import {checkCluster, membersPage, showTrouble} from './members.js';
@@ -17,6 +18,7 @@ import {rolloutsPage} from './rollouts.js';
 import {searchPage} from './search.js';
 import {loadDeclaredSecrets, maskAll} from './secrets.js';
 import * as sso from './sso.js';
+import {readTenants, tenantsPage} from './tenants.js';
 import {exportPage, importPage, promotePage} from './transfer.js';
 import {Tree} from './tree.js';
 import {usersPage} from './users.js';
@@ -38,12 +40,14 @@ const PAGES = new Map(Object.entries({
   search: {render: searchPage, title: 'Search'},
   applications: {render: applicationsPage, title: 'Applications', section: 'applications'},
   ...APPLICATION_PAGES,
+  inbox: {render: inboxPage, title: 'Inbox', section: 'inbox'},
   rollouts: {render: rolloutsPage, title: 'Rollouts', section: 'rollouts'},
   rollout: {render: rolloutPage, title: 'Rollout', section: 'rollouts'},
   leases: {render: leasesPage, title: 'Leases', section: 'leases'},
   audit: {render: auditPage, title: 'Audit log', section: 'audit'},
   backups: {render: backupsPage, title: 'Backups', section: 'backups'},
   members: {render: membersPage, title: 'Members', section: 'members'},
+  tenants: {render: tenantsPage, title: 'Tenants', section: 'tenants'},
   users: {render: usersPage, title: 'Access', section: 'users'},
 }));
 
@@ -56,7 +60,7 @@ async function show() {
   showing?.abort();
   showing = new AbortController();
   const {signal} = showing;
-  const [, kind, ...path] = location.hash.split('/');
+  const [, kind = 'applications', ...path] = location.hash.split('/');
   const {render, title, inTree, section = 'keys'} = PAGES.get(kind) ?? PAGES.get('folder');
   byId('keys').hidden = section !== 'keys';
   for (const link of byId('sections').children) {
@@ -109,6 +113,7 @@ const check = throttled(async () => {
     }
     showAccount();
     await checkCluster();
+    showSections();
   } catch (failure) {
     showAccount();
     const hasNoRole = sso.token() && failure.status === 403 && failure.message.includes('permission denied');
@@ -119,7 +124,11 @@ const check = throttled(async () => {
   }
 });
 
+/** The pages show why they cannot be read; until then, the header stays as it is. */
+const showSections = throttled(() => Promise.allSettled([readInbox(), readTenants().then(tenants => { byId('tenants').hidden = tenants.length === 0; })]));
+
 function showAccount() {
+  byId('inbox').hidden = !rights.usersOn || rights.user === undefined;
   byId('account').hidden = !rights.usersOn;
   const signIn = rights.byCertificate ? `Sign in (now ${rights.user}, by certificate)` : 'Sign in';
   fill(byId('account'), api.isSignedIn() ? `Sign out ${rights.user ?? ''}` : signIn);
@@ -138,7 +147,7 @@ byId('theme').addEventListener('click', () => {
 byId('account').addEventListener('click', () => {
   if (api.isSignedIn()) {
     const logout = api.signOut();
-    history.replaceState(null, '', '#/');
+    history.replaceState(null, '', '#/applications');
     if (logout) {
       location.assign(logout);
     } else {
@@ -174,6 +183,7 @@ window.addEventListener('signedin', () => {
   changed();
 });
 window.addEventListener('hashchange', navigate);
+window.addEventListener('draftschanged', showSections);
 // After signing out at the identity provider, Back must not bring back what was shown.
 window.addEventListener('pageshow', ({persisted}) => persisted && rights.user && !api.isSignedIn() && location.reload());
 // Why a button's action failed.

@@ -2,7 +2,7 @@
 import {ask, field, input, note} from './dom.js';
 import {folderOf, placeOf} from './places.js';
 import {foldersAbove} from './rights.js';
-import {referenceOf} from './rollouts.js';
+import {draftsChanged, referenceOf} from './rollouts.js';
 import {postInParts} from './uploads.js';
 
 /** The folder of the application under `prefix` whose layers hold all the keys; undefined if there is none. */
@@ -22,15 +22,17 @@ const proposedName = target =>
   `${placeOf(target).application.replace(/[^A-Za-z0-9]+/g, '-').replace(/^-/, '').slice(0, 30) || 'draft'}-${new Date().toISOString().replace(/[-:]|\..*/g, '').replace('T', '-')}`;
 
 /** Resolves with the draft's name and ID, or with undefined if the visitor cancels. */
-export async function saveAsDraft(target, changes, overrides) {
+export async function saveAsDraft(target, changes, overrides, message, replaced) {
   let name;
   await ask('Save as draft', 'Save draft', async data => {
-    const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: data.get('message').trim()};
+    const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: data.get('message').trim(),
+      replace: data.get('name').trim() === replaced?.name};
     name = referenceOf(await overrides.send(headers => postInParts('rollouts', draft, changes, headers)));
+    draftsChanged();
   },
   note('No instance sees a draft until you start its rollout.'),
-  field('Message', input('message', {placeholder: 'Why this change is needed'})),
-  field('Name', input('name', {value: proposedName(target), required: true, class: 'key'})),
+  field('Message', input('message', {value: message, placeholder: 'Why this change is needed'})),
+  field('Name', input('name', {value: replaced?.name ?? proposedName(target), required: true, class: 'key'})),
   field('Application folder', input('target', {value: target, required: true, class: 'key'})));
   return name;
 }

@@ -3,6 +3,7 @@ import * as api from './api.js';
 import {codeEditor} from './code.js';
 import {address, bar, button, count, element, field, fill, form, input, note, select, submit} from './dom.js';
 import {heading} from './heading.js';
+import {creating} from './layers.js';
 import {throttled} from './live.js';
 import {APPLIED, review, sameEntry} from './review.js';
 import {hasInvisible} from './text.js';
@@ -64,7 +65,7 @@ async function editor({page, key, before, isNew, back}, signal) {
       throw new Error('A key with this name already exists.');
     }
     const changes = sameEntry(before, after) ? [] : [{key: after.key, before, after, warning: await warningAbout(after)}];
-    const outcome = await review('Review your change', 'Save', changes);
+    const outcome = await review('Review your change', 'Save', changes, {update: creating(changes)});
     if (outcome === APPLIED) {
       leave(address('key', after.key));
     } else if (outcome) {

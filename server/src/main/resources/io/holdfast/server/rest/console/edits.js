@@ -1,64 +1,91 @@
 // Unsaved edits of an application's properties, and the changes of keys that they amount to.
 import * as api from './api.js';
+import {placeOf, readProperties} from './places.js';
 import {sameEntry} from './review.js';
 import {mayChange} from './rights.js';
 
+/** Keeps a line break at the end of a value, and a byte order mark at its start. */
+const VERBATIM = 'text/plain; charset=utf-8; verbatim=true';
+
 /**
- * By the page's address, for as long as the tab lasts: {layer, edits}. `edits` is a Map by name of
- * {property, revision, start, value, isRemoved}; `property` and `revision` are those that the edit began from.
+ * By the page's address, for as long as the tab lasts: a Map by name of {property, revision, start, value, layer, isPlaced, isRemoved}.
+ * `property` and `revision` are those that the edit began from.
  */
 const drafts = new Map();
 
 /** With a chosen layer, an unchanged value is copied there. */
-export const changedEdits = ({layer, edits}) => [...edits.values()]
-  .filter(({isRemoved, isNew, start, value}) => isRemoved || isNew || value !== start || (layer && value !== ''));
+export const changedEdits = edits => [...edits.values()]
+  .filter(({isRemoved, isNew, isPlaced, start, value}) => isRemoved || isNew || value !== start || (isPlaced && value !== ''));
 
 window.addEventListener('beforeunload', event =>
-  [...drafts.values()].some(draft => changedEdits(draft).length > 0) && event.preventDefault());
+  [...drafts.values()].some(edits => changedEdits(edits).length > 0) && event.preventDefault());
 
-export function draftOf(page) {
+export function editsOf(page) {
   if (!drafts.has(page)) {
-    drafts.set(page, {layer: '', edits: new Map()});
+    drafts.set(page, new Map());
   }
   return drafts.get(page);
 }
 
 export const sourcesOf = ({source, hidden = []}) => (source ? [source, ...hidden] : hidden);
 
-/**
- * The layer that an edit goes to. Unless one is chosen, it is the one that sets the property now; but a value that all
- * applications share is overridden instead, in this application's layer, as is one that the user may not change.
- */
-export function layerFor(property, {layer}, layers, folder) {
-  const own = layers.filter(one => one === folder || one.startsWith(`${folder.slice(0, -1)},`));
-  return layer || (own.includes(property.source?.layer) && mayChange({key: keyFor(property, property.source.layer)}) ? property.source.layer : own[0]);
+/** The keys that set a property in a layer by themselves, not as documents; the strongest first. */
+export const plainKeysIn = (property, layer) => sourcesOf(property).filter(one => one.layer === layer && !one.inDocument).map(({key}) => key);
+
+export const keyFor = (property, layer) => plainKeysIn(property, layer)[0] ?? layer + (property.path || property.name);
+
+/** The highest one comes first and is the default, so that an edit on a profile's page changes no other profile. */
+export const writableLayers = (property, layers) => layers.filter(layer => mayChange({key: keyFor(property, layer)}));
+
+/** The name that all elements of a list share. */
+export const listOf = name => name.replace(/\[\d+](?=$|[.[]).*/s, '');
+
+/** The change after which a layer gives a property exactly this value. */
+export async function setting(property, layer, value) {
+  const key = keyFor(property, layer);
+  const before = await api.read(key);
+  return {key, before, after: {value, contentType: /^\ufeff|[\r\n]$/.test(value) ? VERBATIM : before?.contentType}, isSecret: property.secret || undefined};
 }
 
-/** The key that sets a property in a layer by itself, not as a document. */
-export const plainKeyIn = (property, layer) => sourcesOf(property).find(one => one.layer === layer && !one.inDocument)?.key;
+/** The changes after which no key of a layer sets a property by itself. */
+export const removing = async (property, layer) => (await Promise.all(plainKeysIn(property, layer)
+  .map(async key => ({key, before: await api.read(key), isSecret: property.secret || undefined})))).filter(({before}) => before);
 
-export const keyFor = (property, layer) => plainKeyIn(property, layer) ?? layer + (property.path || property.name);
+export const inOrder = changes => changes.filter(({before, after}) => !sameEntry(before, after)).sort((one, other) => (one.key < other.key ? -1 : 1));
 
-/** The key that "Remove" deletes: the one in the chosen layer, or else the one that wins. */
-export const removableKey = (property, {layer}) => [plainKeyIn(property, layer || property.source?.layer)].find(key => key && mayChange({key}));
-
-export async function changesOf(draft, layers, folder) {
-  const changes = await Promise.all(changedEdits(draft).map(async edit => {
-    const {property, revision, value, isRemoved, removedKey} = edit;
-    const layer = layerFor(property, draft, layers, folder);
-    const key = isRemoved ? removedKey : keyFor(property, layer);
-    const before = await api.read(key);
-    const after = isRemoved ? undefined : {value, contentType: before?.contentType};
-    const wasDeleted = !before && sourcesOf(property).some(one => one.key === key);
-    const isContested = before?.modRevision > revision || wasDeleted;
-    const winner = property.source?.layer;
+async function changesOfEdit({property, revision, value, layer, isRemoved}, layers) {
+  const winner = property.source?.layer;
+  return (isRemoved ? await removing(property, layer) : [await setting(property, layer, value)]).map(change => {
+    const {key, before} = change;
+    const isContested = before ? before.modRevision > revision : sourcesOf(property).some(one => one.key === key);
     const warning = [
       isContested && 'Another client changed this key after you began to edit. Select it to overwrite that change.',
       !isRemoved && winner && layers.indexOf(winner) < layers.indexOf(layer) && `This has no effect here, because ${winner} overrides it.`,
     ].filter(Boolean).join(' ');
-    const replaces = !before && property.source && layers.indexOf(winner) >= layers.indexOf(layer) ? property.source.key : undefined;
-    return {key, before, after, warning: warning || undefined, skipped: isContested, isSecret: property.secret || undefined,
-      note: replaces && `This overrides the value in ${replaces}.`};
-  }));
-  return changes.filter(({before, after}) => !sameEntry(before, after)).sort((one, other) => (one.key < other.key ? -1 : 1));
+    const overrides = !before && winner && layers.indexOf(winner) >= layers.indexOf(layer);
+    return {...change, warning: warning || undefined, skipped: isContested, note: overrides && `This overrides the value in ${property.source.key}.`};
+  });
+}
+
+/** A list is overridden as a whole, so a layer that gets its first key for a list also gets the other elements. */
+async function otherElements(edits, layer, place) {
+  const lists = new Set(edits.filter(({property, isRemoved}) => !isRemoved && listOf(property.name) !== property.name && plainKeysIn(property, layer).length === 0)
+    .map(({property}) => listOf(property.name)));
+  if (lists.size === 0) {
+    return [];
+  }
+  const edited = new Set(edits.map(({property}) => property.name));
+  const {properties} = await readProperties(place);
+  return Promise.all(properties.filter(({name, source}) => source && lists.has(listOf(name)) && !lists.has(name) && !edited.has(name))
+    .map(async property => ({...await setting(property, layer, property.value), note: 'A list is overridden as a whole, so this element is copied.'})));
+}
+
+export async function changesOf(edits, layers, place) {
+  const changed = changedEdits(edits);
+  // A lower layer keeps the list that it has itself, not the one of this page's profile.
+  const viewOf = layer => (layer === layers[0] ? place : placeOf(layer));
+  return inOrder((await Promise.all([
+    ...changed.map(edit => changesOfEdit(edit, layers)),
+    ...[...Map.groupBy(changed, edit => edit.layer)].map(([layer, own]) => otherElements(own, layer, viewOf(layer))),
+  ])).flat());
 }

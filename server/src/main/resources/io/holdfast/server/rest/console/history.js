@@ -2,6 +2,7 @@
 import * as api from './api.js';
 import {difference} from './diff.js';
 import {ask, bar, button, count, element, field, input, note, time} from './dom.js';
+import {restoringTo} from './layers.js';
 import {livePart, within} from './live.js';
 import {changesBetween, kindOf, review, sameEntry} from './review.js';
 import {mayChange} from './rights.js';
@@ -56,7 +57,7 @@ function revisionItem(scope, change, isNewest) {
 
 async function restoring(scope, revision) {
   const [now, then] = await Promise.all([api.readAll(scope), api.readAll(scope, revision)]);
-  return [`Restore revision ${revision}`, 'Restore', changesBetween(now, then, true)];
+  return [`Restore revision ${revision}`, 'Restore', changesBetween(now, then, true), {update: restoringTo(revision, [...now.keys(), ...then.keys()], scope)}];
 }
 
 async function askForRevision(scope) {
@@ -72,8 +73,12 @@ async function undo(scope, {modRevision: revision, keys, count: total}) {
   const scopes = total > keys.length ? [scope] : keys.map(({key}) => ({key}));
   const readAt = async at => new Map((await Promise.all(scopes.map(one => api.readAll(one, at)))).flatMap(part => [...part]));
   const [earlier, later, now] = await Promise.all([readAt(revision - 1), readAt(revision), readAt()]);
+  // A key that the revision wrote with an unchanged value also returns to its place among the others.
+  const touched = [...earlier.keys(), ...later.keys()].filter(key => earlier.get(key)?.modRevision !== later.get(key)?.modRevision
+    && (!sameEntry(earlier.get(key), later.get(key)) || sameEntry(earlier.get(key), now.get(key))));
   await review(`Undo revision ${revision}`, 'Undo', changesBetween(now, earlier, true)
     .filter(({key}) => !sameEntry(earlier.get(key), later.get(key)))
     .map(change => (sameEntry(change.before, later.get(change.key)) ? change
-      : {...change, skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'})));
+      : {...change, skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'})),
+  {update: restoringTo(revision - 1, touched, scope)});
 }

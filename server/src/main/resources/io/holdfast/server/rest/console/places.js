@@ -14,6 +14,21 @@ export function placeOf(name) {
 
 export const folderOf = ({prefix, application}) => `${prefix}${application}/`;
 
+/** The application's highest layer. */
+export const layerOf = ({prefix, application, profile}) => `${prefix}${application}${profile && ','}${profile.split(',').at(-1)}/`;
+
+export const profileTitle = profile => profile || '(no profile)';
+
+/** What precedes the application's name in a key under config/, which may follow a tenant's prefix; undefined for other keys. */
+export const usualPrefixOf = key => /^(?:|.*?\/)config\//s.exec(key)?.[0];
+
+/** The prefix of the applications that read some of these keys; undefined if none is known to. */
+export async function prefixOf(keys) {
+  const usual = keys.map(usualPrefixOf).find(Boolean);
+  const reads = ({place}) => keys.some(key => !key.startsWith('holdfast/') && concerns(place)(key));
+  return usual ?? (await readSchemas()).find(reads)?.place.prefix;
+}
+
 export const addressOf = (page, {prefix, application, profile}) =>
   address(page, `${prefix}${application}${profile && ','}${profile}`).replaceAll('%2C', ',');
 
@@ -25,8 +40,12 @@ export function placeOfReport({prefixes}) {
 }
 
 /** The places of the layers whose names begin with a text. */
-export const storedPlaces = async start => (await visibleLevel(start, 1000)).scopes.filter(scope => scope.prefix !== undefined)
-  .map(scope => placeOf(scope.prefix.slice(0, scope.prefix.indexOf('/', start.length) + 1))).filter(place => place.application);
+export async function storedPlaces(start) {
+  const folders = (await visibleLevel(start, 1000)).scopes.map(scope => scope.prefix).filter(folder => folder !== undefined);
+  // A permission for all profiles is one for a prefix such as config/shop, with the comma.
+  return (await Promise.all(folders.map(folder => (folder.includes('/', start.length) ? placeOf(folder.slice(0, folder.indexOf('/', start.length) + 1))
+    : storedPlaces(folder))))).flat().filter(place => place.application);
+}
 
 /** The schemas of applications that are in effect, each with its `place`. */
 export const readSchemas = async () => (await api.get('schemas')).schemas.filter(schema => schema.kind === 'application' && schema.active)

@@ -2,10 +2,11 @@
 import * as api from './api.js';
 import {prefixRange, toWire} from './bytes.js';
 import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow, time} from './dom.js';
-import {changedEdits, changesOf, draftOf, keyFor, layerFor, removableKey, sourcesOf} from './edits.js';
+import {changedEdits, changesOf, editsOf, plainKeysIn, sourcesOf, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
+import {creating} from './layers.js';
 import {onChange, throttled} from './live.js';
-import {addressOf, concerns, folderOf, placeOfReport, readProperties} from './places.js';
+import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties} from './places.js';
 import {review} from './review.js';
 import {mayChange, mayCreateIn} from './rights.js';
 import {isSecretKey} from './secrets.js';
@@ -19,7 +20,8 @@ const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
 const STATES = {rejected: ['rejected it', 'bad'], restart: ['need a restart', 'warn'], pending: ['unconfirmed', ''], applied: ['have it', 'good']};
 
-const needsAttention = ({problem: cause, unknown, instances}) => Boolean(cause || unknown || instances.rejected || instances.restart);
+const needsAttention = ({problem: cause, unknown, instances, hidden = []}) =>
+  Boolean(cause || unknown || hidden.some(({tied}) => tied) || instances.rejected || instances.restart);
 const VIEWS = {
   all: ['All properties', () => true],
   attention: ['Need attention', needsAttention],
@@ -76,7 +78,7 @@ function showInstances(property) {
 /** Rows are replaced one by one and only when they change, so that live updates do not disturb typing. */
 class PropertyTable {
   #place;
-  #draft;
+  #edits;
   #state;
   #wanted = ROWS_STEP;
   #rows = new Map();
@@ -91,13 +93,9 @@ class PropertyTable {
     this.#wanted *= 2;
     this.#render();
   }, {hidden: true});
-  #layer = element('select', {onchange: () => {
-    this.#draft.layer = this.#layer.value;
-    this.#render();
-  }});
   #tally = element('strong', {class: 'grow', role: 'status'});
-  #pending = element('div', {class: 'bar pending inline', hidden: true}, this.#tally, field('Write to', this.#layer),
-    button('Review changes', () => this.#review(), {class: 'main'}), button('Discard', () => this.#discard(this.#draft.edits.keys())));
+  #pending = element('div', {class: 'bar pending inline', hidden: true}, this.#tally,
+    button('Review changes', () => this.#review(), {class: 'main'}), button('Discard', () => this.#discard(this.#edits.keys())));
   #sorting = new Sorting({
     Property: one => one.name,
     Value: one => (one.source ? openValue(one) : undefined),
@@ -112,7 +110,7 @@ class PropertyTable {
 
   constructor(place, signal) {
     this.#place = place;
-    this.#draft = draftOf(addressOf('properties', place));
+    this.#edits = editsOf(addressOf('properties', place));
     this.#view.ariaLabel = 'Show';
     this.#table.className = 'properties';
     this.#table.hidden = true;
@@ -159,11 +157,7 @@ class PropertyTable {
     const elsewhere = Map.groupBy((read?.reports ?? []).map(placeOfReport)
       .filter(place => folderOf(place) === folderOf(this.#place) && place.profile !== this.#place.profile), place => place.profile);
     this.#state = {...stored, properties, reports, elsewhere, seesReports: read !== undefined};
-    const layers = ['', ...stored.layers.filter(mayCreateIn)];
-    if (String(layers) !== String([...this.#layer.options].map(option => option.value))) {
-      fill(this.#layer, layers.map(value => element('option', {value, selected: value === this.#draft.layer}, value || 'Each property’s layer')));
-    }
-    this.#add.hidden = layers.length === 1;
+    this.#add.hidden = !stored.layers.some(mayCreateIn);
     this.#renderSummary();
     this.#render();
   }
@@ -198,7 +192,7 @@ class PropertyTable {
     if (!this.#state) {
       return;
     }
-    const {edits} = this.#draft;
+    const edits = this.#edits;
     const names = new Set(this.#state.properties.map(({name}) => name));
     const added = [...edits.values()].map(edit => edit.property).filter(({name}) => !names.has(name));
     const text = this.#filter.value.trim();
@@ -221,8 +215,8 @@ class PropertyTable {
   }
 
   #renderPending() {
-    this.#pending.hidden = this.#draft.edits.size === 0;
-    fill(this.#tally, count(changedEdits(this.#draft).length, 'unsaved change'));
+    this.#pending.hidden = this.#edits.size === 0;
+    fill(this.#tally, count(changedEdits(this.#edits).length, 'unsaved change'));
   }
 
   /** The row of a property, with those cells replaced whose content differs. */
@@ -232,14 +226,14 @@ class PropertyTable {
       this.#rows.set(name, {row: tableRow(HEADS, HEADS.map(() => null)), signatures: []});
     }
     const {row, signatures} = this.#rows.get(name);
-    const edit = this.#draft.edits.get(name);
-    const target = keyFor(property, this.#layerFor(edit?.property ?? property));
+    const edit = this.#edits.get(name);
+    const writable = writableLayers(edit?.property ?? property, this.#state.layers);
     const author = source && [this.#state.users[source.modRevision], this.#state.times[source.modRevision]];
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
-      [edit ? [edit.isRemoved, edit.isFreeText, this.#draft.layer] : [property.value, property.problem, property.secret, source, mayChange({key: target})],
-        () => (edit ? this.#editor(edit) : this.#valueCell(property, target))],
-      [[sourcesOf(property), edit && [edit.isRemoved, target]], () => this.#layerCell(property, edit)],
+      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer] : [property.value, property.problem, property.secret, source, writable],
+        () => (edit ? this.#editor(edit) : this.#valueCell(property, writable))],
+      [[sourcesOf(property), edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
       [property.declared, ({declared} = property) => declared?.default !== undefined && shownProperty(property, declared.default, `the default of ${name}`)],
       [[source, author], () => source && changeCell(source, ...author)],
@@ -255,18 +249,14 @@ class PropertyTable {
     return row;
   }
 
-  #layerFor(property) {
-    return layerFor(property, this.#draft, this.#state.layers, folderOf(this.#place));
-  }
-
   #current(name) {
     return this.#state.properties.find(property => property.name === name);
   }
 
-  #valueCell(property, target) {
+  #valueCell(property, writable) {
     const {name, value} = property;
     // A pattern such as servers.*.host stands for properties that are added by name.
-    const isEditable = !name.includes('*') && (mayChange({key: target}) || this.#state.layers.some(layer => mayChange({key: keyFor(property, layer)})));
+    const isEditable = !name.includes('*') && writable.length > 0;
     return [
       element('div', {class: 'value'}, element('div', {class: 'grow'}, value === undefined ? quiet('not set') : shownProperty(property, value)),
         isEditable && button('Edit', () => this.#begin(this.#current(name)), {class: 'small', 'aria-label': `Edit ${name}`})),
@@ -274,16 +264,29 @@ class PropertyTable {
     ];
   }
 
-  #layerCell(property, edit) {
+  #layerCell(property, edit, writable) {
     const {name, source, hidden = []} = property;
     const link = one => Object.assign(keyLink(one.key, layerName(one.layer, this.#place)), {title: one.key});
     return [
       source && element('div', {class: 'line'}, link(source), source.inDocument && note('in ', shownName(source.key.slice(source.layer.length)))),
       hidden.map(one => element('div', {class: 'overridden'}, quiet('hides '), link(one), ' ',
         one.inDocument && [quiet(`in ${one.key.slice(one.layer.length)}`), ' '],
-        one.value !== undefined && shownProperty(property, one.value, `${name} in ${one.key}`))),
-      edit && !edit.isRemoved && element('div', {}, badge(['to ', layerName(this.#layerFor(edit.property), this.#place)], 'accent')),
+        one.value !== undefined && shownProperty(property, one.value, `${name} in ${one.key}`), one.tied && tieNotice(one, this.#place))),
+      edit && !edit.isRemoved && this.#layerChoice(edit, writable),
     ];
+  }
+
+  #layerChoice(edit, writable) {
+    const reach = element('p', {class: 'quiet'}, reachOf(edit.layer));
+    const choice = element('select', {
+      'aria-label': `Write ${edit.property.name} to`,
+      onchange: () => {
+        Object.assign(edit, {layer: choice.value, isPlaced: true});
+        fill(reach, reachOf(edit.layer));
+        this.#render();
+      },
+    }, writable.map(value => element('option', {value, selected: value === edit.layer}, value.slice(this.#place.prefix.length, -1))));
+    return element('div', {}, element('label', {}, quiet('Write to'), choice), reach);
   }
 
   #instancesCell({name, instances}) {
@@ -294,11 +297,16 @@ class PropertyTable {
 
   #begin(property, isNew = false) {
     const start = property.value ?? property.declared?.default ?? '';
-    if (!this.#draft.edits.has(property.name)) {
-      this.#draft.edits.set(property.name, {property, revision: this.#state.revision, start, value: start, isNew});
+    const [layer] = writableLayers(property, this.#state.layers);
+    if (!layer) {
+      throw new Error(`You do not have permission to change ${property.name}.`);
+    }
+    if (!this.#edits.has(property.name)) {
+      this.#edits.set(property.name, {property, revision: this.#state.revision, start, value: start, layer, isNew});
     }
     this.#render();
     this.#controls.get(property.name)?.focus();
+    this.#rows.get(property.name)?.row.scrollIntoView({block: 'nearest'});
   }
 
   #editor(edit) {
@@ -328,17 +336,12 @@ class PropertyTable {
       reveal.textContent = isHidden ? 'Reveal' : 'Hide';
       reveal.ariaLabel = `${reveal.textContent} ${name}`;
     });
-    const removedKey = removableKey(edit.property, this.#draft);
-    return [control, bar(cancel, reveal, removedKey && small('Remove', change({isRemoved: true, removedKey})),
+    return [control, bar(cancel, reveal, plainKeysIn(edit.property, edit.layer).length > 0 && small('Remove', change({isRemoved: true})),
       ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`))];
   }
 
   #discard(names) {
-    [...names].forEach(name => this.#draft.edits.delete(name));
-    if (this.#draft.edits.size === 0) {
-      this.#draft.layer = '';
-      this.#layer.value = '';
-    }
+    [...names].forEach(name => this.#edits.delete(name));
     this.#render();
   }
 
@@ -356,15 +359,31 @@ class PropertyTable {
   }
 
   async #review() {
-    const [unreadable] = [...this.#draft.edits].filter(([name, edit]) => !edit.isRemoved && this.#controls.get(name)?.validity.badInput);
+    const [unreadable] = [...this.#edits].filter(([name, edit]) => !edit.isRemoved && this.#controls.get(name)?.validity.badInput);
     if (unreadable) {
       throw new Error(`The value of ${unreadable[0]} is incomplete or invalid.`);
     }
-    const changes = await changesOf(this.#draft, this.#state.layers, folderOf(this.#place));
-    if (await review(`Review the changes to ${this.#place.application}`, 'Save', changes, {prefix: this.#place.prefix})) {
-      this.#discard(this.#draft.edits.keys());
+    const changes = await changesOf(this.#edits, this.#state.layers, this.#place);
+    if (await review(`Review the changes to ${this.#place.application}`, 'Save', changes, {prefix: this.#place.prefix, update: creating(changes)})) {
+      this.#discard(this.#edits.keys());
     }
   }
+}
+
+function reachOf(layer) {
+  const {application, profile} = placeOf(layer);
+  return `${profile ? `only ${profile}` : 'all profiles'}${application === SHARED ? ', all applications' : ''}`;
+}
+
+/** For a value that is hidden only because another key of its layer was modified later. */
+function tieNotice({key, layer, inDocument}, {prefix}) {
+  const remove = async () => {
+    const before = await api.read(key);
+    await review('Remove a hidden key', 'Remove', before ? [{key, before}] : [], {prefix});
+  };
+  return element('div', {class: 'notice warn'}, inDocument ? 'Two documents set it. The one that is modified last wins. ' : ['Duplicate key ', element('code', {}, shownName(key.slice(layer.length))), ' '],
+    mayChange({key}) && (inDocument ? element('a', {href: address('edit', key), class: 'inline', 'aria-label': `Edit the hidden document ${key}`}, 'Edit the hidden document')
+      : button('Remove', remove, {class: 'small', 'aria-label': `Remove the hidden key ${key}`})));
 }
 
 const nameCell = ({name, unknown, suggestion}) => [

@@ -13,7 +13,8 @@ export const renameButton = scope => button('Rename', async () => {
     changes = await renaming(scope, target);
   }, field('New name', input('name', {value: nameOf(scope), required: true, class: 'key'})), note('The history stays with the old name.',
     isSecretKey(nameOf(scope)) && ' Under a name that does not look like a secret’s, the value is no longer masked.'));
-  if (isPlanned && await review(`Rename to ${target}`, 'Rename', changes) === APPLIED) {
+  const keys = changes?.filter(({movedTo}) => movedTo).map(({movedTo}) => movedTo.slice(target.length));
+  if (isPlanned && await review(`Rename to ${target}`, 'Rename', changes, {update: {source: nameOf(scope), target, keys, move: true}}) === APPLIED) {
     location.hash = address(scope.key === undefined ? 'folder' : 'key', target);
   }
 });

@@ -1,13 +1,15 @@
 // The one way in which the console writes keys: show the differences, then apply them if nobody was quicker, or save them as a draft.
 // A change is {key, before, after, warning, skipped}; `before` and `after` are entries, or undefined for no key.
-// It may also have `isSecret`, a `note`, the `lease` of a new key, and for a deletion the key that the value is `movedTo`.
+// It may also have `isSecret`, `isRequired` if it cannot be deselected, a `note`, the `lease` of a new key, and for a deletion the key that the value is `movedTo`.
 import * as api from './api.js';
 import {difference, sameValue} from './diff.js';
-import {address, badge, bar, button, closed, count, dialog, element, fill, form, note, problem, say, submit} from './dom.js';
+import {address, badge, bar, button, closed, count, dialog, element, field, fill, form, input, note, problem, say, submit} from './dom.js';
 import {guessTarget, saveAsDraft, targetOf} from './draft.js';
+import {NO_CORRECTIONS, correctionsFor} from './layers.js';
 import {changed} from './live.js';
 import {Overrides, isRefusedFor} from './overrides.js';
-import {DEFAULT_PREFIX} from './places.js';
+import {DEFAULT_PREFIX, prefixOf} from './places.js';
+import {planView, readPlan} from './plan.js';
 import {mayChange} from './rights.js';
 import {shownName} from './text.js';
 import {REQUEST_BYTES_MAX, fitsOneRevision, jsonBytes, postInParts} from './uploads.js';
@@ -47,7 +49,7 @@ export function sparingLeases(change) {
   return hasLeaseHolder(before) && !after ? {...change, skipped: true, warning: 'This key is attached to a lease and may be in use by a client.'} : change;
 }
 
-const toRequest = ({key, before, after, lease = before?.lease}) => ({
+export const toRequest = ({key, before, after, lease = before?.lease}) => ({
   key,
   modRevision: before?.modRevision ?? 0,
   ...(after ? {value: after.value, valueBase64: after.valueBase64, contentType: after.contentType, lease}
@@ -61,14 +63,20 @@ const attachesLease = ({before, after, lease}) => Boolean(after && lease) && lea
  * Shows changes in a dialog. Resolves with APPLIED, with DRAFTED after it has opened the draft's page, or with undefined.
  *
  * @param {string[]} notes are shown above the changes
- * @param {string} prefix the one under which applications have their folders
+ * @param {string} prefix the one under which applications have their folders, if it is known
+ * @param update says where the changes come from, so that the member can keep the properties; see layers.js
+ * @param {string} message is proposed for the history
+ * @param replaced the draft that the changes are a new version of
  */
-export async function review(title, verb, changes, {notes = [], prefix = DEFAULT_PREFIX} = {}) {
-  if (changes.length === 0) {
+export async function review(title, verb, changes, {notes = [], prefix, update, message = '', replaced} = {}) {
+  const root = prefix ?? await prefixOf([...changes.map(({key}) => key), ...(update?.keys ?? []).map(name => update.target + name)]);
+  const correct = all => (update && root !== undefined ? correctionsFor(update, all, root) : Promise.resolve(NO_CORRECTIONS));
+  // Equal keys in another order give other properties.
+  if (changes.length === 0 && (await correct([])).required.length === 0) {
     say('No changes to apply.');
     return undefined;
   }
-  const shown = new Review(title, verb, changes, notes, prefix);
+  const shown = new Review(title, verb, changes, {notes, prefix: root, correct, message, replaced});
   await closed(shown.box);
   return shown.outcome;
 }
@@ -80,6 +88,10 @@ class Review {
   #content = element('div');
   #tally = element('span', {class: 'quiet', role: 'status'});
   #verdict = element('div', {role: 'status'});
+  #plan = element('div');
+  #required = element('div');
+  #message = input('message', {placeholder: 'Why this change is needed', maxlength: 1000, spellcheck: 'true'});
+  #corrections = NO_CORRECTIONS;
   #overrides = new Overrides();
   #draftButton = button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)));
   #needsApproval = false;
@@ -89,22 +101,29 @@ class Review {
   #checking;
   #isChecked = false;
   #verb;
+  #notes;
   #changes;
   #prefix;
+  #correct;
+  #replaced;
   outcome;
 
-  constructor(title, verb, changes, notes, prefix) {
+  constructor(title, verb, changes, {notes, prefix, correct, message, replaced}) {
     this.#prefix = prefix;
+    this.#correct = correct;
+    this.#replaced = replaced;
+    this.#message.value = message;
     this.#verb = verb;
     this.#changes = changes.map(change => (mayChange(change) ? change
       : {...change, skipped: true, warning: 'You do not have permission to change this key.'}));
-    this.box = dialog(title, notes.map(text => note(text)), this.#content);
+    this.#notes = notes;
+    this.box = dialog(title, this.#content);
     this.box.className = 'wide';
     this.#render();
   }
 
   #chosen() {
-    return this.#changes.filter(change => !change.skipped);
+    return [...this.#changes.filter(change => !change.skipped && !this.#corrections.dropped.has(change.key)), ...this.#corrections.required];
   }
 
   /** The focus goes to the list, so that a second Enter cannot confirm what nobody has seen. */
@@ -112,14 +131,17 @@ class Review {
     this.#findingPlaces.clear();
     const hidden = this.#changes.length - this.#shown;
     const list = element('div', {class: 'changes', role: 'group', 'aria-label': 'Changes', tabindex: '0'},
-      this.#changes.slice(0, this.#shown).map(change => this.#item(change)),
+      this.#notes.map(text => note(text)), this.#prefix !== undefined && [this.#plan, element('h3', {}, 'Keys')],
+      this.#required, this.#changes.slice(0, this.#shown).map(change => this.#item(change)),
       hidden > 0 && button(`Show more (${count(hidden, 'key')} hidden)`, () => {
         const top = list.scrollTop;
         this.#shown *= 2;
         this.#render(notice).scrollTop = top;
       }));
-    fill(this.#content, notice && problem(notice), form(() => this.#apply(), list, this.#verdict, this.#overrides.element,
-      bar(this.#changes.some(mayChange) && submit(this.#verb, this.#needsApproval ? '' : 'main'), this.#draftButton,
+    const mayApply = !this.#replaced && (this.#changes.length === 0 || this.#changes.some(mayChange));
+    fill(this.#content, notice && problem(notice), form(() => (this.#replaced ? this.#saveDraft() : this.#apply()), list, this.#verdict,
+      this.#prefix !== undefined && field('Message (optional)', this.#message), this.#overrides.element,
+      bar(mayApply && submit(this.#verb, this.#needsApproval ? '' : 'main'), this.#draftButton,
         button('Cancel', () => this.box.close()), this.#tally)));
     this.#showTally();
     this.#check();
@@ -127,22 +149,40 @@ class Review {
     return list;
   }
 
-  /** Asks the member what the schemas say about the selected changes. */
+  /** Asks the member what the selected changes need, what the schemas say about them, and which properties they change. */
   #check() {
-    const request = this.#chosen().map(toRequest);
     this.#isChecked = false;
-    const checking = (request.length === 0 ? Promise.resolve({}) : api.check(request)).then(({violations = [], warnings = []}) =>
-      [...violations.map(one => ({...one, mood: 'bad'})), ...warnings.map(one => ({...one, mood: 'warn'}))],
-    refusal => [{mood: 'warn', message: `The changes could not be checked in advance (${refusal.status === 413 ? 'they are too large' : refusal.message}). `
-      + 'Schemas still apply when you save.'}])
-      .then(findings => {
-        if (this.#checking === checking) {
-          this.#isChecked = true;
-          this.#showFindings(findings);
-        }
-        return findings.some(({key}) => key !== undefined);
-      });
+    fill(this.#plan, note('Loading …'));
+    const checking = this.#correct(this.#changes).catch(obstacle => ({...NO_CORRECTIONS, obstacle})).then(async corrections => {
+      if (this.#checking !== checking) {
+        return this.#checking;
+      }
+      this.#showCorrections(corrections);
+      const request = corrections.obstacle ? [] : this.#chosen().map(toRequest);
+      const [findings, plan] = await Promise.all([findingsFor(request), this.#planFor(request)]);
+      if (this.#checking !== checking) {
+        return this.#checking;
+      }
+      this.#isChecked = true;
+      fill(this.#plan, plan);
+      this.#showFindings([...[corrections.warning].filter(Boolean).map(message => ({mood: 'warn', message})), ...findings]);
+      return findings.some(({key}) => key !== undefined) || corrections.required.length > 0;
+    });
     this.#checking = checking;
+  }
+
+  #showCorrections(corrections) {
+    this.#corrections.required.forEach(({key}) => this.#changes.some(change => change.key === key) || this.#findingPlaces.delete(key));
+    this.#corrections = corrections;
+    const required = new Set(corrections.required.map(({key}) => key));
+    fill(this.#required, corrections.obstacle && problem(corrections.obstacle.message), corrections.required.map(change => this.#item(change)),
+      [...corrections.dropped].filter(key => !required.has(key)).map(key => element('p', {class: 'notice warn'}, `${key} is left out, because another key hides it.`)));
+    this.#showTally();
+  }
+
+  async #planFor(request) {
+    return request.length > 0 && this.#prefix !== undefined && readPlan(request, this.#prefix).then(plan => planView(plan, 'in this change'),
+      refusal => element('p', {class: 'notice warn'}, `The properties that change cannot be shown (${reasonOf(refusal)}).`));
   }
 
   #showFindings(findings) {
@@ -159,19 +199,19 @@ class Review {
   #showTally() {
     const chosen = this.#chosen();
     this.#draftButton.hidden = this.#target() === undefined;
-    this.#draftButton.className = this.#needsApproval ? 'main' : '';
+    this.#draftButton.className = this.#needsApproval || this.#replaced ? 'main' : '';
     fill(this.#tally, Object.entries({
       'to add': chosen.filter(change => !change.before).length,
       'to change': chosen.filter(change => change.before && change.after).length,
       'to delete': chosen.filter(change => !change.after).length,
-      'skipped': this.#changes.length - chosen.length,
+      'skipped': this.#changes.length + this.#corrections.required.length - chosen.length,
       'written': this.#written,
     }).filter(([, number]) => number > 0).map(([what, number]) => `${number} ${what}`).join(', '));
   }
 
   #item(change) {
     const {key, before, after, theirs, warning} = change;
-    const tick = (this.#changes.length > 1 || change.skipped) && element('input', {
+    const tick = !change.isRequired && (this.#changes.length > 1 || change.skipped) && element('input', {
       type: 'checkbox',
       checked: !change.skipped,
       disabled: !mayChange(change),
@@ -199,12 +239,16 @@ class Review {
     if (keys.length === 0 || this.#written > 0 || this.#chosen().some(attachesLease)) {
       return undefined;
     }
-    return targetOf(keys, this.#prefix) ?? (this.#needsApproval ? guessTarget(keys) : undefined);
+    return targetOf(keys, this.#prefix ?? DEFAULT_PREFIX) ?? (this.#needsApproval ? guessTarget(keys) : undefined);
   }
 
   /** Resolves with false if a check has just found something, which is read before anything is written. */
   async #isReady() {
-    if (this.#chosen().length === 0) {
+    const isNews = !this.#isChecked && await this.#checking;
+    if (this.#corrections.obstacle) {
+      this.#check();
+      throw new Error('Nothing was written.');
+    } else if (this.#chosen().length === 0) {
       throw new Error('No changes are selected.');
     }
     const skipped = new Set(this.#changes.filter(change => change.skipped).map(change => change.key));
@@ -212,11 +256,11 @@ class Review {
     if (lost) {
       throw new Error(`The value of ${lost.key} would be lost. Select ${lost.movedTo} too, or neither.`);
     }
-    return this.#isChecked || !await this.#checking;
+    return !isNews;
   }
 
   async #saveDraft() {
-    const name = await this.#isReady() && await saveAsDraft(this.#target(), this.#chosen().map(toRequest), this.#overrides);
+    const name = await this.#isReady() && await saveAsDraft(this.#target(), this.#chosen().map(toRequest), this.#overrides, this.#message.value, this.#replaced);
     if (name) {
       this.outcome = DRAFTED;
       this.box.close();
@@ -232,7 +276,9 @@ class Review {
       while (this.#chosen().length > 0 && this.box.open) {
         const step = this.#chosen().slice(0, this.#stepKeys);
         const obstacle = await this.#write(step);
-        if (obstacle) {
+        if (obstacle && this.#corrections.isAtomic) {
+          throw new Error(`${obstacle} Nothing was written: batches would change which of two keys sets a property. Use the command line.`);
+        } else if (obstacle) {
           const wasWhole = this.#stepKeys === Infinity;
           this.#stepKeys = Math.min(STEP_KEYS, Math.ceil(step.length / 2));
           if (wasWhole) {
@@ -261,11 +307,12 @@ class Review {
 
   /** Resolves with why the step must be split, or with undefined once it is written. */
   async #write(step) {
-    const obstacle = await this.#overrides.send(headers => writeAtOnce(step, headers, this.#stepKeys === Infinity));
+    const obstacle = await this.#overrides.send(headers => writeAtOnce(step, {...headers, ...api.messageHeader(this.#message.value)}, this.#stepKeys === Infinity));
     if (!obstacle) {
       const written = new Set(step);
       this.#written += step.length;
       this.#changes = this.#changes.filter(change => !written.has(change));
+      this.#corrections = {...this.#corrections, required: this.#corrections.required.filter(change => !written.has(change))};
       this.#showTally();
     }
     return obstacle;
@@ -284,6 +331,12 @@ class Review {
       + `${this.#progress()}. Select a key to overwrite their change with yours.`);
   }
 }
+
+const reasonOf = refusal => (refusal.status === 413 ? 'the changes are too large' : refusal.message);
+
+const findingsFor = request => (request.length === 0 ? Promise.resolve({}) : api.check(request)).then(({violations = [], warnings = []}) =>
+  [...violations.map(one => ({...one, mood: 'bad'})), ...warnings.map(one => ({...one, mood: 'warn'}))],
+refusal => [{mood: 'warn', message: `The changes could not be checked in advance (${reasonOf(refusal)}). Schemas still apply when you save.`}]);
 
 /** Writes in one revision: as a transaction, or else through an upload. Resolves with why neither is possible. */
 async function writeAtOnce(changes, headers, mayUpload) {

@@ -3,7 +3,8 @@ import * as api from './api.js';
 import {difference} from './diff.js';
 import {address, badge, bar, button, count, duration, element, facts, note, problem, table, time} from './dom.js';
 import {every, livePart, onChange, throttled} from './live.js';
-import {addressOf, placeOf} from './places.js';
+import {addressOf, concerns, placeOf} from './places.js';
+import {planView, readPages} from './plan.js';
 import {kindOf} from './review.js';
 import {isActive, referenceOf, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
@@ -49,6 +50,7 @@ export async function rolloutPage(name, signal) {
     [...head, instances].forEach(one => one.refresh());
     if (rollout.state !== before.state || String(rollout.conflicts) !== String(before.conflicts)) {
       changes.reload();
+      plan.refresh();
       arrange();
     }
   });
@@ -56,9 +58,11 @@ export async function rolloutPage(name, signal) {
   const head = [part(() => summary(rollout, trouble, poll)), part(() => stages(rollout))];
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
+  const plan = livePart(signal, concerns(placeOf(rollout.target)), async () => [element('h2', {}, 'Properties'),
+    planView(await readPages(parameters => api.get(`${path}/plan`, parameters)), 'in this draft')]);
   const body = element('div');
   // A draft is opened for its diff, and a rollout for its instances.
-  const arrange = () => body.append(...(rollout.state === 'draft' ? [changes, instances] : [instances, changes]));
+  const arrange = () => body.append(...(rollout.state === 'draft' ? [plan, changes, instances] : [instances, plan, changes]));
   arrange();
   let ticks = 0;
   every(POLL_MILLIS, () => (isActive(rollout) || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
@@ -81,7 +85,7 @@ async function whyGone({name, target, layers}) {
 const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`];
 
 function summary(rollout, trouble, poll) {
-  const {name, state, message, reason, conflicts, needsApproval} = rollout;
+  const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
     element('div', {class: 'bar title'}, element('h1', {}, shownName(name)), element('span', {role: 'status'}, stateBadge(rollout)),
       element('span', {class: 'grow'}), !trouble && actionsFor(rollout, poll)),
@@ -90,7 +94,8 @@ function summary(rollout, trouble, poll) {
     reason && (state === 'rolled-back' ? problem(element('strong', {}, 'Rolled back: '), reason) : note(reason)),
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
-    needsApproval && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
+    rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
+    needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     facts([['Layers', element('span', {class: 'key'}, rollout.layers.map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
       ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)]]),
   ];
@@ -165,7 +170,7 @@ function changesPart(part, path, {draftId, keys}) {
       Object.assign(own, {changes: own.changes.concat(changes), page: own.page + 1, hasMore: next !== undefined});
     }
     return [
-      bar(element('h2', {}, 'Changes'), note(count(keys, 'key'))),
+      bar(element('h2', {}, 'Keys'), note(count(keys, 'key'))),
       own.changes.slice(0, shown).map(changeItem),
       own.changes.length > shown && bar(button('Show more changes', () => {
         shown *= 2;

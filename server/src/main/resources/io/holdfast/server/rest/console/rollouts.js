@@ -15,11 +15,13 @@ export const stateBadge = ({state}) => badge(state.replace('-', ' '), MOODS[stat
 export const stageText = ({stage, stages}) => `stage ${stage + 1} of ${stages.length}`;
 /** Names one draft, whichever other applications use its name. */
 export const referenceOf = ({name, draftId}) => `${name}@${draftId}`;
-const rolloutLink = ({name, draftId}) => element('a', {href: address('rollout', referenceOf({name, draftId})), class: 'line'}, element('strong', {}, shownName(name)));
+/** Updates the count of the inbox at once. */
+export const draftsChanged = () => window.dispatchEvent(new Event('draftschanged'));
+export const rolloutLink = ({name, draftId}) => element('a', {href: address('rollout', referenceOf({name, draftId})), class: 'line'}, element('strong', {}, shownName(name)));
 const newestFirst = (one, other) => Date.parse(other.createdAt) - Date.parse(one.createdAt);
 
 /** Few users may watch the keys that hold rollouts, so the part also polls. */
-function polledPart(signal, render) {
+export function polledPart(signal, render) {
   const part = livePart(signal, () => false, render);
   every(POLL_MILLIS, part.refresh, signal);
   return part;
@@ -72,6 +74,7 @@ function listing(signal, read, isRelevant, folder) {
 const row = rollout => [
   [rolloutLink(rollout), rollout.message && note(rollout.message)],
   [stateBadge(rollout), isActive(rollout) && note(stageText(rollout)), rollout.state === 'draft' && rollout.approver && note(`approved by ${rollout.approver}`),
+    rollout.rejection && note(`rejected by ${rollout.rejection.user}`),
     rollout.state === 'rolled-back' && note(rollout.reason)],
   element('a', {href: addressOf('rollouts-of', placeOf(rollout.target)), class: 'key line'}, shownName(rollout.layers.join(' '))),
   element('span', {class: 'whole'}, count(rollout.keys, 'key')),

@@ -3,8 +3,9 @@ import * as api from './api.js';
 import {address, ask, bar, button, checkbox, count, field, input, note, select} from './dom.js';
 import {Overrides} from './overrides.js';
 import {addressOf, placeOf} from './places.js';
+import {revise} from './revise.js';
 import {mayCreateIn, rights} from './rights.js';
-import {isActive, referenceOf} from './rollouts.js';
+import {draftsChanged, isActive, referenceOf} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
 
@@ -14,15 +15,17 @@ const postReviewed = (rollout, action, message, headers) => post(rollout, action
 
 /** @param {function()} refresh is called after each action, whatever came of it */
 export function actionsFor(rollout, refresh) {
-  const {state, needsApproval, author, layers, conflicts} = rollout;
+  const {state, needsApproval, mayApprove, rejection, author, layers, conflicts} = rollout;
   if (!layers.some(mayCreateIn)) {
     return [];
   }
-  const action = (text, run, kind) => button(text, () => run(rollout).finally(refresh), {class: kind});
+  const action = (text, run, kind) => button(text, () => run(rollout).finally(refresh).finally(draftsChanged), {class: kind});
   const canStart = (state === 'draft' || state === 'rolled-back') && conflicts.length === 0;
   return [
-    canStart && needsApproval && author !== rights.user && action('Approve', approve, 'main'),
-    canStart && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
+    canStart && needsApproval && mayApprove && action('Approve', approve, 'main'),
+    mayApprove && !rejection && action('Reject', reject, 'danger'),
+    state === 'draft' && author === rights.user && action('Revise', () => revise(rollout, pathOf(rollout)), rejection && 'main'),
+    canStart && !rejection && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
     state === 'running' && action('Pause', () => postReviewed(rollout, 'pause')),
     state === 'paused' && action('Resume', () => postReviewed(rollout, 'resume'), 'main'),
     isActive(rollout) && [action('Promote', promote), action('Abort', abort, 'danger')],
@@ -33,6 +36,9 @@ export function actionsFor(rollout, refresh) {
 
 const approve = rollout => ask(`Approve ${rollout.name}`, 'Approve', () => postReviewed(rollout, 'approve'),
   note(`You approve the changes to ${count(rollout.keys, 'key')}. Anyone who may write them can then start the rollout.`));
+
+const reject = rollout => ask(`Reject ${rollout.name}`, 'Reject', data => postReviewed(rollout, 'reject', {message: data.get('message').trim()}),
+  note('Its author sees your comment, and can revise or delete the draft.'), field('Comment', input('message', {required: true, maxlength: 1000, spellcheck: 'true'})));
 
 function start(rollout) {
   const overrides = new Overrides();

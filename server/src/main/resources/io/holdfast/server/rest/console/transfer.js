@@ -4,7 +4,7 @@ import {codeEditor} from './code.js';
 import {address, bar, button, checkbox, download, element, field, form, input, note, select, submit} from './dom.js';
 import {folderHeading} from './heading.js';
 import {livePart, within} from './live.js';
-import {storedPlaces} from './places.js';
+import {addressOf, layerOf, storedPlaces} from './places.js';
 import {APPLIED, changesBetween, review, sparingLeases} from './review.js';
 import {mayRead} from './rights.js';
 import {MASK, concealed, isSecretKey, masked} from './secrets.js';
@@ -25,7 +25,16 @@ const FILE_BYTES_MAX = 1.5 * 1024 * 1024;
 
 const asFolder = name => (name === '' || name.endsWith('/') ? name : `${name}/`);
 
-export async function importPage(prefix, signal) {
+export const importPage = async (prefix, signal) =>
+  [folderHeading(prefix, 'import'), await importForm(prefix, signal, ([folder]) => address('folder', folder))];
+
+export const importTab = (place, signal) => importForm(layerOf(place), signal, () => addressOf('properties', place), place.prefix);
+
+/**
+ * @param {function(string[])} nextPage is given the folders that were written to
+ * @param {string} [root] the prefix of the applications, if it is known
+ */
+async function importForm(prefix, signal, nextPage, root) {
   const area = await codeEditor('Or paste the text', '', signal);
   const file = input('file', {type: 'file'});
   area.element.addEventListener('input', () => {
@@ -38,22 +47,25 @@ export async function importPage(prefix, signal) {
     }
     throw refusal;
   };
-  return [
-    folderHeading(prefix, 'import'),
-    form(data => importInto(asFolder(data.get('target').trim()), file.files[0] ?? new Blob([area.value]), importOptions(data)).catch(showInPlace),
-      note('Applications get the same properties as from the file. You review the changes before anything is written.'),
-      bar(field('File', file), field('Format', select('format', IMPORT_FORMATS)),
-        field('Target folder', input('target', {value: prefix, class: 'key'}))),
-      area.field,
-      checkbox('replace', 'Delete keys that are not in the file'),
-      element('details', {}, element('summary', {}, 'More options'),
-        bar(field('Interpret names as (--names)', select('names', NAMES)),
-          Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))),
-        checkbox('replaceProfiles', 'Also delete them from the layers of the file’s profiles (--replace-profiles)'),
-        checkbox('inlineProfiles', 'Keep profile sections in this folder (--inline-profiles)'),
-        checkbox('document', 'Store the whole file under one key (--document)')),
-      bar(submit('Review changes'))),
-  ];
+  const run = async data => {
+    const folders = await importInto(asFolder(data.get('target').trim()), file.files[0] ?? new Blob([area.value]), importOptions(data), root).catch(showInPlace);
+    if (folders) {
+      location.hash = nextPage(folders);
+    }
+  };
+  return form(run,
+    note('Applications get the same properties as from the file. You review the changes before anything is written.'),
+    bar(field('File', file), field('Format', select('format', IMPORT_FORMATS)),
+      field('Target folder', input('target', {value: prefix, class: 'key'}))),
+    area.field,
+    checkbox('replace', 'Delete keys that are not in the file'),
+    element('details', {}, element('summary', {}, 'More options'),
+      bar(field('Interpret names as (--names)', select('names', NAMES)),
+        Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))),
+      checkbox('replaceProfiles', 'Also delete them from the layers of the file’s profiles (--replace-profiles)'),
+      checkbox('inlineProfiles', 'Keep profile sections in this folder (--inline-profiles)'),
+      checkbox('document', 'Store the whole file under one key (--document)')),
+    bar(submit('Review changes')));
 }
 
 /** An empty field is left out; two quotes are the empty text, as on the command line. */
@@ -63,7 +75,8 @@ const importOptions = data => Object.fromEntries([
   ...['replace', 'replaceProfiles', 'inlineProfiles', 'document'].filter(name => data.has(name)).map(name => [name, true]),
 ]);
 
-async function importInto(prefix, file, options) {
+/** Resolves with the folders, if they were written to. */
+async function importInto(prefix, file, options, root) {
   if (file.size > FILE_BYTES_MAX) {
     throw new Error('The file is larger than 1.5 MiB. Use holdfast import.');
   }
@@ -74,9 +87,7 @@ async function importInto(prefix, file, options) {
   const now = new Map((await Promise.all(plan.folders.map(folder => api.readAll({prefix: folder})))).flatMap(keys => [...keys]));
   const changes = plan.changes.map(({deleted, ...after}) => ({key: after.key, before: now.get(after.key), after: deleted ? undefined : after}))
     .filter(({before, after}) => before || after).map(sparingLeases);
-  if (await review(`Import into ${prefix || 'the store'}`, 'Import', changes, {notes: plan.notes}) === APPLIED) {
-    location.hash = address('folder', plan.folders[0]);
-  }
+  return await review(`Import into ${prefix || 'the store'}`, 'Import', changes, {notes: plan.notes, prefix: root}) === APPLIED && plan.folders;
 }
 
 export function exportPage(prefix, signal) {
@@ -139,7 +150,8 @@ async function promote(source, target, only) {
   const wanted = new Map([...offered].map(([key, entry]) => [target + key.slice(source.length), entry]));
   const changes = changesBetween(now, wanted, only)
     .map(change => ({...change, isSecret: isSecretKey(source + change.key.slice(target.length)) || undefined}));
-  if (await review(`Promote ${source} to ${target}`, 'Promote', changes) === APPLIED) {
+  const keys = [...new Set([...wanted.keys(), ...(only ? now.keys() : [])])].map(key => key.slice(target.length));
+  if (await review(`Promote ${source} to ${target}`, 'Promote', changes, {update: {source, target, keys}}) === APPLIED) {
     location.hash = address('history', target);
   }
 }

@@ -1,7 +1,7 @@
 // Users and roles, for root; everybody else sees what they may do themselves.
 import * as api from './api.js';
 import {OPEN_END, fromWire, rangeOf, scopeOf, textOf, toWire} from './bytes.js';
-import {ask, badge, bar, button, checkbox, element, field, input, note, select, table} from './dom.js';
+import {ask, badge, bar, button, checkbox, element, field, input, note, say, select, table} from './dom.js';
 import {changed, livePart} from './live.js';
 import {rights} from './rights.js';
 
@@ -12,7 +12,18 @@ const PRIVILEGES = ['COMPACT', 'CHANGE_MEMBERS', 'ALARM', 'DEFRAGMENT', 'HASH', 
 const privilegeName = privilege => privilege.toLowerCase().replace('_', '-');
 
 export const usersPage = (name, signal) =>
-  [element('h1', {}, 'Access'), livePart(signal, () => false, async () => (rights.root ? administration() : ownRights()))];
+  [element('div', {class: 'bar title'}, element('h1', {class: 'grow'}, 'Access'),
+    rights.usersOn && api.hasPassword() && button('Change my password', changeOwnPassword)),
+  livePart(signal, () => false, async () => (rights.root ? administration() : ownRights()))];
+
+const changeOwnPassword = () => ask('Change my password', 'Change password', async data => {
+  if (data.get('password') !== data.get('again')) {
+    throw new Error('The two new passwords differ.');
+  }
+  await api.changePassword(rights.user, data.get('current'), data.get('password'));
+}, field('Current password', input('current', {type: 'password', autocomplete: 'current-password', required: true})),
+passwordField('New password'), passwordField('New password again', 'again'),
+note('Your other sessions end, and so do your approvals of drafts that have not started.')).then(isDone => isDone && say('Your password has been changed.'));
 
 function keysIn(range) {
   const scope = scopeOf(range);
@@ -35,7 +46,7 @@ const action = ({text, title, verb = text, kind}, change, fields) => button(text
 }, {'aria-label': title, class: kind});
 
 const nameField = () => field('Name', input('name', {required: true}));
-const passwordField = () => field('Password', input('password', {type: 'password', autocomplete: 'new-password', required: true}));
+const passwordField = (label = 'Password', name = 'password') => field(label, input(name, {type: 'password', autocomplete: 'new-password', required: true}));
 
 const choices = (legend, name, all, held, textOfChoice = String) => all.length > 0 && element('fieldset', {},
   element('legend', {}, legend), all.map(one => checkbox(name, textOfChoice(one), held.includes(one), one)));

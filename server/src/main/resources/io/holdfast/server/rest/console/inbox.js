@@ -1,0 +1,33 @@
+// The drafts that wait for the user: those that they may approve, and their own.
+import * as api from './api.js';
+import {badge, count, element, fill, note, table, time} from './dom.js';
+import {rights} from './rights.js';
+import {polledPart, rolloutLink} from './rollouts.js';
+import {shownName} from './text.js';
+
+/** Also updates the count in the header. */
+export async function readInbox() {
+  const drafts = rights.usersOn && rights.user !== undefined ? (await api.get('rollouts', {review: true})).rollouts.filter(({state}) => state === 'draft') : [];
+  const waiting = drafts.filter(({needsApproval, mayApprove, rejection}) => needsApproval && mayApprove && !rejection);
+  const own = drafts.filter(({author}) => author === rights.user);
+  const number = waiting.length + own.filter(({rejection}) => rejection).length;
+  fill(document.getElementById('inbox'), 'Inbox', number > 0 && [' ', badge(String(number), 'accent')]);
+  return {waiting, own};
+}
+
+function stateOf({rejection, approver, needsApproval}) {
+  if (rejection) {
+    return [badge(`rejected by ${rejection.user}`, 'bad'), element('p', {class: 'prose'}, rejection.message)];
+  }
+  return needsApproval ? badge('waits for approval', 'warn') : badge(approver ? `approved by ${approver}: ready to start` : 'ready to start', 'good');
+}
+
+const section = (title, drafts, none) => [element('h2', {}, title), drafts.length === 0 ? note(none)
+  : table(title, ['Rollout', 'State', 'Changes', 'Created'], drafts.map(draft => [
+    [rolloutLink(draft), draft.message && note(draft.message)], stateOf(draft),
+    [element('span', {class: 'key'}, shownName(draft.layers.join(' '))), note(count(draft.keys, 'key'))], [time(draft.createdAt, true), note(`by ${draft.author}`)]]))];
+
+export const inboxPage = (name, signal) => [element('h1', {}, 'Inbox'), polledPart(signal, async () => {
+  const {waiting, own} = await readInbox();
+  return [section('Waiting for your approval', waiting, 'No draft waits for your approval.'), section('Your drafts', own, 'You have no drafts.')];
+})];

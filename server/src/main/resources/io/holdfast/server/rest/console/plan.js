@@ -1,0 +1,99 @@
+// Plans: the properties that a change of keys changes, for each application and profile, as the member resolves them.
+import * as api from './api.js';
+import {badge, bar, button, count, element, fill, note, table} from './dom.js';
+import {DEFAULT_PREFIX, SHARED, profileTitle} from './places.js';
+import {compare} from './sorting.js';
+import {shownName} from './text.js';
+import {layerName, quiet, shownProperty} from './values.js';
+
+const ROWS_STEP = 50;
+const UNFOLDED_APPLICATIONS = 3;
+
+/** All pages, with the values of secrets, which `planView` masks. */
+export async function readPages(readPage) {
+  const plan = {applications: [], notes: []};
+  let after;
+  do {
+    const page = await readPage({after, reveal: true});
+    plan.applications.push(...page.applications);
+    plan.notes = [...new Set([...plan.notes, ...page.notes])];
+    after = page.next;
+  } while (after);
+  return plan;
+}
+
+export const readPlan = (request, prefix) => readPages(parameters => api.plan(request, {...parameters, prefix}));
+
+/** Each change once, with the profiles that get it. */
+export function distinctChanges(profiles) {
+  const all = profiles.flatMap(({profiles: active, changes}) => changes.map(change => ({change, profile: active.join(',')})));
+  return [...Map.groupBy(all, ({change}) => JSON.stringify(change)).values()]
+    .map(same => ({...same[0].change, profiles: same.map(({profile}) => profile)})).sort((one, other) => compare(one.name, other.name));
+}
+
+function side(change, value, place, what) {
+  if (!value) {
+    return quiet('not set');
+  }
+  const property = {name: change.name, secret: change.secret, source: value};
+  return [shownProperty(property, value.value ?? '', what),
+    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(property, value.expanded, `${what}, expanded`)),
+    note('in ', layerName(value.layer, place))];
+}
+
+function row(change, place, occasion) {
+  const {name, before, after, profiles, restartRequired, problem} = change;
+  const what = `${name} of ${place.application} (${profiles.map(profileTitle).join(' ')})`;
+  return [
+    [element('span', {class: 'key'}, shownName(name)), restartRequired && [' ', badge('restart required', 'warn')]],
+    profiles.map(profile => [badge(profileTitle(profile), profile && 'profile'), ' ']),
+    side(change, before, place, `the old ${what} ${occasion}`),
+    [side(change, after, place, `the new ${what} ${occasion}`), problem && element('p', {class: 'notice bad'}, problem)],
+  ];
+}
+
+/** @param {string} occasion tells it from other tables on the page */
+export function changeTable(changes, place, occasion, wanted = ROWS_STEP) {
+  const made = element('div', {class: 'plan', tabindex: '-1'});
+  const render = shown => fill(made,
+    table(`Properties that change in ${place.application}`, ['Property', 'Profiles', 'Before', 'After'], changes.slice(0, shown).map(change => row(change, place, occasion))),
+    changes.length > shown && button(`Show more (${changes.length - shown} not shown)`, () => {
+      render(shown + ROWS_STEP * 4);
+      made.focus({preventScroll: true});
+    }, {class: 'small'}));
+  render(wanted);
+  return made;
+}
+
+const titleOf = ({prefix, application}) =>
+  `${prefix === DEFAULT_PREFIX ? '' : prefix}${application}${application === SHARED ? ' (the shared layers)' : ''}`;
+
+function section(plan, occasion, isFolded) {
+  const {application, suggestion, problems, changes} = plan;
+  const [affected, spared] = [true, false].map(hasChanges =>
+    plan.profiles.filter(one => (one.changes.length > 0) === hasChanges).map(one => profileTitle(one.profiles.join(','))));
+  const troubles = changes.filter(({problem}) => problem).length + problems.length;
+  const head = [element('strong', {}, shownName(titleOf(plan))), ' ',
+    changes.length > 0 && quiet(`${count(new Set(changes.map(({name}) => name)).size, 'property changes', 'properties change')} in ${affected.join(', ')}.`
+      + `${spared.length > 0 ? ` Unchanged: ${spared.join(', ')}.` : ''}`), ' ', troubles > 0 && badge(count(troubles, 'problem'), 'bad')];
+  const body = () => [
+    suggestion && element('p', {class: 'notice warn'}, `No application named ${application} is known. Did you mean ${suggestion}?`),
+    problems.map(text => element('p', {class: 'notice bad'}, text)),
+    changes.length > 0 && changeTable(changes, plan, occasion),
+  ];
+  return isFolded ? element('details', {ontoggle: ({target}) => target.children.length === 1 && target.append(element('div', {}, body()))}, element('summary', {}, head))
+    : [bar(head), body()];
+}
+
+export function planView({applications, notes}, occasion) {
+  const all = applications.map(one => ({...one, changes: distinctChanges(one.profiles)}));
+  const reached = all.filter(({application, changes}) => application !== SHARED && changes.length > 0);
+  const isShared = all.some(({application}) => application === SHARED);
+  return [
+    (reached.length > 1 || (isShared && reached.length > 0))
+      && element('p', {class: 'notice warn'}, `This reaches ${count(reached.length, 'application')}: ${reached.map(titleOf).join(', ')}.`),
+    all.every(({changes}) => changes.length === 0) && note('No property changes.'),
+    all.map(one => section(one, occasion, all.length > UNFOLDED_APPLICATIONS)),
+    notes.map(text => note(`Note: ${text}.`)),
+  ];
+}
