@@ -1,5 +1,8 @@
 package io.holdfast.server.cli;
 
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.PreviewOptions;
+import io.holdfast.server.cli.content.Comparison;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.FileOptions;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Spec;
     })
 public final class DiffCommand implements Callable<Integer> {
   private static final String FILE_OPTIONS = "file";
+  private static final String PREVIEW_OPTIONS = "preview";
 
   @Spec private CommandSpec spec;
 
@@ -48,6 +52,14 @@ public final class DiffCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable")
   @Mixin(name = FILE_OPTIONS)
   private FileOptions fileOptions;
+
+  // Handed on as well.
+  @SuppressWarnings("UnusedVariable")
+  @Mixin(name = PREVIEW_OPTIONS)
+  private PreviewOptions previewOptions;
+
+  @Option(names = "--exit-code", description = "Exit with code 8 if there are differences.")
+  private boolean exitCode;
 
   @Parameters(index = "0", paramLabel = "FOLDER", description = "The folder to compare.")
   private String folder;
@@ -87,14 +99,14 @@ public final class DiffCommand implements Callable<Integer> {
     return preview(new RollbackCommand(), "--", prefix, revision.toString());
   }
 
-  private int preview(Callable<Integer> command, String... arguments) throws Exception {
+  private int preview(Comparison command, String... arguments) throws Exception {
     List<String> words = new ArrayList<>(List.of("--dry-run"));
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptionsSet()) {
       boolean isOfFile = spec.mixins().get(FILE_OPTIONS).findOption(option.longestName()) != null;
       if (isOfFile && file == null) {
         throw new ParameterException(spec.commandLine(), option.longestName() + " requires --file");
       }
-      if (isOfFile || ConnectionOptions.isOne(option.longestName())) {
+      if (isOfFile || spec.mixins().get(PREVIEW_OPTIONS).findOption(option.longestName()) != null || ConnectionOptions.isOne(option.longestName())) {
         words.add(option.longestName() + "=" + option.getValue());
       }
     }
@@ -103,6 +115,7 @@ public final class DiffCommand implements Callable<Integer> {
         .setExpandAtFiles(false)
         .setErr(spec.commandLine().getErr())
         .parseArgs(words.toArray(String[]::new));
-    return command.call();
+    int code = command.call();
+    return exitCode && command.foundDifferences() ? ExitCodes.DRIFT : code;
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.formats.exporting;
 
+import java.util.Arrays;
+import java.util.Set;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -20,16 +22,23 @@ public final class ExactExport {
 
   public static final int VERSION = 1;
 
+  /** The optional field of keys that set one property: the greater number was modified later. */
+  public static final String ORDER = "order";
+
   private ExactExport() {}
 
-  static String write(SortedMap<Octets, StoredValue> keys, Syntax syntax) {
-    List<Map<String, String>> records = new ArrayList<>();
+  static String write(SortedMap<Octets, StoredValue> keys, Set<Octets> contested, Syntax syntax) {
+    long[] revisions = contested.stream().mapToLong(key -> keys.get(key).modRevision()).distinct().sorted().toArray();
+    List<Map<String, Object>> records = new ArrayList<>();
     keys.forEach(
         (key, stored) -> {
-          Map<String, String> record = new LinkedHashMap<>();
+          Map<String, Object> record = new LinkedHashMap<>();
           put(record, "key", key);
           put(record, "value", stored.value());
           stored.contentType().ifPresent(type -> record.put("contentType", type));
+          if (contested.contains(key)) {
+            record.put(ORDER, 1 + Arrays.binarySearch(revisions, stored.modRevision()));
+          }
           records.add(record);
         });
     Map<String, Object> file = new LinkedHashMap<>();
@@ -39,7 +48,7 @@ public final class ExactExport {
     return Writers.tree(file, syntax);
   }
 
-  private static void put(Map<String, String> record, String field, Octets bytes) {
+  private static void put(Map<String, Object> record, String field, Octets bytes) {
     bytes
         .text()
         .ifPresentOrElse(

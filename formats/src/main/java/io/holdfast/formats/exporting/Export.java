@@ -1,5 +1,8 @@
 package io.holdfast.formats.exporting;
 
+import io.holdfast.formats.layers.Layers;
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -29,6 +32,8 @@ public final class Export {
       return name().toLowerCase(Locale.ROOT);
     }
   }
+
+  private static final int OVERLAPS_MAX = 5;
 
   private final String folder;
   private final Style style;
@@ -96,7 +101,16 @@ public final class Export {
     int length = Octets.utf8(folder).length();
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     stored.forEach((key, value) -> keys.put(key.dropFirst(length), value));
-    return style == Style.EXACT ? ExactExport.write(keys, syntax) : flat(keys);
+    // Any folder may be imported into a layer.
+    Layers places = Layers.DEFAULT.or(Layers.only(folder));
+    if (style == Style.EXACT) {
+      Set<Octets> contested = places.contested(stored).stream().map(key -> key.dropFirst(length)).collect(Collectors.toSet());
+      return ExactExport.write(keys, contested, syntax);
+    }
+    places.overlaps(stored).stream().limit(OVERLAPS_MAX).forEach(one -> warnings.add(
+        "warning: %s and %s both set %s, and this file does not record that the former wins; --style exact does"
+            .formatted(one.winner(), one.loser(), one.property())));
+    return flat(keys);
   }
 
   /** What the user should know about the file that was written. */

@@ -32,7 +32,7 @@ final class ExactFile {
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     for (Tree element : file.sequence("keys").orElseThrow().elements()) {
       Tree.Mapping record = KeyRecords.record(element);
-      StoredValue value = StoredValue.of(bytes(record, "value"), record.text("contentType"));
+      StoredValue value = new StoredValue(bytes(record, "value"), record.text("contentType"), order(record));
       if (keys.put(bytes(record, "key"), value) != null) {
         throw KeyRecords.duplicate(record);
       }
@@ -43,6 +43,14 @@ final class ExactFile {
           "count does not match the " + keys.size() + " keys; export again, or correct count");
     }
     return new FileKeys("an exact export", Kind.TYPED_KEYS, keys);
+  }
+
+  private static long order(Tree.Mapping record) {
+    String order = record.text(ExactExport.ORDER).orElse("0");
+    if (!order.matches("[0-9]{1,9}")) {
+      throw new InvalidFileException(record.position(), "order must be a number of up to 9 digits");
+    }
+    return Long.parseLong(order);
   }
 
   private static Octets bytes(Tree.Mapping record, String field) {

@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * The keys that a file gives.
  *
  * @param description what the file was recognized as
- * @param keys by their names within a folder; those of a profile start with {@code %name}
+ * @param keys by their names within a folder; those of a profile start with {@code %name}. Their
+ *     revisions are 0, unless the file records their order
  */
 public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredValue> keys) {
   /** What the file's entries are, which decides how much an import interprets. */
@@ -33,6 +34,10 @@ public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredVa
     values.forEach(
         (key, value) -> keys.put(Octets.utf8(key), StoredValue.of(value, Optional.empty())));
     return new FileKeys(description, kind, keys);
+  }
+
+  boolean isOrdered() {
+    return keys.values().stream().anyMatch(value -> value.modRevision() > 0);
   }
 
   boolean hasWholeLists() {

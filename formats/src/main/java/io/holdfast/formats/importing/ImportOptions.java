@@ -1,5 +1,7 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
@@ -45,6 +47,8 @@ public final class ImportOptions {
   private Optional<String> layer = Optional.empty();
   private Optional<String> configMap = Optional.empty();
   private Optional<String> stripPrefix = Optional.empty();
+  private Optional<String> root = Optional.empty();
+  private boolean storedSpellings;
   private boolean document;
   private boolean inlineProfiles;
   private boolean replace;
@@ -126,6 +130,27 @@ public final class ImportOptions {
 
   Optional<String> layer() {
     return layer;
+  }
+
+  /** What the layers of applications start with, beside {@code config/}. */
+  public ImportOptions withRoot(String prefix) {
+    root = Optional.ofNullable(prefix);
+    return this;
+  }
+
+  /** The layers that the user has named, and the default ones. */
+  Layers layers() {
+    return layer.map(ProfileLayers::asFolder).map(Layers::only).orElse(Layers.NONE).or(Layers.of(root));
+  }
+
+  /** Whether {@code a.b} in the file changes a stored {@code a/b}, instead of replacing that key. */
+  public ImportOptions withStoredSpellings(boolean value) {
+    storedSpellings = value;
+    return this;
+  }
+
+  boolean storedSpellings() {
+    return storedSpellings;
   }
 
   /** The name of the ConfigMap to import from a file that has several. */

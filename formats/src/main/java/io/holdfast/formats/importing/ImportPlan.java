@@ -1,5 +1,9 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.KeyUpdate;
+import java.util.HashMap;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
@@ -16,9 +20,11 @@ import java.util.function.Predicate;
 
 /**
  * What importing a file changes. The caller reads the {@link #folders}, and passes their keys to
- * {@link #changes}.
+ * {@link #update}.
  */
 public final class ImportPlan {
+  private static final int OVERLAPS_MAX = 5;
+
   private final String folder;
   private final ImportOptions options;
   private final Warnings warnings = new Warnings();
@@ -97,50 +103,94 @@ public final class ImportPlan {
     }
   }
 
-  /**
-   * Whether {@link #changes} deletes this key as what is left of a list, even if it has a lease.
-   */
+  /** Whether {@link #update} deletes this key as what is left of a list, even if it has a lease. */
   public boolean isListRemainder(Octets key) {
     return listRemainders.contains(key);
   }
 
+  /** The layers that are known as such. All keys of one compete with those of the file. */
+  public Layers layers() {
+    return options.layers();
+  }
+
   /**
-   * The keys that must change, by their whole names: each with its new value, or empty to delete
-   * it.
+   * The keys that must change in one revision, by their whole names: each with its new value, or
+   * empty to delete it.
    *
-   * @param stored what the folders hold, by whole names
+   * @throws IllegalArgumentException if one revision cannot give the order that the file records
    */
   public SortedMap<Octets, Optional<StoredValue>> changes(SortedMap<Octets, StoredValue> stored) {
+    KeyUpdate update = update(stored);
+    if (!update.conflicts().isEmpty()) {
+      throw new IllegalArgumentException(
+          "one revision cannot keep the order of the keys: " + update.describeConflicts()
+              + ". Use holdfast import --in-steps, or set each property in only one of them");
+    }
+    update.notes().forEach(warnings::add);
+    return update.changes();
+  }
+
+  /**
+   * The writes after which applications read what the file gives.
+   *
+   * @param stored what the folders hold, and if possible the rest of their {@link #layers}, by whole names
+   */
+  public KeyUpdate update(SortedMap<Octets, StoredValue> stored) {
     inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
-    SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
-    boolean first = true;
+    Map<Octets, StoredValue> kept = new HashMap<>(stored);
+    Map<Octets, StoredValue> source = new HashMap<>();
+    Layers layers = options.layers();
+    boolean replace = options.replace();
     for (var target : (inPlace ? Map.of(folder, file.keys()) : wanted).entrySet()) {
       Octets prefix = Octets.utf8(target.getKey());
       SortedMap<Octets, StoredValue> present = new TreeMap<>();
       stored.tailMap(prefix).entrySet().stream()
           .takeWhile(key -> key.getKey().startsWith(prefix))
           .forEach(key -> present.put(key.getKey().dropFirst(prefix.length()), key.getValue()));
-      FolderChanges own = new FolderChanges(file, target.getValue(), present, warnings);
-      own.result()
-          .forEach(
-              (name, value) -> {
-                if (value.isEmpty()) {
-                  listRemainders.add(prefix.concat(name));
-                }
-              });
-      if (first ? options.replace() : options.replaceProfiles()) {
-        own.deleteOthers();
-      } else if (options.replace() && own.hasOthers()) {
+      SortedMap<Octets, StoredValue> given =
+          options.storedSpellings() ? FolderKeys.inStoredSpellings(target.getValue(), present) : target.getValue();
+      FolderKeys own = new FolderKeys(file, given, present, replace, warnings);
+      own.keys().forEach((name, value) -> source.put(prefix.concat(name), value));
+      own.listRemainders().forEach(name -> listRemainders.add(prefix.concat(name)));
+      if (replace) {
+        present.keySet().forEach(name -> kept.remove(prefix.concat(name)));
+      } else if (options.replace() && own.others().findAny().isPresent()) {
         warnings.add(
             target.getKey() + " keeps keys that the file lacks; --replace-profiles deletes them");
-      }
-      if (options.document()) {
+      } else if (options.document()) {
         own.checkDocument();
       }
-      own.result().forEach((name, value) -> changes.put(prefix.concat(name), value));
-      first = false;
+      if (givesProperties(own.keys())) {
+        layers = layers.or(Layers.only(target.getKey()));
+      }
+      replace = options.replaceProfiles();
     }
-    return changes;
+    listRemainders.forEach(kept::remove);
+    Map<Octets, StoredValue> promised = KeyUpdate.merged(kept, source, layers);
+    if (!file.hasWholeLists()) {
+      kept.forEach(promised::putIfAbsent);
+    }
+    if (file.isOrdered()) {
+      KeyUpdate.warningIfLayer(stored, promised, layers, folder).ifPresent(warnings::add);
+    } else {
+      warnOfTies(source, layers.or(Layers.only(folder)));
+    }
+    return KeyUpdate.replacing(stored, promised, layers);
+  }
+
+  /** Makes any folder a layer. A file that spells a name twice is plain data, which stays whole. */
+  private boolean givesProperties(Map<Octets, StoredValue> keys) {
+    return options.document()
+        || (file.hasWholeLists() && Overlaps.rivals(keys).stream().allMatch(Overlaps.Rivals::inDocuments));
+  }
+
+  private void warnOfTies(Map<Octets, StoredValue> source, Layers layers) {
+    layers.overlaps(source).stream()
+        .filter(one -> source.get(one.loser()).modRevision() == FolderKeys.NEWEST)
+        .limit(OVERLAPS_MAX)
+        .forEach(one -> warnings.add(
+            "warning: %s and %s both set %s, and the file does not record which wins; applications get the former. Remove one, or export with --style exact"
+                .formatted(one.winner(), one.loser(), one.property())));
   }
 
   /** A flat export of a folder with {@code %profile.name} keys changes nothing in that folder. */

@@ -1,5 +1,6 @@
 package io.holdfast.formats.layers;
 
+import java.util.stream.Stream;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
@@ -27,6 +28,7 @@ public final class KeyUpdate {
   private final List<Overlap> overlaps = new ArrayList<>();
   private final SortedSet<Octets> relied = new TreeSet<>();
   private final SortedSet<Octets> rewritten = new TreeSet<>();
+  private final SortedSet<Octets> duplicates = new TreeSet<>();
   private final List<String> notes = new ArrayList<>();
 
   /** The keys give what the source gives, and nothing else. */
@@ -51,7 +53,8 @@ public final class KeyUpdate {
   public static Map<Octets, StoredValue> merged(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Layers layers) {
     Map<Octets, StoredValue> promised = new HashMap<>(stored);
-    promised.putAll(source);
+    long newest = stored.values().stream().mapToLong(StoredValue::modRevision).max().orElse(0);
+    source.forEach((key, held) -> promised.put(key, held.at(newest + 1 + held.modRevision())));
     Map<Octets, Map<Octets, StoredValue>> present = layers.split(stored);
     layers
         .split(source)
@@ -63,6 +66,18 @@ public final class KeyUpdate {
                   .forEach((name, held) -> promised.put(prefix.concat(name), held));
             });
     return promised;
+  }
+
+  /** A warning if plain keys of a folder would not give the promised properties as a layer. */
+  public static Optional<String> warningIfLayer(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> promised, Layers layers, String folder) {
+    Layers assumed = key -> layers.prefixOf(key).isPresent() ? Optional.empty() : Layers.only(folder).prefixOf(key);
+    KeyUpdate update = mirroring(stored, promised, assumed);
+    return Stream.concat(update.conflicts.stream(), update.overlaps.stream().filter(one -> update.rewritten.contains(one.winner())))
+        .findFirst()
+        .map(one ->
+            "warning: as plain keys, %s does not stay newer than %s, so an application would read another value for %s; if one reads them, name the root of its layers with --prefix"
+                .formatted(one.winner(), one.loser(), one.property()));
   }
 
   private KeyUpdate(
@@ -102,6 +117,7 @@ public final class KeyUpdate {
     for (Octets name : update.duplicates()) {
       Octets winner = prefix.concat(update.hiding(name));
       relied.add(winner);
+      duplicates.add(prefix.concat(name));
       notes.add(
           "%s is %s, as %s sets the same property and hides it"
               .formatted(
@@ -153,6 +169,11 @@ public final class KeyUpdate {
   /** The pairs of the result of which a key is written. No winner may be written first. */
   public List<Overlap> overlaps() {
     return overlaps;
+  }
+
+  /** The hidden spellings of a property, which are deleted or left out. */
+  public SortedSet<Octets> duplicates() {
+    return duplicates;
   }
 
   /** The keys that are written with their present value, so that they win. */

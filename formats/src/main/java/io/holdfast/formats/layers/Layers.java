@@ -1,5 +1,8 @@
 package io.holdfast.formats.layers;
 
+import io.holdfast.formats.text.WorkMeter;
+import java.util.HashSet;
+import java.util.Set;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
@@ -21,6 +24,11 @@ public interface Layers {
   /** The layers under a root, as given by {@code --prefix}. */
   static Layers under(String root) {
     return key -> Layer.of(key, root).map(Layer::prefix);
+  }
+
+  /** Those under a root if one is given, and the default ones. */
+  static Layers of(Optional<String> root) {
+    return root.map(Layers::under).orElse(NONE).or(DEFAULT);
   }
 
   /** One folder, with its slash, is a layer. */
@@ -60,6 +68,14 @@ public interface Layers {
     List<Overlap> all = new ArrayList<>();
     split(keys)
         .forEach((prefix, layer) -> Overlaps.of(layer).forEach(one -> all.add(one.in(prefix))));
+    return all;
+  }
+
+  /** The keys that are among any {@link Overlaps#rivals}. */
+  default Set<Octets> contested(Map<Octets, StoredValue> keys) {
+    Set<Octets> all = new HashSet<>();
+    split(keys).forEach((prefix, layer) ->
+        WorkMeter.part(() -> Overlaps.rivals(layer)).forEach(one -> one.keys().forEach(name -> all.add(prefix.concat(name)))));
     return all;
   }
 }

@@ -37,6 +37,14 @@ public final class Overlaps {
     }
   }
 
+  /**
+   * Keys that set one property at the same rank, whatever their values.
+   *
+   * @param inDocuments false for plain keys, which are spellings of one name
+   * @param keys the strongest first
+   */
+  public record Rivals(String property, boolean inDocuments, List<Octets> keys) {}
+
   /** Values compete only with those of the same rank, which these components determine. */
   private record Contest(String name, boolean inDocument, String fileProfile, String profile) {}
 
@@ -55,7 +63,9 @@ public final class Overlaps {
   /** The shares of each are in the order of precedence. */
   private final Map<Contest, Map<Octets, Share>> contests = new LinkedHashMap<>();
 
-  private Overlaps() {}
+  private Overlaps(Map<Octets, StoredValue> keys) {
+    keys.keySet().stream().sorted(strongestFirst(keys)).forEach(key -> read(key, keys.get(key)));
+  }
 
   /** The keys in the order of precedence: by revision, and within a revision by name. */
   public static Comparator<Octets> strongestFirst(Map<Octets, StoredValue> keys) {
@@ -65,10 +75,7 @@ public final class Overlaps {
 
   /** Any order of the keys that keeps these pairs gives the same properties. */
   public static List<Overlap> of(Map<Octets, StoredValue> keys) {
-    Overlaps overlaps = new Overlaps();
-    keys.keySet().stream()
-        .sorted(strongestFirst(keys))
-        .forEach(key -> overlaps.read(key, keys.get(key)));
+    Overlaps overlaps = new Overlaps(keys);
     List<Overlap> found = new ArrayList<>();
     overlaps.contests.forEach(
         (contest, shares) -> {
@@ -77,6 +84,15 @@ public final class Overlaps {
           }
         });
     return found;
+  }
+
+  /** Also those whose order decides a property only once another key changes. */
+  public static List<Rivals> rivals(Map<Octets, StoredValue> keys) {
+    return new Overlaps(keys).contests.entrySet().stream()
+        .filter(one -> one.getValue().size() > 1)
+        .map(one -> new Rivals(one.getKey().name(), one.getKey().inDocument(), List.copyOf(one.getValue().keySet())))
+        .distinct()
+        .toList();
   }
 
   /** The names under which a key's own value is a property; none if it is unreadable. */

@@ -84,24 +84,24 @@ public final class ConfigCommand extends Group {
               }
               Instances instances =
                   Instances.read(connection, application, found.layers(), store::complain);
-              store.print(answer(found, instances));
+              store.print(answer(found, instances, RivalKeys.read(connection, found)));
               return 0;
             });
   }
 
-  private static CommandOutput answer(ApplicationProperties found, Instances instances) {
-    List<List<String>> rows = found.properties().stream().map(one -> row(one, instances)).toList();
+  private static CommandOutput answer(ApplicationProperties found, Instances instances, RivalKeys rivals) {
+    List<List<String>> rows = found.properties().stream().map(one -> row(one, instances, rivals)).toList();
     Map<String, Object> json =
         JsonText.object(
             "revision", found.revision(),
             "layers", found.layers(),
             "schemas", found.versions(),
-            "properties", found.properties().stream().map(one -> json(one, instances)).toList());
+            "properties", found.properties().stream().map(one -> json(one, instances, rivals)).toList());
     Table table = new Table(HEADS, rows);
     return new CommandOutput(table.columns(), json, Optional.of(table));
   }
 
-  private static List<String> row(Property property, Instances instances) {
+  private static List<String> row(Property property, Instances instances, RivalKeys rivals) {
     Optional<Declaration> declared = property.declared();
     return List.of(
         TerminalText.line(property.name()),
@@ -113,7 +113,7 @@ public final class ConfigCommand extends Group {
             .flatMap(one -> one.required() ? Optional.of("(required)") : one.defaultValue())
             .map(ConfigCommand::shown)
             .orElse("-"),
-        TerminalText.line(String.join("; ", notes(property, instances))));
+        TerminalText.line(String.join("; ", notes(property, instances, rivals))));
   }
 
   /** Quotes show whitespace at either end. */
@@ -126,7 +126,7 @@ public final class ConfigCommand extends Group {
     return TerminalText.line(plain ? start : '"' + start + '"');
   }
 
-  private static List<String> notes(Property property, Instances instances) {
+  private static List<String> notes(Property property, Instances instances, RivalKeys rivals) {
     List<String> notes = new ArrayList<>();
     property.problem().ifPresent(problem -> notes.add("invalid: " + problem));
     if (property.unknown()) {
@@ -139,6 +139,7 @@ public final class ConfigCommand extends Group {
               .map(source -> shown(source.value().orElse(MASK)) + " in " + source.key())
               .collect(Collectors.joining(", ", "hides ", "")));
     }
+    rivals.of(property.name()).forEach(one -> notes.add(one.note()));
     if (property.declared().filter(Declaration::restartRequired).isPresent()) {
       notes.add("read at startup");
     }
@@ -150,7 +151,7 @@ public final class ConfigCommand extends Group {
     return notes;
   }
 
-  private static Map<String, Object> json(Property property, Instances instances) {
+  private static Map<String, Object> json(Property property, Instances instances, RivalKeys rivals) {
     Map<String, Object> json =
         JsonText.object(
             "name", property.name(), "secret", property.secret(), "unknown", property.unknown());
@@ -167,6 +168,7 @@ public final class ConfigCommand extends Group {
             });
     property.suggestion().ifPresent(name -> json.put("suggestion", name));
     property.problem().ifPresent(problem -> json.put("problem", problem));
+    json.put("overlaps", rivals.of(property.name()).stream().map(RivalKeys.Group::json).toList());
     json.put("instances", instances.byState(property));
     return json;
   }

@@ -1,5 +1,12 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.TerminalText;
+import picocli.CommandLine.Option;
+import io.holdfast.formats.layers.Layers;
+import java.util.Optional;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
@@ -147,17 +154,19 @@ public final class EncryptionCommand extends Group {
         "",
         "Each key gets a new revision, which watchers see, and keeps its lease. The"
             + " previous values remain on disk until the history is compacted and their WAL"
-            + " segments are recycled."
+            + " segments are recycled. No property of an application changes: a key whose rewrite would change one is skipped and named, and the exit code is 1."
       })
   int rewrite(
       @Mixin StoreOptions store,
-      @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix) {
-    return store.use(
-        "write",
-        "the values of " + named(prefix),
+      @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix,
+      @Option(names = "--prefix", paramLabel = "prefix", description = "What the layers of applications start with, if not with config/.") String root) {
+    return store.access().use(
+        Action.ofRoot("write", "the values of " + named(prefix)),
         connection -> {
-          long written = ValueRewrite.all(connection, KeyRange.prefix(prefix));
-          return CommandOutput.line(written + " values written again", Map.of("written", written));
+          ValueRewrite.Result done = ValueRewrite.all(connection, KeyRange.prefix(prefix), Layers.of(Optional.ofNullable(root)));
+          store.print(CommandOutput.line(done.written() + " values written again", JsonText.object("written", done.written(), "skipped", List.copyOf(done.left().keySet()))));
+          done.left().forEach((key, reason) -> store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
+          return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
         });
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
@@ -48,16 +49,28 @@ final class ValueRewrite {
     this.store = store;
   }
 
-  /** Rewrites a range, and returns the number of keys written. */
-  static long all(Connection store, KeyRange range) {
+  /**
+   * What a rewrite has done.
+   *
+   * @param left the keys that it skipped, each with the reason
+   */
+  record Result(long written, SortedMap<String, String> left) {}
+
+  /** Rewrites a range without changing a property of any layer. */
+  static Result all(Connection store, KeyRange range, Layers layers) {
     ValueRewrite rewrite = new ValueRewrite(store);
+    ContestedRewrite contested = new ContestedRewrite(store, range, layers);
     try (Stream<KeyValue> listing = store.stream(RangeRequest.of(range).keysOnly())) {
-      listing.forEachOrdered(rewrite::listed);
+      listing.forEachOrdered(pair -> {
+        if (!contested.handles(pair.key())) {
+          rewrite.listed(pair);
+        }
+      });
     }
     rewrite.addWithoutType(rewrite.awaitingType);
     rewrite.write(rewrite.values);
     rewrite.write(rewrite.outdatedTypes);
-    return rewrite.written;
+    return new Result(rewrite.written + contested.written(), contested.left());
   }
 
   private void listed(KeyValue pair) {

@@ -1,5 +1,7 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.layers.Layers;
+import java.util.Optional;
 import io.holdfast.driver.Connection;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
@@ -29,7 +31,23 @@ final class ApplyOptions {
       description = "Show the changes and check them against the schemas, without applying them.")
   private boolean dryRun;
 
+  @Mixin private PreviewOptions preview;
   @Mixin private OverrideOption override = new OverrideOption();
+
+  /** Whether the last comparison found anything to change. */
+  private boolean differs;
+
+  boolean differs() {
+    return differs;
+  }
+
+  Optional<String> root() {
+    return preview.root();
+  }
+
+  Layers layers() {
+    return Layers.of(root());
+  }
 
   OverrideOption override() {
     return override;
@@ -37,7 +55,7 @@ final class ApplyOptions {
 
   /** For changes that somebody has made by hand, one by one: all or none. */
   void runAtOnce(Connection store, Changes changes) {
-    showAndCheck(store, changes);
+    showAndCheck(store, changes, false);
     run(changes, () -> changes.makeAtOnce(store));
   }
 
@@ -49,7 +67,7 @@ final class ApplyOptions {
         override,
         store -> {
           Changes changes = comparison.apply(store).sparingLeases();
-          boolean enforced = showAndCheck(store, changes) && !override.isGiven();
+          boolean enforced = showAndCheck(store, changes, inSteps.isGiven()) && !override.isGiven();
           if (!inSteps.isGiven()) {
             warnOfLargeRevision(changes);
           }
@@ -94,7 +112,9 @@ final class ApplyOptions {
   }
 
   private void warnOfSteps(Changes changes, int steps) {
-    if (steps > 1) {
+    if (steps > 1 && changes.order().conflict().isPresent()) {
+ Notes.print(spec, "the keys change in " + steps + " transactions, to keep their order: readers may see a partial update");
+ } else if (steps > 1) {
       spec.commandLine()
           .getErr()
           .println(
@@ -108,16 +128,22 @@ final class ApplyOptions {
   }
 
   /** Returns whether any schema applies. */
-  private boolean showAndCheck(Connection store, Changes changes) {
-    changes.show();
+  private boolean showAndCheck(Connection store, Changes changes, boolean inSteps) {
+    differs = !changes.isEmpty();
+    preview.show(store, changes);
     Consumer<String> notes = note -> Notes.print(spec, note);
-    SchemaPreview preview = SchemaPreview.of(store, changes, notes);
+    if (!inSteps && dryRun) {
+      changes.order().conflict().ifPresent(conflict -> notes.accept("warning: this needs --in-steps: " + conflict));
+    } else if (!inSteps) {
+      changes.order().requireOneRevision();
+    }
+    SchemaPreview schemas = SchemaPreview.of(store, changes, notes);
     if (dryRun && !override.isEmergency()) {
       ServiceLoader.load(DryRunCheck.class)
           .forEach(check -> check.warnings(store, changes.all()).forEach(notes));
     }
-    preview.report(override.isGiven(), notes);
-    return preview.checked();
+    schemas.report(override.isGiven(), notes);
+    return schemas.checked();
   }
 
   private void run(Changes changes, LongSupplier making) {

@@ -60,6 +60,11 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
         .withLease(before.map(KeyContent::leaseId).orElse(0L));
   }
 
+  /** Whether the key is only written again, so that it wins over another. */
+  boolean keepsContent() {
+    return before.isPresent() && after.filter(before.get()::sameAs).isPresent();
+  }
+
   /** Whether it takes a key from the holder of a lease, or brings such a key back for ever. */
   boolean defiesALease() {
     return before.isPresent() != after.isPresent()

@@ -1,5 +1,8 @@
 package io.holdfast.server.cli.content;
 
+import java.util.function.Predicate;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
@@ -32,45 +35,30 @@ import java.util.function.Function;
  *
  * @param all those that are to be made
  * @param spared those that are only shown
+ * @param order what keeps the promised properties, beside the values
  */
-public record Changes(List<Change> all, List<Change> spared) {
+public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
   /** A change takes two operations at most, and a store takes 128 unless it is told otherwise. */
   private static final int AT_ONCE_MAX = 64;
 
   private static final int BYTES_MAX = 1 << 20;
 
-  /**
-   * @param folder where the keys are
-   * @param now what it holds, by the names in it
-   * @param wanted what it is to hold
-   * @param only whether whatever is not wanted has to go
-   */
-  static Changes between(
-      Folder folder,
-      SortedMap<Bytes, KeyContent> now,
-      SortedMap<Bytes, KeyContent> wanted,
-      boolean only) {
-    List<Change> changes = new ArrayList<>();
-    SortedSet<Bytes> names = new TreeSet<>(wanted.keySet());
-    if (only) {
-      names.addAll(now.keySet());
-    }
-    for (Bytes name : names) {
-      Optional<KeyContent> before = Optional.ofNullable(now.get(name));
-      Optional<KeyContent> after = Optional.ofNullable(wanted.get(name));
-      boolean isSame = before.isPresent() && after.isPresent() && before.get().sameAs(after.get());
-      if (!isSame) {
-        changes.add(new Change(folder.key(name), before, after));
-      }
-    }
-    return new Changes(changes, List.of());
+  /** Changes whose order does not matter. */
+  public Changes(List<Change> all, List<Change> spared) {
+    this(all, spared, WriteOrder.ANY);
+  }
+
+  /** The same with changes that are only shown. */
+  Changes sparing(List<Change> shown) {
+    return new Changes(all, shown, order);
   }
 
   /** Locks and registrations belong to running programs: they are neither made nor removed. */
   public Changes sparingLeases() {
     return new Changes(
         all.stream().filter(change -> !change.defiesALease()).toList(),
-        all.stream().filter(Change::defiesALease).toList());
+        Stream.concat(spared.stream(), all.stream().filter(Change::defiesALease)).sorted(Comparator.comparing(Change::key)).toList(),
+        order);
   }
 
   public boolean fitsOneRevision() {
@@ -89,23 +77,31 @@ public record Changes(List<Change> all, List<Change> spared) {
   }
 
   /** For people: each key, and the lines that differ. */
-  void show() {
-    all.forEach(change -> show(change, ""));
-    spared.forEach(change -> show(change, " (goes with a lease: left alone)"));
+  void show(Predicate<Change> masked) {
+    all.forEach(change -> show(change, "", masked));
+    spared.forEach(change -> show(change, " (goes with a lease: left alone)", masked));
   }
 
-  private static void show(Change change, String remark) {
-    Output.print(
-        TerminalText.line(change.key().asUtf8())
-            + remark
-            + "\n"
-            + LineDifference.of(
-                change.before().map(KeyContent::value), change.after().map(KeyContent::value)));
+  private static void show(Change change, String remark, Predicate<Change> masked) {
+    Optional<Bytes> before = change.before().map(KeyContent::value);
+    Optional<Bytes> after = change.after().map(KeyContent::value);
+    String lines;
+    if (change.keepsContent()) {
+      lines = "  (written again unchanged)\n";
+    } else {
+      lines = masked.test(change) ? LineDifference.masked(before, after) : LineDifference.of(before, after);
+    }
+    Output.print(TerminalText.line(change.key().asUtf8()) + remark + "\n" + lines);
+  }
+
+  /** The same changes in about this sequence, but with no winner before the key that it beats. */
+  Changes arranged(List<Change> sequence) {
+    return new Changes(order.arrange(sequence), spared, order);
   }
 
   /** Each has as many as any store takes in one transaction. */
   public List<List<Change>> steps() {
-    return parts(AT_ONCE_MAX, 0);
+    return arranged(all).parts(AT_ONCE_MAX, 0);
   }
 
   /** The longest step that begins at a position. */
@@ -131,6 +127,7 @@ public record Changes(List<Change> all, List<Change> spared) {
    * @return their revision
    */
   public long makeAtOnce(Connection store) {
+    order.requireOneRevision();
     return make(store, all, "Nothing was changed");
   }
 
@@ -140,6 +137,7 @@ public record Changes(List<Change> all, List<Change> spared) {
    * @return empty if they exceed the limits of that, or the store does not support it
    */
   public OptionalLong makeInOneRevision(Connection store) {
+    order.requireOneRevision();
     if (!fitsOneRevision()) {
       return OptionalLong.empty();
     }
@@ -214,10 +212,12 @@ public record Changes(List<Change> all, List<Change> spared) {
     return count + (count == 1 ? " key" : " keys");
   }
 
-  private static long make(Connection store, List<Change> changes, String progress) {
-    TxnResult result = store.txn(request(changes));
+  private long make(Connection store, List<Change> changes, String progress) {
+    List<Change> guarded =
+        Stream.concat(changes.stream(), order.rivals().stream().limit(Math.max(0, 2 * AT_ONCE_MAX - changes.size()))).toList();
+    TxnResult result = store.txn(request(changes, guarded));
     if (!result.succeeded()) {
-      throw conflict(changes, result, progress);
+      throw conflict(guarded, result, progress);
     }
     return result.revision();
   }
@@ -231,15 +231,15 @@ public record Changes(List<Change> all, List<Change> spared) {
     } while (end < all.size()
         && end - start < countMax
         && bytes + all.get(end).size() <= BYTES_MAX);
-    return all.subList(start, end);
+    return order.firstRevision(all.subList(start, end));
   }
 
-  private static TxnRequest request(List<Change> changes) {
-    List<Compare> conditions = changes.stream().map(Change::condition).toList();
+  private static TxnRequest request(List<Change> changes, List<Change> guarded) {
+    List<Compare> conditions = guarded.stream().map(Change::condition).toList();
     List<Operation> operations =
         changes.stream().flatMap(change -> change.operations().stream()).toList();
     List<Operation> look =
-        changes.stream()
+        guarded.stream()
             .<Operation>map(change -> RangeRequest.of(KeyRange.single(change.key())).keysOnly())
             .toList();
     return new TxnRequest(conditions, operations, look);

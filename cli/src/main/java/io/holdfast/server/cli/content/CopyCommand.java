@@ -1,5 +1,16 @@
 package io.holdfast.server.cli.content;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.driver.Connection;
+import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.List;
 import io.holdfast.driver.Bytes;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
@@ -21,7 +32,8 @@ import picocli.CommandLine.Parameters;
       "  holdfast copy staging/shop production/shop --dry-run     # preview the changes",
       "  holdfast copy staging/shop production/shop --replace     # make the" + " folders identical"
     })
-public final class CopyCommand implements Callable<Integer> {
+public final class CopyCommand implements Comparison {
+  @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private ApplyOptions undertaking;
   @Mixin private StepsOption inSteps;
@@ -36,6 +48,11 @@ public final class CopyCommand implements Callable<Integer> {
   private boolean replace;
 
   @Override
+  public boolean foundDifferences() {
+    return undertaking.differs();
+  }
+
+  @Override
   public Integer call() {
     Folder source = Folder.of(from);
     Folder target = Folder.of(to);
@@ -43,13 +60,34 @@ public final class CopyCommand implements Callable<Integer> {
         inSteps,
         connection.access(),
         target.action("write", "readwrite"),
-        store -> {
-          SortedMap<Bytes, KeyContent> wanted = source.read(store, 0);
-          if (wanted.isEmpty()) {
-            throw new CommandFailure(
-                ExitCodes.FAILED, "there are no keys under " + source.path(), "");
-          }
-          return Changes.between(target, target.read(store, 0), wanted, replace);
-        });
+        store -> changes(store, source, target));
+  }
+
+  private Changes changes(Connection store, Folder source, Folder target) {
+    SortedMap<Bytes, KeyContent> wanted = new StoredFolders().read(store, source, 0).within(source, target);
+    if (wanted.isEmpty()) {
+      throw new CommandFailure(ExitCodes.FAILED, "there are no keys under " + source.path(), "");
+    }
+    StoredFolders now = new StoredFolders().readWithLayer(store, target, undertaking.layers(), 0);
+    List<Change> spared = now.spareLeased(wanted);
+    Map<Octets, StoredValue> stored = now.values();
+    Map<Octets, StoredValue> kept = new HashMap<>(stored);
+    kept.keySet().removeIf(key -> replace && target.contains(key));
+    Layers layers = undertaking.layers().or(key -> layerInSource(key, source.path(), target.path()));
+    Map<Octets, StoredValue> promised = KeyUpdate.merged(kept, StoredFolders.values(wanted), layers);
+    KeyUpdate.warningIfLayer(stored, promised, layers, target.path()).ifPresent(note -> Notes.print(spec, note));
+    List<String> left = source.profileLayers(store, 0).stream().filter(layer -> !layer.equals(target.path())).toList();
+    if (!left.isEmpty()) {
+      Notes.print(spec, "the profile layers " + String.join(" and ", left) + " are not included; each needs a command of its own");
+    }
+    return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
+  }
+
+  /** A copy of a layer keeps its properties anywhere, so that it can be copied back. */
+  private Optional<String> layerInSource(String key, String source, String target) {
+    return Optional.of(key)
+        .filter(name -> name.startsWith(target))
+        .flatMap(name -> undertaking.layers().prefixOf(source + name.substring(target.length())))
+        .map(layer -> target + layer.substring(Math.min(layer.length(), source.length())));
   }
 }

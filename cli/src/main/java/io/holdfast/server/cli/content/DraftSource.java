@@ -70,7 +70,7 @@ public final class DraftSource {
     if (file != null) {
       plans.add(
           ImportedFile.read(
-              file, Folder.of(target), fileOptions.forFile(file).withReplace(prune, prune)));
+              file, Folder.of(target), fileOptions.forFile(file).withReplace(prune, prune).withRoot(root(target))));
     }
     if (!set.isEmpty()) {
       plans.add(planOfSet(target));
@@ -78,21 +78,38 @@ public final class DraftSource {
     return store -> {
       SortedMap<Bytes, Change> byKey = new TreeMap<>();
       for (ImportPlan plan : plans) {
-        ImportCommand.changes(plan, access, store).all().forEach(one -> byKey.put(one.key(), one));
+        add(plan, ImportCommand.stored(plan, access, store), byKey);
       }
       if (file != null) {
         plans.get(0).notes().forEach(text -> note(ImportedFile.label(file) + ": " + text));
       }
       Folder layer = layer(target);
-      Map<Bytes, KeyContent> stored =
-          set.isEmpty() && unset.isEmpty() ? Map.of() : layer.read(store, 0);
-      keepSpellings(layer, stored, byKey);
+      Map<Bytes, KeyContent> stored = unset.isEmpty() ? Map.of() : layer.read(store, 0);
       deletions(layer, stored).forEach(one -> byKey.put(one.key(), one));
       Changes changes = new Changes(List.copyOf(byKey.values()), List.of()).sparingLeases();
       changes.spared().forEach(one -> note(one.key().asUtf8() + " has a lease and is left alone"));
       SchemaPreview.of(store, changes, this::note).report(override, this::note);
       return changes.all().stream().map(Change::conditional).toList();
     };
+  }
+
+  /** Adds the changes of a plan to earlier ones, which it sees as if they were made. */
+  private void add(ImportPlan plan, StoredFolders stored, Map<Bytes, Change> byKey) {
+    Changes changes = stored.after(byKey.values()).changes(plan);
+    changes.order().requireOneRevision();
+    changes.order().notes().forEach(this::note);
+    for (Change change : changes.all()) {
+      Optional<KeyContent> before = byKey.getOrDefault(change.key(), change).before();
+      if (before.isEmpty() && change.after().isEmpty()) {
+        byKey.remove(change.key());
+      } else {
+        byKey.put(change.key(), new Change(change.key(), before, change.after()));
+      }
+    }
+  }
+
+  private static String root(String target) {
+    return target.substring(0, target.lastIndexOf('/', target.length() - 2) + 1);
   }
 
   /** What creating the draft needs, for messages. */
@@ -131,31 +148,12 @@ public final class DraftSource {
       return new ImportPlan(
           text.toString().getBytes(StandardCharsets.UTF_8),
           target,
-          new ImportOptions("set.properties").withProfile(fileOptions.profile().orElse("")));
+          new ImportOptions("set.properties").withProfile(fileOptions.profile().orElse("")).withRoot(root(target)).withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (IllegalArgumentException invalid) {
       throw CommandFailure.usage("--set: " + invalid.getMessage(), "");
     }
-  }
-
-  /** {@code --set pool.size} changes an existing key {@code pool/size} instead of hiding it. */
-  private void keepSpellings(
-      Folder layer, Map<Bytes, KeyContent> stored, Map<Bytes, Change> byKey) {
-    Set<String> names = set.stream().map(one -> one.split("=", 2)[0]).collect(Collectors.toSet());
-    stored.forEach(
-        (path, held) ->
-            PropertyName.of(path.asUtf8())
-                .filter(names::contains)
-                .flatMap(name -> PropertyName.toPath(name, false))
-                .map(flat -> byKey.get(layer.key(Bytes.utf8(flat))))
-                .filter(added -> added.before().isEmpty())
-                .ifPresent(
-                    added -> {
-                      byKey.remove(added.key());
-                      Bytes key = layer.key(path);
-                      byKey.put(key, new Change(key, Optional.of(held), added.after()));
-                    }));
   }
 
   /** Every spelling of a name, and the elements of a list. */

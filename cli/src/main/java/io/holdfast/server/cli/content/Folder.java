@@ -1,5 +1,9 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.text.Octets;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.ErrorState;
+import java.util.List;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.KeyRange;
@@ -50,6 +54,10 @@ public record Folder(String path, KeyRange range) {
             "--prefix " + right + " " + (path.isEmpty() ? "''" : path));
   }
 
+  boolean contains(Octets key) {
+    return range.contains(Bytes.of(key.toByteArray()));
+  }
+
   public Bytes key(Bytes name) {
     return Bytes.utf8(path).concat(name);
   }
@@ -96,6 +104,27 @@ public record Folder(String path, KeyRange range) {
                         ? held.withContentType(Optional.of(type.value()))
                         : held));
     return found;
+  }
+
+  /** The layers of its profiles that have keys; none if the user may not list them. */
+  List<String> profileLayers(Connection store, long revision) {
+    Optional<ProfileLayers> layers = ProfileLayers.of(path, Optional.empty());
+    if (layers.isEmpty()) {
+      return List.of();
+    }
+    RangeRequest request = RangeRequest.of(KeyRange.prefix(layers.get().prefix())).keysOnly();
+    try (Stream<KeyValue> keys = store.stream(revision > 0 ? request.atRevision(revision) : request)) {
+      return keys.map(pair -> pair.key().asUtf8())
+          .map(key -> key.substring(0, key.indexOf('/', path.length()) + 1))
+          .filter(layer -> !layer.isEmpty())
+          .distinct()
+          .toList();
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failed;
+      }
+      return List.of();
+    }
   }
 
   /** Drafts and rollouts cannot be imported, so they are left out of a folder around them. */

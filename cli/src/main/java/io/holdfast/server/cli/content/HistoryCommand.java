@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
@@ -54,6 +55,9 @@ public final class HistoryCommand implements Callable<Integer> {
               + " json shows each version in full.")
   private Form form;
 
+  @Option(names = "--reveal", description = "Print the values of secrets. JSON always has them.")
+  private boolean reveal;
+
   @Parameters(paramLabel = "KEY", description = "The key, which may have been deleted.")
   private String key;
 
@@ -83,7 +87,9 @@ public final class HistoryCommand implements Callable<Integer> {
       JsonObject version = versions.get(i);
       Optional<Bytes> before =
           i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
-      Output.print(title(version) + LineDifference.of(before, value(version)));
+      Optional<Bytes> after = value(version);
+      boolean masked = !reveal && LineDifference.isSecret(key, Layers.DEFAULT, before, after);
+      Output.print(title(version) + (masked && !before.equals(after) ? LineDifference.masked(before, after) : LineDifference.of(before, after)));
     }
     return 0;
   }

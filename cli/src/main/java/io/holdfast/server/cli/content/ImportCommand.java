@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
           + " keys and 8 MiB are written in one revision. A key that another"
           + " client modifies during the import is not overwritten."
     })
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand implements Comparison {
   @Spec private CommandSpec spec;
   @Mixin private FileOptions fileOptions;
   @Mixin private ConnectionOptions connection;
@@ -70,6 +70,11 @@ public final class ImportCommand implements Callable<Integer> {
   private boolean replaceProfiles;
 
   @Override
+  public boolean foundDifferences() {
+    return undertaking.differs();
+  }
+
+  @Override
   public Integer call() {
     // First, since standard input may begin with the password.
     Access access = connection.access();
@@ -77,7 +82,7 @@ public final class ImportCommand implements Callable<Integer> {
         ImportedFile.read(
             file,
             Folder.of(folder),
-            fileOptions.forFile(file).withReplace(replace, replaceProfiles));
+            fileOptions.forFile(file).withReplace(replace, replaceProfiles).withRoot(undertaking.root().orElse(null)));
     List<Folder> targets = plan.folders().stream().map(Folder::of).toList();
     return undertaking.runInSteps(
         inSteps,
@@ -92,10 +97,15 @@ public final class ImportCommand implements Callable<Integer> {
 
   /** What the plan changes in the store as it is now. */
   public static Changes changes(ImportPlan plan, Access access, Connection store) {
+    return stored(plan, access, store).changes(plan);
+  }
+
+  /** The keys that the plan is compared with. */
+  static StoredFolders stored(ImportPlan plan, Access access, Connection store) {
     if (plan.usesLayers()) {
       keepEncrypted(plan, store);
     }
-    return read(plan, access, store).changes(plan);
+    return read(plan, access, store);
   }
 
   private static void keepEncrypted(ImportPlan plan, Connection store) {
@@ -121,7 +131,7 @@ public final class ImportCommand implements Callable<Integer> {
     StoredFolders stored = new StoredFolders();
     for (String name : plan.folders()) {
       try {
-        stored.read(store, Folder.of(name), 0);
+        stored.readWithLayer(store, Folder.of(name), plan.layers(), 0);
       } catch (HoldfastException failed) {
         if (failed.errorState() == ErrorState.PERMISSION_DENIED
             && plan.inlineProfiles("this user has no permission for " + name)) {

@@ -1,5 +1,8 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.keys.Secrets;
+import java.util.stream.Stream;
 import io.holdfast.driver.Bytes;
 import io.holdfast.formats.text.Utf8;
 import io.holdfast.server.cli.TerminalText;
@@ -35,6 +38,17 @@ public final class LineDifference {
     old.subList(start, old.size() - end).forEach(line -> add(text, "- ", line));
     now.subList(start, now.size() - end).forEach(line -> add(text, "+ ", line));
     return text.toString();
+  }
+
+  /** The same for a secret: only that it went or came. */
+  public static String masked(Optional<Bytes> before, Optional<Bytes> after) {
+    return (before.isPresent() ? "- ***\n" : "") + (after.isPresent() ? "+ ***\n" : "");
+  }
+
+  /** By the key's name within its layer, or by an entry or a URL in either value. */
+  static boolean isSecret(String key, Layers layers, Optional<Bytes> before, Optional<Bytes> after) {
+    return Secrets.isName(key.substring(layers.prefixOf(key).orElse("").length()))
+        || Stream.concat(before.stream(), after.stream()).anyMatch(value -> Secrets.isIn(value.asUtf8()));
   }
 
   private static void add(StringBuilder text, String sign, String line) {

@@ -1,5 +1,15 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.keys.ProfileLayers;
+import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.List;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
@@ -30,7 +40,7 @@ import picocli.CommandLine.Spec;
       "`history` lists the revisions of a key. Revisions before the last compaction"
           + " are not available."
     })
-public final class RollbackCommand implements Callable<Integer> {
+public final class RollbackCommand implements Comparison {
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private ApplyOptions undertaking;
@@ -46,6 +56,11 @@ public final class RollbackCommand implements Callable<Integer> {
   private long revision;
 
   @Override
+  public boolean foundDifferences() {
+    return undertaking.differs();
+  }
+
+  @Override
   public Integer call() {
     if (revision < 1) {
       throw new ParameterException(spec.commandLine(), "REVISION must be at least 1");
@@ -55,14 +70,70 @@ public final class RollbackCommand implements Callable<Integer> {
         inSteps,
         connection.access(),
         folder.action("roll back", "readwrite"),
-        store -> {
-          SortedMap<Bytes, KeyContent> now = folder.read(store, 0);
-          SortedMap<Bytes, KeyContent> then = folder.read(store, revision);
-          if (now.isEmpty() && then.isEmpty()) {
-            Notes.print(spec, nothingThere(store, folder));
-          }
-          return Changes.between(folder, now, then, true);
-        });
+        store -> changes(store, folder));
+  }
+
+  private Changes changes(Connection store, Folder folder) {
+    Layers layers = undertaking.layers();
+    StoredFolders now = new StoredFolders().readWithLayer(store, folder, layers, 0);
+    StoredFolders then = new StoredFolders().readWithLayer(store, folder, layers, revision);
+    SortedMap<Bytes, KeyContent> wanted = then.within(folder, folder);
+    Map<Octets, StoredValue> stored = now.values();
+    if (wanted.isEmpty() && stored.keySet().stream().noneMatch(folder::contains)) {
+      Notes.print(spec, nothingThere(store, folder));
+    }
+    List<Change> spared = now.spareLeased(wanted);
+    Map<Octets, StoredValue> promised = new HashMap<>(stored);
+    promised.keySet().removeIf(folder::contains);
+    // The restored keys win over the rest of their layer, except those that lost to it then.
+    Map<Octets, StoredValue> past = then.values();
+    long lost =
+        layers.overlaps(past).stream()
+            .filter(one -> folder.contains(one.loser()) && !folder.contains(one.winner()))
+            .mapToLong(one -> past.get(one.loser()).modRevision())
+            .max()
+            .orElse(0);
+    long newest = promised.values().stream().mapToLong(StoredValue::modRevision).max().orElse(0);
+    StoredFolders.values(wanted).forEach((name, held) ->
+        promised.put(name, held.modRevision() <= lost ? held : held.at(newest + held.modRevision())));
+    if (!folder.range().isSingle()) {
+      KeyUpdate.warningIfLayer(stored, promised, layers, folder.path()).ifPresent(note -> Notes.print(spec, note));
+      noteProfileLayers(store, folder);
+    }
+    return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
+  }
+
+  private void noteProfileLayers(Connection store, Folder folder) {
+    String path = folder.path();
+    Optional<Folder> profiles =
+        ProfileLayers.of(path, undertaking.layers().prefixOf(path).filter(path::equals)).map(one -> Folder.startingWith(one.prefix()));
+    if (profiles.isEmpty()) {
+      return;
+    }
+    String root = path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
+    String remedy =
+        "; to roll back the whole application, run: holdfast config rollback "
+            + path.substring(root.length(), path.length() - 1)
+            + " "
+            + revision
+            + (root.equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + root + "'");
+    StoredFolders now = new StoredFolders();
+    if (!now.readIfPermitted(store, profiles.get(), 0)) {
+      if (undertaking.layers().prefixOf(path).isPresent()) {
+        Notes.print(spec, "any profile layers, which this user may not list, stay as they are" + remedy);
+      }
+      return;
+    }
+    Layers layers = Layers.under(root);
+    Map<Octets, StoredValue> then = new StoredFolders().read(store, profiles.get(), revision).values();
+    List<String> left =
+        KeyUpdate.mirroring(now.values(), then, layers).changes().keySet().stream()
+            .flatMap(name -> layers.prefixOf(name.toString()).stream())
+            .distinct()
+            .toList();
+    if (!left.isEmpty()) {
+      Notes.print(spec, "warning: these profile layers differ from revision " + revision + " and stay as they are: " + String.join(" and ", left) + remedy);
+    }
   }
 
   private String nothingThere(Connection store, Folder folder) {

@@ -1,5 +1,11 @@
 package io.holdfast.server.cli.content;
 
+import java.util.Collection;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.ErrorState;
+import java.util.Map;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.formats.importing.ImportPlan;
@@ -22,11 +28,45 @@ public final class StoredFolders {
     return this;
   }
 
+  /** Adds a folder like {@link #read}, and returns false if the user may not read it. */
+  public boolean readIfPermitted(Connection store, Folder folder, long revision) {
+    try {
+      read(store, folder, revision);
+      return true;
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failed;
+      }
+      return false;
+    }
+  }
+
+  /** Adds a folder, and the rest of its layer if the user may read that. */
+  StoredFolders readWithLayer(Connection store, Folder folder, Layers layers, long revision) {
+    Optional<Folder> around = layers.prefixOf(folder.path()).filter(layer -> !layer.equals(folder.path())).map(Folder::of);
+    return around.isPresent() && readIfPermitted(store, around.get(), revision) ? this : read(store, folder, revision);
+  }
+
+  /** Pretends that some changes have been made. */
+  StoredFolders after(Collection<Change> changes) {
+    long next = 1 + keys.values().stream().mapToLong(KeyContent::modRevision).max().orElse(0);
+    for (Change change : changes) {
+      change.after().ifPresentOrElse(
+          held -> keys.put(change.key(), new KeyContent(held.value(), held.contentType(), next, 0)),
+          () -> keys.remove(change.key()));
+    }
+    return this;
+  }
+
   public boolean isEmpty() {
     return keys.isEmpty();
   }
 
   public SortedMap<Octets, StoredValue> values() {
+    return values(keys);
+  }
+
+  static SortedMap<Octets, StoredValue> values(Map<Bytes, KeyContent> keys) {
     SortedMap<Octets, StoredValue> values = new TreeMap<>();
     keys.forEach(
         (key, held) ->
@@ -41,7 +81,51 @@ public final class StoredFolders {
 
   /** What an import changes in these folders. */
   public Changes changes(ImportPlan plan) {
-    return changes(plan.changes(values()), plan::isListRemainder);
+    return changes(plan.update(values()), plan::isListRemainder);
+  }
+
+  /** What an update changes in these folders, with its order. */
+  public Changes changes(KeyUpdate update) {
+    return changes(update, key -> false);
+  }
+
+  /** A duplicate is deleted even if it has a lease, as it could win otherwise. */
+  private Changes changes(KeyUpdate update, Predicate<Octets> despiteLease) {
+    List<Change> rivals = new ArrayList<>();
+    for (Octets name : update.rivals()) {
+      Bytes key = Bytes.of(name.toByteArray());
+      Optional<KeyContent> held = Optional.ofNullable(keys.get(key));
+      rivals.add(new Change(key, held, held));
+    }
+    return new Changes(
+        changes(update.changes(), despiteLease.or(update.duplicates()::contains)).all(), List.of(), WriteOrder.of(update, rivals));
+  }
+
+  /**
+   * Removes the keys that running programs hold in a source and that are missing here.
+   *
+   * @return the changes that would create them
+   */
+  List<Change> spareLeased(Map<Bytes, KeyContent> source) {
+    List<Change> spared =
+        source.entrySet().stream()
+            .filter(one -> one.getValue().hasLeaseHolder() && !keys.containsKey(one.getKey()))
+            .map(one -> new Change(one.getKey(), Optional.empty(), Optional.of(one.getValue())))
+            .toList();
+    spared.forEach(one -> source.remove(one.key()));
+    return spared;
+  }
+
+  /** The keys of a folder that has been read, named as if they were in another. */
+  SortedMap<Bytes, KeyContent> within(Folder folder, Folder renamed) {
+    int common = Bytes.utf8(folder.path()).length();
+    SortedMap<Bytes, KeyContent> found = new TreeMap<>();
+    keys.forEach((key, held) -> {
+      if (folder.range().contains(key)) {
+        found.put(renamed.key(key.dropFirst(common)), held);
+      }
+    });
+    return found;
   }
 
   /** The changes that give keys these values, or delete them. */

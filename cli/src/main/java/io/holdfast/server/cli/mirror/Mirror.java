@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.mirror;
 
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
@@ -47,6 +48,7 @@ final class Mirror {
   private final Connection target;
   private final KeyRange range;
   private final PrefixMapping renaming;
+  private final Layers layers;
   private final PrintWriter err;
 
   /** What is to be written next, by its key: each once, the last one counts. */
@@ -57,11 +59,12 @@ final class Mirror {
   private Instant reported = Instant.now();
 
   Mirror(
-      Source source, Connection target, KeyRange range, PrefixMapping renaming, PrintWriter err) {
+      Source source, Connection target, KeyRange range, PrefixMapping renaming, Layers layers, PrintWriter err) {
     this.source = source;
     this.target = target;
     this.range = range;
     this.renaming = renaming;
+    this.layers = layers;
     this.err = err;
   }
 
@@ -91,37 +94,31 @@ final class Mirror {
     } catch (HoldfastException ended) {
       throw source.explain().apply(ended);
     }
-    events.forEach(
-        event ->
-            add(
-                event.keyValue().key(),
-                event.type() == WatchEvent.Type.PUT
-                    ? Optional.of(event.keyValue().value())
-                    : Optional.empty()));
-    write();
+    for (List<List<WatchEvent>> part : EventOrder.parts(events, layers, renaming)) {
+      part.forEach(this::add);
+      write();
+    }
     report();
   }
 
-  /**
-   * Gathers one change.
-   *
-   * @param value empty for a deletion
-   */
-  private void add(Bytes key, Optional<Bytes> value) {
-    Bytes renamed = renaming.of(key);
-    if (renamed.startsWith(ROLLOUTS)) {
+  /** Gathers the change of a key and that of its content type, which must share a revision. */
+  private void add(List<WatchEvent> together) {
+    if (renaming.of(together.get(0).keyValue().key()).startsWith(ROLLOUTS)) {
       return;
     }
-    int bytes = renamed.length() + value.map(Bytes::length).orElse(0);
-    boolean isFull = gathered.size() == OPERATIONS_MAX || gatheredBytes + bytes > BYTES_MAX;
-    if (isFull && !gathered.isEmpty()) {
+    int bytes =
+        together.stream().map(WatchEvent::keyValue).mapToInt(pair -> renaming.of(pair.key()).length() + pair.value().length()).sum();
+    if (gathered.size() + together.size() > OPERATIONS_MAX || gatheredBytes + bytes > BYTES_MAX) {
       write();
     }
-    gathered.put(
-        renamed,
-        value
-            .<Operation>map(content -> PutRequest.of(renamed, content))
-            .orElseGet(() -> DeleteRequest.of(KeyRange.single(renamed))));
+    for (WatchEvent event : together) {
+      Bytes renamed = renaming.of(event.keyValue().key());
+      gathered.put(
+          renamed,
+          event.type() == WatchEvent.Type.PUT
+              ? PutRequest.of(renamed, event.keyValue().value())
+              : DeleteRequest.of(KeyRange.single(renamed)));
+    }
     gatheredBytes += bytes;
   }
 

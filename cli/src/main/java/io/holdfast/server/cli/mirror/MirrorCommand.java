@@ -1,5 +1,7 @@
 package io.holdfast.server.cli.mirror;
 
+import io.holdfast.formats.layers.Layers;
+import java.util.Optional;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
@@ -58,6 +60,12 @@ public final class MirrorCommand implements Callable<Integer> {
       names = "--no-dest-prefix",
       description = "Remove --prefix from the keys in the destination.")
   private boolean withoutPrefix;
+
+  @Option(
+      names = "--layer-prefix",
+      paramLabel = "prefix",
+      description = "What the layers of applications start with, if not with config/.")
+  private String root;
 
   @Option(
       names = "--rev",
@@ -130,6 +138,7 @@ public final class MirrorCommand implements Callable<Integer> {
                             to,
                             KeyRange.prefix(prefix),
                             new PrefixMapping(prefix, renamed),
+                            Layers.of(Optional.ofNullable(root)),
                             spec.commandLine().getErr())
                         .run(revision)));
   }

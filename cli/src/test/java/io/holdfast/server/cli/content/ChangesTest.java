@@ -16,32 +16,15 @@ import org.junit.jupiter.api.Test;
 
 @Tag("unit")
 class ChangesTest {
-  private static final Folder SHOP = Folder.of("shop");
-
   private static KeyContent held(String value, long revision) {
     return new KeyContent(Bytes.utf8(value), Optional.empty(), revision, 0);
   }
 
-  private static Changes between(
-      Map<String, KeyContent> now, Map<String, KeyContent> wanted, boolean only) {
-    TreeMap<Bytes, KeyContent> before = new TreeMap<>();
-    now.forEach((name, held) -> before.put(Bytes.utf8(name), held));
-    TreeMap<Bytes, KeyContent> after = new TreeMap<>();
-    wanted.forEach((name, held) -> after.put(Bytes.utf8(name), held));
-    return Changes.between(SHOP, before, after, only);
-  }
-
   @Test
-  void onlyWhatDiffersIsChanged() {
-    Map<String, KeyContent> now = Map.of("a", held("1", 5), "b", held("1", 6), "c", held("1", 7));
-    Map<String, KeyContent> wanted =
-        Map.of("a", held("1", 0), "b", held("2", 0), "d", held("3", 0));
+  void aChangeRequiresTheKeyAsItWasRead() {
     Change changed =
         new Change(Bytes.utf8("shop/b"), Optional.of(held("1", 6)), Optional.of(held("2", 0)));
     Change added = new Change(Bytes.utf8("shop/d"), Optional.empty(), Optional.of(held("3", 0)));
-    Change gone = new Change(Bytes.utf8("shop/c"), Optional.of(held("1", 7)), Optional.empty());
-    assertEquals(List.of(changed, added), between(now, wanted, false).all());
-    assertEquals(List.of(changed, gone, added), between(now, wanted, true).all());
     assertEquals(Compare.unchangedSince(Bytes.utf8("shop/b"), 6), changed.condition());
     assertEquals(Compare.missing(Bytes.utf8("shop/d")), added.condition());
   }
@@ -67,10 +50,13 @@ class ChangesTest {
   void keysWithALeaseAreNeitherMadeNorRemoved() {
     KeyContent leased = new KeyContent(Bytes.utf8("1"), Optional.empty(), 5, 7);
     Changes changes =
-        between(
-                Map.of("holder", leased, "changed", leased, "plain", held("1", 6)),
-                Map.of("former", leased, "changed", held("2", 3)),
-                true)
+        new Changes(
+            List.of(
+                new Change(Bytes.utf8("shop/changed"), Optional.of(leased), Optional.of(held("2", 3))),
+                new Change(Bytes.utf8("shop/former"), Optional.empty(), Optional.of(leased)),
+                new Change(Bytes.utf8("shop/holder"), Optional.of(leased), Optional.empty()),
+                new Change(Bytes.utf8("shop/plain"), Optional.of(held("1", 6)), Optional.empty())),
+            List.of())
             .sparingLeases();
     assertEquals(List.of("shop/changed", "shop/plain"), keys(changes.all()));
     assertEquals(List.of("shop/former", "shop/holder"), keys(changes.spared()));

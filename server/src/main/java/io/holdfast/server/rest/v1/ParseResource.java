@@ -191,7 +191,12 @@ public class ParseResource {
       // As a failed export leaves it: with "replace" it would delete everything.
       throw unreadable(new IllegalArgumentException("The file contains no keys."));
     }
-    SortedMap<Octets, Optional<StoredValue>> all = plan.changes(stored);
+    SortedMap<Octets, Optional<StoredValue>> all;
+    try {
+      all = plan.changes(stored);
+    } catch (IllegalArgumentException unordered) {
+      throw new Problem(422, "needs-steps", "The import needs several revisions", unordered.getMessage());
+    }
     if (all.values().stream().filter(Optional::isPresent).count() > KEYS_MAX) {
       throw tooManyKeys();
     }

@@ -51,7 +51,7 @@ record Drafts(StepRunner steps) {
     Permissions permissions = steps.permissions(who.caller());
     Target target = check(request);
     permissions.checkChanges(wanted);
-    List<Change> changes = againstPresent(reader, wanted);
+    List<Change> changes = againstPresent(reader, wanted, new LayerOrder(reader, permissions, target));
     long bytes = changes.stream().mapToLong(Change::sizeBytes).sum();
     WorkMeter.hold(bytes);
     List<byte[]> parts = ChangeCodec.encodeInParts(changes);
@@ -171,7 +171,8 @@ record Drafts(StepRunner steps) {
   }
 
   /** In key order, with the present values, and without those that change nothing. */
-  private static List<Change> againstPresent(RolloutReader reader, List<Change> wanted) {
+  private static List<Change> againstPresent(RolloutReader reader, List<Change> wanted, LayerOrder order) {
+    Set<Key> overtaking = order.overtaking(wanted);
     List<Change> changes = new ArrayList<>();
     List<Key> conflicts = new ArrayList<>();
     long bytes = 0;
@@ -180,7 +181,7 @@ record Drafts(StepRunner steps) {
       long present = held.present().modRevision();
       if (change.modRevision().orElse(present) != present) {
         conflicts.add(change.key());
-      } else if (!held.value().equals(change.after())) {
+      } else if (!held.value().equals(change.after()) || overtaking.contains(change.key())) {
         changes.add(new Change(change.key(), held.value(), change.after(), OptionalLong.empty()));
         int replaced = held.value().map(value -> value.bytes().length()).orElse(0);
         WorkMeter.hold(replaced);
@@ -258,10 +259,14 @@ record Drafts(StepRunner steps) {
             .filter(one -> reader.conflicts(one) && reader.conflicts(one.inverse()))
             .map(Change::key)
             .toList();
-    if (!force && !conflicts.isEmpty()) {
-      throw new StoreException(
-          EtcdError.DRAFT_CONFLICT,
-          Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
+    LayerOrder.Revert revert =
+        new LayerOrder(reader, permissions, done.place()).revert(done, inverse, steps.member().store());
+    List<String> objections = new ArrayList<>(revert.objections());
+    if (!conflicts.isEmpty()) {
+      objections.add(0, Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
+    }
+    if (!force && !objections.isEmpty()) {
+      throw new StoreException(EtcdError.DRAFT_CONFLICT, String.join(". Also, ", objections));
     }
     String undo = "revert-" + done.title();
     String message = "Revert " + done.title();
@@ -273,7 +278,7 @@ record Drafts(StepRunner steps) {
       String end = "-" + Texts.digest(undo);
       undo = undo.substring(0, Math.min(undo.length(), NAME_CHARS_MAX - end.length())) + end;
     }
-    return create(reader, who, new NewDraft(undo, done.target(), message, true), inverse, true);
+    return create(reader, who, new NewDraft(undo, done.target(), message, true), revert.changes(), true);
   }
 
   StepRunner.Attempt<Status> approve(RolloutReader reader, Requester who, Name name) {

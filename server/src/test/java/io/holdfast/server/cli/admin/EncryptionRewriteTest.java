@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.formats.layers.Layers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,7 +84,7 @@ class EncryptionRewriteTest {
           Proxy.newProxyInstance(
               Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, rival);
 
-      long written = ValueRewrite.all((Connection) contested, KeyRange.prefix("s/"));
+      long written = ValueRewrite.all((Connection) contested, KeyRange.prefix("s/"), Layers.DEFAULT).written();
 
       assertFalse(hasType(store, "s/losing"));
       assertTrue(hasType(store, "s/gaining"));

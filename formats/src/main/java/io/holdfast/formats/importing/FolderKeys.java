@@ -1,5 +1,8 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.layers.LayerUpdate;
+import java.util.stream.Stream;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
@@ -19,59 +22,74 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** What an import changes in one folder. All keys are named within that folder. */
-final class FolderChanges {
+/** The keys that an import gives one folder. All keys are named within that folder. */
+final class FolderKeys {
   /** What a document has and a value such as that of {@code log.json=true} has not. */
   private static final Pattern STRUCTURE = Pattern.compile("[:=\\n]");
 
+  /** The revision of a key that changes, unless the file records the order. */
+  static final long NEWEST = Long.MAX_VALUE / 4;
+
   private final FileKeys file;
-  private final SortedMap<Octets, StoredValue> wanted;
   private final SortedMap<Octets, StoredValue> present;
   private final Warnings warnings;
-  private final SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
+  private final boolean ordered;
+  private final SortedMap<Octets, StoredValue> keys = new TreeMap<>();
+  private final Set<Octets> listRemainders;
 
-  FolderChanges(
+  /** {@code replace} is whether the keys that the file lacks are deleted. */
+  FolderKeys(
       FileKeys file,
       SortedMap<Octets, StoredValue> wanted,
       SortedMap<Octets, StoredValue> present,
+      boolean replace,
       Warnings warnings) {
     this.file = file;
-    this.wanted = wanted;
     this.present = present;
     this.warnings = warnings;
-    wanted.forEach(this::put);
-    if (file.hasWholeLists()) {
-      updateOtherKeysOfTheProperties();
-    }
+    ordered = file.isOrdered();
+    wanted.forEach((key, value) -> keys.put(key, typed(key, value)));
+    listRemainders = file.hasWholeLists() ? LayerUpdate.listRemainders(present, keys) : Set.of();
     if (file.kind() == Kind.PROPERTIES) {
-      wanted.forEach(this::updateUnquotedKey);
+      wanted.forEach((key, value) -> updateUnquotedKey(key, value, replace));
     }
   }
 
-  SortedMap<Octets, Optional<StoredValue>> result() {
-    return changes;
-  }
-
-  boolean hasOthers() {
-    return present.keySet().stream()
-        .anyMatch(key -> !wanted.containsKey(key) && !changes.containsKey(key));
-  }
-
-  void deleteOthers() {
+  /** Gives each property the key that sets it now, if there is one. */
+  static SortedMap<Octets, StoredValue> inStoredSpellings(
+      SortedMap<Octets, StoredValue> wanted, SortedMap<Octets, StoredValue> present) {
+    Map<String, Octets> spellings = new HashMap<>();
     present.keySet().stream()
-        .filter(key -> !wanted.containsKey(key))
-        .forEach(key -> changes.put(key, Optional.empty()));
+        .sorted(Overlaps.strongestFirst(present))
+        .forEach(key -> name(key).ifPresent(name -> spellings.putIfAbsent(name, key)));
+    SortedMap<Octets, StoredValue> spelled = new TreeMap<>();
+    wanted.forEach((key, value) -> spelled.put(name(key).map(spellings::get).orElse(key), value));
+    return spelled;
   }
 
-  private void put(Octets key, StoredValue value) {
+  /** With their content types, and with revisions that order them. */
+  SortedMap<Octets, StoredValue> keys() {
+    return keys;
+  }
+
+  /** What is left of the lists that the file gives. */
+  Set<Octets> listRemainders() {
+    return listRemainders;
+  }
+
+  /** The stored keys that the file does not mention. */
+  Stream<Octets> others() {
+    return present.keySet().stream().filter(key -> !keys.containsKey(key) && !listRemainders.contains(key));
+  }
+
+  /** Unchanged keys keep their order, so that importing a folder's own export changes nothing. */
+  private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
     StoredValue after =
         file.kind() == Kind.TYPED_KEYS
             ? value
             : StoredValue.of(value.value(), contentType(key.toString(), value.value(), before));
-    if (before.filter(after::sameAs).isEmpty()) {
-      changes.put(key, Optional.of(after));
-    }
+    return ordered ? after : before.filter(after::sameAs).orElse(after.at(NEWEST));
   }
 
   /** A key keeps its type, unless the application would not get the value as the file has it. */
@@ -102,42 +120,13 @@ final class FolderChanges {
     return Optional.of(StoredValue.VERBATIM);
   }
 
-  /**
-   * Deletes what is left of a list that the file gives. Another spelling of a property ({@code a.b}
-   * beside {@code a/b}) gets the file's value if it would win otherwise.
-   */
-  private void updateOtherKeysOfTheProperties() {
-    Map<String, Octets> keyByName = new HashMap<>();
-    wanted.keySet().forEach(key -> name(key).ifPresent(name -> keyByName.put(name, key)));
-    Set<String> indexed = WholeLists.indexed(keyByName.keySet());
-    present.forEach(
-        (key, other) -> {
-          Optional<String> name = name(key).filter(any -> !wanted.containsKey(key));
-          if (name.isEmpty()) {
-            return;
-          }
-          Octets own = keyByName.get(name.get());
-          if (own != null) {
-            StoredValue unchanged = changes.containsKey(own) ? null : present.get(own);
-            if (unchanged != null && unchanged.modRevision() <= other.modRevision()) {
-              put(key, wanted.get(own));
-            }
-          } else if (indexed.contains(name.get())
-              || ListNames.elements(name.get()).stream()
-                  .map(ListNames.Element::list)
-                  .anyMatch(list -> indexed.contains(list) || keyByName.containsKey(list))) {
-            changes.put(key, Optional.empty());
-          }
-        });
-  }
-
   /** Earlier releases imported {@code "a.b"} as {@code a.b}, and applications may read that. */
-  private void updateUnquotedKey(Octets key, StoredValue value) {
+  private void updateUnquotedKey(Octets key, StoredValue value, boolean replace) {
     Octets unquoted = Octets.utf8(key.toString().replace("\"", "").replace("\\/", "/"));
-    if (present.containsKey(unquoted)
-        && !wanted.containsKey(unquoted)
-        && !changes.containsKey(unquoted)) {
-      put(unquoted, value);
+    if (present.containsKey(unquoted) && !keys.containsKey(unquoted) && !listRemainders.contains(unquoted)) {
+      if (!replace) {
+        keys.put(unquoted, typed(unquoted, value));
+      }
       warnings.add(
           "the folder also has keys of this file without their quotes or \\/; they get the same"
               + " values, and --replace deletes them");
@@ -147,15 +136,14 @@ final class FolderChanges {
   /** Warns if plain keys of the folder win over entries of the document that is imported. */
   void checkDocument() {
     Set<String> entries = new HashSet<>();
-    wanted.forEach(
+    keys.forEach(
         (key, value) ->
             new StoredKey(key, 0, value, true)
                 .read(0, Profiles.NONE, List::of)
                 .claims()
                 .forEach(claim -> entries.add(claim.name())));
     List<Octets> stronger =
-        present.keySet().stream()
-            .filter(key -> !wanted.containsKey(key) && !changes.containsKey(key))
+        others()
             .filter(key -> name(key).filter(entries::contains).isPresent())
             .toList();
     if (!stronger.isEmpty()) {

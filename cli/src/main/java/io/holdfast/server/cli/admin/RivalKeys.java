@@ -1,0 +1,77 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.ApplicationProperties;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.StoredFolders;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The keys of an application's layers of which the most recently modified one sets a property. */
+final class RivalKeys {
+  private static final Pattern PROFILES = Pattern.compile("^(?:%[^.]++\\.)++");
+
+  /** The winner comes first. */
+  record Group(boolean documents, List<String> keys) {
+    String remedy() {
+      return documents
+          ? "the last modified one wins, so set it in only one"
+          : "delete " + String.join(" and ", keys.subList(1, keys.size()));
+    }
+
+    String note() {
+      return (documents ? "overlapping documents " : "duplicate keys ") + String.join(" and ", keys) + ": " + remedy();
+    }
+
+    Map<String, Object> json() {
+      return JsonText.object("kind", documents ? "documents" : "duplicates", "keys", keys, "remedy", remedy());
+    }
+  }
+
+  private final Map<String, List<Group>> byProperty = new HashMap<>();
+
+  private RivalKeys() {}
+
+  static RivalKeys read(Connection store, ApplicationProperties found) {
+    RivalKeys rivals = new RivalKeys();
+    for (String layer : found.layers()) {
+      StoredFolders stored = new StoredFolders();
+      if (!found.unreadableLayers().contains(layer) && stored.readIfPermitted(store, Folder.of(layer), 0)) {
+        Layers.only(layer).split(stored.values()).values().forEach(keys -> rivals.add(layer, keys));
+      }
+    }
+    return rivals;
+  }
+
+  /** Documents that agree are left out. */
+  private void add(String layer, Map<Octets, StoredValue> keys) {
+    Set<String> differing = Overlaps.of(keys).stream().map(Overlaps.Overlap::property).collect(Collectors.toSet());
+    for (Overlaps.Rivals one : Overlaps.rivals(keys)) {
+      if (!one.inDocuments() || differing.contains(one.property())) {
+        byProperty
+            .computeIfAbsent(one.property(), first -> new ArrayList<>())
+            .add(new Group(one.inDocuments(), one.keys().stream().map(key -> layer + key).toList()));
+      }
+    }
+  }
+
+  List<Group> of(String property) {
+    String name = PROFILES.matcher(property).replaceFirst("");
+    return Stream.of(name, ListNames.root(name))
+        .flatMap(one -> byProperty.getOrDefault(one, List.of()).stream())
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,99 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * How changes must be written so that the right key wins each property.
+ *
+ * @param steps for each written key that overlaps another, the position of its revision
+ * @param rivals the keys that are not written and must stay as they are
+ * @param notes which hidden keys are deleted or left out, and which are written again
+ * @param conflict names the keys, if one revision would reverse their order
+ */
+public record WriteOrder(
+    Map<Bytes, Integer> steps, List<Change> rivals, List<String> notes, Optional<String> conflict) {
+  static final WriteOrder ANY = new WriteOrder(Map.of(), List.of(), List.of(), Optional.empty());
+
+  static WriteOrder of(KeyUpdate update, List<Change> rivals) {
+    Set<Octets> overlapping = new HashSet<>();
+    update.overlaps().forEach(one -> overlapping.addAll(List.of(one.winner(), one.loser())));
+    Map<Bytes, Integer> steps = new HashMap<>();
+    for (int step = 0; step < update.steps().size(); step++) {
+      for (Octets key : update.steps().get(step).keySet()) {
+        if (overlapping.contains(key)) {
+          steps.put(Bytes.of(key.toByteArray()), step);
+        }
+      }
+    }
+    return new WriteOrder(
+        steps,
+        rivals,
+        update.notes(),
+        update.conflicts().isEmpty() ? Optional.empty() : Optional.of(update.describeConflicts()));
+  }
+
+  /** Throws a {@link CommandFailure} if there is a conflict. */
+  public void requireOneRevision() {
+    if (conflict.isPresent()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "one revision cannot keep the order of the keys: " + TerminalText.line(conflict.get()),
+          "Nothing was changed. Use --in-steps of copy, import or rollback, or set each property in only one of the keys.");
+    }
+  }
+
+  /** The fewest revisions that keep the order. */
+  List<List<Change>> revisions(List<Change> changes) {
+    return List.copyOf(
+        changes.stream()
+            .collect(Collectors.groupingBy(one -> steps.getOrDefault(one.key(), 0), TreeMap::new, Collectors.toList()))
+            .values());
+  }
+
+  /**
+   * Sorts the overlapping keys among themselves, so that the sequence can be split anywhere. In one
+   * revision the smaller name wins, so it comes later.
+   */
+  List<Change> arrange(List<Change> sequence) {
+    Iterator<Change> weakestFirst =
+        sequence.stream()
+            .filter(one -> steps.containsKey(one.key()))
+            .sorted(
+                Comparator.<Change, Integer>comparing(one -> steps.get(one.key()))
+                    .thenComparing(one -> one.key().asUtf8(), Comparator.reverseOrder()))
+            .iterator();
+    List<Change> arranged = new ArrayList<>();
+    sequence.forEach(one -> arranged.add(steps.containsKey(one.key()) ? weakestFirst.next() : one));
+    return arranged;
+  }
+
+  /** As much of the start of an arranged sequence as may share a revision. */
+  List<Change> firstRevision(List<Change> sequence) {
+    Integer first = null;
+    for (int index = 0; index < sequence.size(); index++) {
+      Integer step = steps.get(sequence.get(index).key());
+      if (first == null) {
+        first = step;
+      } else if (step != null && !step.equals(first)) {
+        return sequence.subList(0, index);
+      }
+    }
+    return sequence;
+  }
+}
