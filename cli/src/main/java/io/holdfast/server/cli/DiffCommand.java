@@ -1,12 +1,12 @@
 package io.holdfast.server.cli;
 
-import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.content.PreviewOptions;
-import io.holdfast.server.cli.content.Comparison;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Comparison;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.FileOptions;
 import io.holdfast.server.cli.content.ImportCommand;
+import io.holdfast.server.cli.content.PreviewOptions;
 import io.holdfast.server.cli.content.RollbackCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,9 @@ public final class DiffCommand implements Callable<Integer> {
       if (isOfFile && file == null) {
         throw new ParameterException(spec.commandLine(), option.longestName() + " requires --file");
       }
-      if (isOfFile || spec.mixins().get(PREVIEW_OPTIONS).findOption(option.longestName()) != null || ConnectionOptions.isOne(option.longestName())) {
+      if (isOfFile
+          || spec.mixins().get(PREVIEW_OPTIONS).findOption(option.longestName()) != null
+          || ConnectionOptions.isOne(option.longestName())) {
         words.add(option.longestName() + "=" + option.getValue());
       }
     }

@@ -1,15 +1,15 @@
 package io.holdfast.formats.exporting;
 
-import java.util.Arrays;
-import java.util.Set;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -28,7 +28,12 @@ public final class ExactExport {
   private ExactExport() {}
 
   static String write(SortedMap<Octets, StoredValue> keys, Set<Octets> contested, Syntax syntax) {
-    long[] revisions = contested.stream().mapToLong(key -> keys.get(key).modRevision()).distinct().sorted().toArray();
+    long[] revisions =
+        contested.stream()
+            .mapToLong(key -> keys.get(key).modRevision())
+            .distinct()
+            .sorted()
+            .toArray();
     List<Map<String, Object>> records = new ArrayList<>();
     keys.forEach(
         (key, stored) -> {

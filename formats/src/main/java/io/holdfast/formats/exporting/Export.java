@@ -1,10 +1,8 @@
 package io.holdfast.formats.exporting;
 
-import io.holdfast.formats.layers.Layers;
-import java.util.stream.Collectors;
-import java.util.Set;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -12,8 +10,10 @@ import io.holdfast.formats.text.Warnings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the keys of a folder as a file. The caller reads the keys of all {@link #prefixes}. */
@@ -104,12 +104,19 @@ public final class Export {
     // Any folder may be imported into a layer.
     Layers places = Layers.DEFAULT.or(Layers.only(folder));
     if (style == Style.EXACT) {
-      Set<Octets> contested = places.contested(stored).stream().map(key -> key.dropFirst(length)).collect(Collectors.toSet());
+      Set<Octets> contested =
+          places.contested(stored).stream()
+              .map(key -> key.dropFirst(length))
+              .collect(Collectors.toSet());
       return ExactExport.write(keys, contested, syntax);
     }
-    places.overlaps(stored).stream().limit(OVERLAPS_MAX).forEach(one -> warnings.add(
-        "warning: %s and %s both set %s, and this file does not record that the former wins; --style exact does"
-            .formatted(one.winner(), one.loser(), one.property())));
+    places.overlaps(stored).stream()
+        .limit(OVERLAPS_MAX)
+        .forEach(
+            one ->
+                warnings.add(
+                    "warning: %s and %s both set %s, and this file does not record that the former wins; --style exact does"
+                        .formatted(one.winner(), one.loser(), one.property())));
     return flat(keys);
   }
 

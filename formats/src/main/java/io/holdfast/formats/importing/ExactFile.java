@@ -32,7 +32,8 @@ final class ExactFile {
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     for (Tree element : file.sequence("keys").orElseThrow().elements()) {
       Tree.Mapping record = KeyRecords.record(element);
-      StoredValue value = new StoredValue(bytes(record, "value"), record.text("contentType"), order(record));
+      StoredValue value =
+          new StoredValue(bytes(record, "value"), record.text("contentType"), order(record));
       if (keys.put(bytes(record, "key"), value) != null) {
         throw KeyRecords.duplicate(record);
       }

@@ -1,15 +1,13 @@
 package io.holdfast.formats.importing;
 
-import io.holdfast.formats.layers.Overlaps;
-import io.holdfast.formats.layers.LayerUpdate;
-import java.util.stream.Stream;
 import io.holdfast.formats.importing.FileKeys.Kind;
-import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredKey.Profiles;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
@@ -21,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The keys that an import gives one folder. All keys are named within that folder. */
 final class FolderKeys {
@@ -79,7 +78,8 @@ final class FolderKeys {
 
   /** The stored keys that the file does not mention. */
   Stream<Octets> others() {
-    return present.keySet().stream().filter(key -> !keys.containsKey(key) && !listRemainders.contains(key));
+    return present.keySet().stream()
+        .filter(key -> !keys.containsKey(key) && !listRemainders.contains(key));
   }
 
   /** Unchanged keys keep their order, so that importing a folder's own export changes nothing. */
@@ -123,7 +123,9 @@ final class FolderKeys {
   /** Earlier releases imported {@code "a.b"} as {@code a.b}, and applications may read that. */
   private void updateUnquotedKey(Octets key, StoredValue value, boolean replace) {
     Octets unquoted = Octets.utf8(key.toString().replace("\"", "").replace("\\/", "/"));
-    if (present.containsKey(unquoted) && !keys.containsKey(unquoted) && !listRemainders.contains(unquoted)) {
+    if (present.containsKey(unquoted)
+        && !keys.containsKey(unquoted)
+        && !listRemainders.contains(unquoted)) {
       if (!replace) {
         keys.put(unquoted, typed(unquoted, value));
       }
@@ -143,9 +145,7 @@ final class FolderKeys {
                 .claims()
                 .forEach(claim -> entries.add(claim.name())));
     List<Octets> stronger =
-        others()
-            .filter(key -> name(key).filter(entries::contains).isPresent())
-            .toList();
+        others().filter(key -> name(key).filter(entries::contains).isPresent()).toList();
     if (!stronger.isEmpty()) {
       warnings.add(
           "plain keys win over "

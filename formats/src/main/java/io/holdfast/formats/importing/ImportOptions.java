@@ -140,10 +140,16 @@ public final class ImportOptions {
 
   /** The layers that the user has named, and the default ones. */
   Layers layers() {
-    return layer.map(ProfileLayers::asFolder).map(Layers::only).orElse(Layers.NONE).or(Layers.of(root));
+    return layer
+        .map(ProfileLayers::asFolder)
+        .map(Layers::only)
+        .orElse(Layers.NONE)
+        .or(Layers.of(root));
   }
 
-  /** Whether {@code a.b} in the file changes a stored {@code a/b}, instead of replacing that key. */
+  /**
+   * Whether {@code a.b} in the file changes a stored {@code a/b}, instead of replacing that key.
+   */
   public ImportOptions withStoredSpellings(boolean value) {
     storedSpellings = value;
     return this;

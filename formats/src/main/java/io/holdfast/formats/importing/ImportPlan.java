@@ -1,14 +1,14 @@
 package io.holdfast.formats.importing;
 
-import io.holdfast.formats.layers.Overlaps;
-import io.holdfast.formats.layers.Layers;
-import io.holdfast.formats.layers.KeyUpdate;
-import java.util.HashMap;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +123,8 @@ public final class ImportPlan {
     KeyUpdate update = update(stored);
     if (!update.conflicts().isEmpty()) {
       throw new IllegalArgumentException(
-          "one revision cannot keep the order of the keys: " + update.describeConflicts()
+          "one revision cannot keep the order of the keys: "
+              + update.describeConflicts()
               + ". Use holdfast import --in-steps, or set each property in only one of them");
     }
     update.notes().forEach(warnings::add);
@@ -133,7 +134,8 @@ public final class ImportPlan {
   /**
    * The writes after which applications read what the file gives.
    *
-   * @param stored what the folders hold, and if possible the rest of their {@link #layers}, by whole names
+   * @param stored what the folders hold, and if possible the rest of their {@link #layers}, by
+   *     whole names
    */
   public KeyUpdate update(SortedMap<Octets, StoredValue> stored) {
     inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
@@ -148,7 +150,9 @@ public final class ImportPlan {
           .takeWhile(key -> key.getKey().startsWith(prefix))
           .forEach(key -> present.put(key.getKey().dropFirst(prefix.length()), key.getValue()));
       SortedMap<Octets, StoredValue> given =
-          options.storedSpellings() ? FolderKeys.inStoredSpellings(target.getValue(), present) : target.getValue();
+          options.storedSpellings()
+              ? FolderKeys.inStoredSpellings(target.getValue(), present)
+              : target.getValue();
       FolderKeys own = new FolderKeys(file, given, present, replace, warnings);
       own.keys().forEach((name, value) -> source.put(prefix.concat(name), value));
       own.listRemainders().forEach(name -> listRemainders.add(prefix.concat(name)));
@@ -181,16 +185,19 @@ public final class ImportPlan {
   /** Makes any folder a layer. A file that spells a name twice is plain data, which stays whole. */
   private boolean givesProperties(Map<Octets, StoredValue> keys) {
     return options.document()
-        || (file.hasWholeLists() && Overlaps.rivals(keys).stream().allMatch(Overlaps.Rivals::inDocuments));
+        || (file.hasWholeLists()
+            && Overlaps.rivals(keys).stream().allMatch(Overlaps.Rivals::inDocuments));
   }
 
   private void warnOfTies(Map<Octets, StoredValue> source, Layers layers) {
     layers.overlaps(source).stream()
         .filter(one -> source.get(one.loser()).modRevision() == FolderKeys.NEWEST)
         .limit(OVERLAPS_MAX)
-        .forEach(one -> warnings.add(
-            "warning: %s and %s both set %s, and the file does not record which wins; applications get the former. Remove one, or export with --style exact"
-                .formatted(one.winner(), one.loser(), one.property())));
+        .forEach(
+            one ->
+                warnings.add(
+                    "warning: %s and %s both set %s, and the file does not record which wins; applications get the former. Remove one, or export with --style exact"
+                        .formatted(one.winner(), one.loser(), one.property())));
   }
 
   /** A flat export of a folder with {@code %profile.name} keys changes nothing in that folder. */

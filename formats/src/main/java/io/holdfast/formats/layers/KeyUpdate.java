@@ -1,6 +1,5 @@
 package io.holdfast.formats.layers;
 
-import java.util.stream.Stream;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
@@ -15,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * A {@link LayerUpdate} for whole keys, which may span several layers and plain keys. A plain key
@@ -70,14 +70,22 @@ public final class KeyUpdate {
 
   /** A warning if plain keys of a folder would not give the promised properties as a layer. */
   public static Optional<String> warningIfLayer(
-      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> promised, Layers layers, String folder) {
-    Layers assumed = key -> layers.prefixOf(key).isPresent() ? Optional.empty() : Layers.only(folder).prefixOf(key);
+      Map<Octets, StoredValue> stored,
+      Map<Octets, StoredValue> promised,
+      Layers layers,
+      String folder) {
+    Layers assumed =
+        key ->
+            layers.prefixOf(key).isPresent() ? Optional.empty() : Layers.only(folder).prefixOf(key);
     KeyUpdate update = mirroring(stored, promised, assumed);
-    return Stream.concat(update.conflicts.stream(), update.overlaps.stream().filter(one -> update.rewritten.contains(one.winner())))
+    return Stream.concat(
+            update.conflicts.stream(),
+            update.overlaps.stream().filter(one -> update.rewritten.contains(one.winner())))
         .findFirst()
-        .map(one ->
-            "warning: as plain keys, %s does not stay newer than %s, so an application would read another value for %s; if one reads them, name the root of its layers with --prefix"
-                .formatted(one.winner(), one.loser(), one.property()));
+        .map(
+            one ->
+                "warning: as plain keys, %s does not stay newer than %s, so an application would read another value for %s; if one reads them, name the root of its layers with --prefix"
+                    .formatted(one.winner(), one.loser(), one.property()));
   }
 
   private KeyUpdate(

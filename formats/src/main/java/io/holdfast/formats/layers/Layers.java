@@ -1,15 +1,15 @@
 package io.holdfast.formats.layers;
 
-import io.holdfast.formats.text.WorkMeter;
-import java.util.HashSet;
-import java.util.Set;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -74,8 +74,11 @@ public interface Layers {
   /** The keys that are among any {@link Overlaps#rivals}. */
   default Set<Octets> contested(Map<Octets, StoredValue> keys) {
     Set<Octets> all = new HashSet<>();
-    split(keys).forEach((prefix, layer) ->
-        WorkMeter.part(() -> Overlaps.rivals(layer)).forEach(one -> one.keys().forEach(name -> all.add(prefix.concat(name)))));
+    split(keys)
+        .forEach(
+            (prefix, layer) ->
+                WorkMeter.part(() -> Overlaps.rivals(layer))
+                    .forEach(one -> one.keys().forEach(name -> all.add(prefix.concat(name)))));
     return all;
   }
 }

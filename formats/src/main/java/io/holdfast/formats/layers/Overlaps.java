@@ -88,11 +88,17 @@ public final class Overlaps {
 
   /** Also those whose order decides a property only once another key changes. */
   public static List<Rivals> rivals(Map<Octets, StoredValue> keys) {
-    return new Overlaps(keys).contests.entrySet().stream()
-        .filter(one -> one.getValue().size() > 1)
-        .map(one -> new Rivals(one.getKey().name(), one.getKey().inDocument(), List.copyOf(one.getValue().keySet())))
-        .distinct()
-        .toList();
+    return new Overlaps(keys)
+        .contests.entrySet().stream()
+            .filter(one -> one.getValue().size() > 1)
+            .map(
+                one ->
+                    new Rivals(
+                        one.getKey().name(),
+                        one.getKey().inDocument(),
+                        List.copyOf(one.getValue().keySet())))
+            .distinct()
+            .toList();
   }
 
   /** The names under which a key's own value is a property; none if it is unreadable. */

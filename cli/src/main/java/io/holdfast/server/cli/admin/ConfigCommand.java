@@ -89,14 +89,17 @@ public final class ConfigCommand extends Group {
             });
   }
 
-  private static CommandOutput answer(ApplicationProperties found, Instances instances, RivalKeys rivals) {
-    List<List<String>> rows = found.properties().stream().map(one -> row(one, instances, rivals)).toList();
+  private static CommandOutput answer(
+      ApplicationProperties found, Instances instances, RivalKeys rivals) {
+    List<List<String>> rows =
+        found.properties().stream().map(one -> row(one, instances, rivals)).toList();
     Map<String, Object> json =
         JsonText.object(
             "revision", found.revision(),
             "layers", found.layers(),
             "schemas", found.versions(),
-            "properties", found.properties().stream().map(one -> json(one, instances, rivals)).toList());
+            "properties",
+                found.properties().stream().map(one -> json(one, instances, rivals)).toList());
     Table table = new Table(HEADS, rows);
     return new CommandOutput(table.columns(), json, Optional.of(table));
   }
@@ -151,7 +154,8 @@ public final class ConfigCommand extends Group {
     return notes;
   }
 
-  private static Map<String, Object> json(Property property, Instances instances, RivalKeys rivals) {
+  private static Map<String, Object> json(
+      Property property, Instances instances, RivalKeys rivals) {
     Map<String, Object> json =
         JsonText.object(
             "name", property.name(), "secret", property.secret(), "unknown", property.unknown());

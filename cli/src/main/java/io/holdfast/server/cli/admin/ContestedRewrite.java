@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
@@ -9,6 +8,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.formats.keys.StoredValue;
@@ -70,7 +70,11 @@ final class ContestedRewrite {
 
   /** Whether a listed key is dealt with here. The first key of a layer starts its rewrite. */
   boolean handles(Bytes key) {
-    layers.prefixOf(Octets.of(key.toByteArray())).map(Octets::toString).filter(seenLayers::add).ifPresent(this::rewriteLayer);
+    layers
+        .prefixOf(Octets.of(key.toByteArray()))
+        .map(Octets::toString)
+        .filter(seenLayers::add)
+        .ifPresent(this::rewriteLayer);
     return handled.contains(key);
   }
 
@@ -79,7 +83,8 @@ final class ContestedRewrite {
     read();
     Set<Octets> contested = new HashSet<>();
     Overlaps.rivals(keys).forEach(one -> contested.addAll(one.keys()));
-    List<Octets> weakestFirst = contested.stream().sorted(Overlaps.strongestFirst(keys).reversed()).toList();
+    List<Octets> weakestFirst =
+        contested.stream().sorted(Overlaps.strongestFirst(keys).reversed()).toList();
     weakestFirst.forEach(name -> handled.addAll(withType(name)));
     for (Octets name : weakestFirst) {
       if (range.contains(whole(name))) {
@@ -91,7 +96,10 @@ final class ContestedRewrite {
   private void read() {
     newest = store.range(RangeRequest.of(KeyRange.single(layer)).keysOnly()).revision();
     keys = new HashMap<>();
-    Layers.only(layer).split(new StoredFolders().read(store, Folder.of(layer), 0).values()).values().forEach(keys::putAll);
+    Layers.only(layer)
+        .split(new StoredFolders().read(store, Folder.of(layer), 0).values())
+        .values()
+        .forEach(keys::putAll);
   }
 
   /** Returns why the key cannot be rewritten. */
@@ -102,17 +110,21 @@ final class ContestedRewrite {
       }
       LayerUpdate update = LayerUpdate.rewriting(keys, Set.of(name));
       if (!update.conflicts().isEmpty()) {
-        return Optional.of(update.describeConflicts(layer) + ". Set the property in only one key, and run this command again");
+        return Optional.of(
+            update.describeConflicts(layer)
+                + ". Set the property in only one key, and run this command again");
       }
       try {
         if (write(update.changes().keySet())) {
           return Optional.empty();
         }
       } catch (HoldfastException failed) {
-        if (failed.errorState() != ErrorState.MESSAGE_TOO_LARGE && !failed.getMessage().contains("too many operations")) {
+        if (failed.errorState() != ErrorState.MESSAGE_TOO_LARGE
+            && !failed.getMessage().contains("too many operations")) {
           throw failed;
         }
-        return Optional.of("it does not fit in one transaction with the keys that must stay newer. Set each property in only one key, and run this command again");
+        return Optional.of(
+            "it does not fit in one transaction with the keys that must stay newer. Set each property in only one key, and run this command again");
       }
       read();
     }
@@ -122,7 +134,12 @@ final class ContestedRewrite {
   /** Fails if another client has written to the layer, or has deleted one of these keys. */
   private boolean write(Set<Octets> names) {
     List<Compare> unchanged = new ArrayList<>();
-    unchanged.add(Compare.number(KeyRange.prefix(layer), Compare.Target.MOD_REVISION, Compare.Relation.LESS, newest + 1));
+    unchanged.add(
+        Compare.number(
+            KeyRange.prefix(layer),
+            Compare.Target.MOD_REVISION,
+            Compare.Relation.LESS,
+            newest + 1));
     List<Operation> puts = new ArrayList<>();
     for (Octets name : names) {
       for (Bytes key : withType(name)) {
@@ -147,6 +164,8 @@ final class ContestedRewrite {
 
   private List<Bytes> withType(Octets name) {
     Bytes key = whole(name);
-    return keys.get(name).contentType().isEmpty() ? List.of(key) : List.of(key, key.concat(Bytes.of(CompanionKey.suffix())));
+    return keys.get(name).contentType().isEmpty()
+        ? List.of(key)
+        : List.of(key, key.concat(Bytes.of(CompanionKey.suffix())));
   }
 }

@@ -1,24 +1,24 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.access.Action;
-import io.holdfast.server.cli.TerminalText;
-import picocli.CommandLine.Option;
-import io.holdfast.formats.layers.Layers;
-import java.util.Optional;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.EncryptionStatus;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.ExitCodes;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code holdfast encryption}: which values lie encrypted on disks. */
@@ -159,15 +159,33 @@ public final class EncryptionCommand extends Group {
   int rewrite(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix,
-      @Option(names = "--prefix", paramLabel = "prefix", description = "What the layers of applications start with, if not with config/.") String root) {
-    return store.access().use(
-        Action.ofRoot("write", "the values of " + named(prefix)),
-        connection -> {
-          ValueRewrite.Result done = ValueRewrite.all(connection, KeyRange.prefix(prefix), Layers.of(Optional.ofNullable(root)));
-          store.print(CommandOutput.line(done.written() + " values written again", JsonText.object("written", done.written(), "skipped", List.copyOf(done.left().keySet()))));
-          done.left().forEach((key, reason) -> store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
-          return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
-        });
+      @Option(
+              names = "--prefix",
+              paramLabel = "prefix",
+              description = "What the layers of applications start with, if not with config/.")
+          String root) {
+    return store
+        .access()
+        .use(
+            Action.ofRoot("write", "the values of " + named(prefix)),
+            connection -> {
+              ValueRewrite.Result done =
+                  ValueRewrite.all(
+                      connection, KeyRange.prefix(prefix), Layers.of(Optional.ofNullable(root)));
+              store.print(
+                  CommandOutput.line(
+                      done.written() + " values written again",
+                      JsonText.object(
+                          "written",
+                          done.written(),
+                          "skipped",
+                          List.copyOf(done.left().keySet()))));
+              done.left()
+                  .forEach(
+                      (key, reason) ->
+                          store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
+              return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
+            });
   }
 
   private static String named(String prefix) {

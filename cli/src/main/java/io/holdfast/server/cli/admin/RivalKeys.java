@@ -32,11 +32,15 @@ final class RivalKeys {
     }
 
     String note() {
-      return (documents ? "overlapping documents " : "duplicate keys ") + String.join(" and ", keys) + ": " + remedy();
+      return (documents ? "overlapping documents " : "duplicate keys ")
+          + String.join(" and ", keys)
+          + ": "
+          + remedy();
     }
 
     Map<String, Object> json() {
-      return JsonText.object("kind", documents ? "documents" : "duplicates", "keys", keys, "remedy", remedy());
+      return JsonText.object(
+          "kind", documents ? "documents" : "duplicates", "keys", keys, "remedy", remedy());
     }
   }
 
@@ -48,7 +52,8 @@ final class RivalKeys {
     RivalKeys rivals = new RivalKeys();
     for (String layer : found.layers()) {
       StoredFolders stored = new StoredFolders();
-      if (!found.unreadableLayers().contains(layer) && stored.readIfPermitted(store, Folder.of(layer), 0)) {
+      if (!found.unreadableLayers().contains(layer)
+          && stored.readIfPermitted(store, Folder.of(layer), 0)) {
         Layers.only(layer).split(stored.values()).values().forEach(keys -> rivals.add(layer, keys));
       }
     }
@@ -57,12 +62,14 @@ final class RivalKeys {
 
   /** Documents that agree are left out. */
   private void add(String layer, Map<Octets, StoredValue> keys) {
-    Set<String> differing = Overlaps.of(keys).stream().map(Overlaps.Overlap::property).collect(Collectors.toSet());
+    Set<String> differing =
+        Overlaps.of(keys).stream().map(Overlaps.Overlap::property).collect(Collectors.toSet());
     for (Overlaps.Rivals one : Overlaps.rivals(keys)) {
       if (!one.inDocuments() || differing.contains(one.property())) {
         byProperty
             .computeIfAbsent(one.property(), first -> new ArrayList<>())
-            .add(new Group(one.inDocuments(), one.keys().stream().map(key -> layer + key).toList()));
+            .add(
+                new Group(one.inDocuments(), one.keys().stream().map(key -> layer + key).toList()));
       }
     }
   }

@@ -222,7 +222,10 @@ public final class RolloutCommand extends Group {
       @Mixin StoreOptions store,
       @Mixin OverrideOption override,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--force", description = "Overwrite keys that have changed since, and accept that another of several keys that set a property may win.")
+      @Option(
+              names = "--force",
+              description =
+                  "Overwrite keys that have changed since, and accept that another of several keys that set a property may win.")
           boolean force) {
     return ask(
         store,

@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
@@ -11,6 +10,7 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,11 +61,12 @@ final class ValueRewrite {
     ValueRewrite rewrite = new ValueRewrite(store);
     ContestedRewrite contested = new ContestedRewrite(store, range, layers);
     try (Stream<KeyValue> listing = store.stream(RangeRequest.of(range).keysOnly())) {
-      listing.forEachOrdered(pair -> {
-        if (!contested.handles(pair.key())) {
-          rewrite.listed(pair);
-        }
-      });
+      listing.forEachOrdered(
+          pair -> {
+            if (!contested.handles(pair.key())) {
+              rewrite.listed(pair);
+            }
+          });
     }
     rewrite.addWithoutType(rewrite.awaitingType);
     rewrite.write(rewrite.values);

@@ -1,13 +1,13 @@
 package io.holdfast.server.cli.content;
 
-import io.holdfast.formats.layers.Layers;
-import java.util.Optional;
 import io.holdfast.driver.Connection;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.OverrideOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
 import java.util.function.Consumer;
@@ -113,8 +113,12 @@ final class ApplyOptions {
 
   private void warnOfSteps(Changes changes, int steps) {
     if (steps > 1 && changes.order().conflict().isPresent()) {
- Notes.print(spec, "the keys change in " + steps + " transactions, to keep their order: readers may see a partial update");
- } else if (steps > 1) {
+      Notes.print(
+          spec,
+          "the keys change in "
+              + steps
+              + " transactions, to keep their order: readers may see a partial update");
+    } else if (steps > 1) {
       spec.commandLine()
           .getErr()
           .println(
@@ -133,7 +137,10 @@ final class ApplyOptions {
     preview.show(store, changes);
     Consumer<String> notes = note -> Notes.print(spec, note);
     if (!inSteps && dryRun) {
-      changes.order().conflict().ifPresent(conflict -> notes.accept("warning: this needs --in-steps: " + conflict));
+      changes
+          .order()
+          .conflict()
+          .ifPresent(conflict -> notes.accept("warning: this needs --in-steps: " + conflict));
     } else if (!inSteps) {
       changes.order().requireOneRevision();
     }

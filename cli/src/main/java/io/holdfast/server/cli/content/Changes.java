@@ -1,8 +1,5 @@
 package io.holdfast.server.cli.content;
 
-import java.util.function.Predicate;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
@@ -22,13 +19,13 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.error.EtcdError;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What has to happen so that keys hold what they are to hold.
@@ -57,7 +54,9 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
   public Changes sparingLeases() {
     return new Changes(
         all.stream().filter(change -> !change.defiesALease()).toList(),
-        Stream.concat(spared.stream(), all.stream().filter(Change::defiesALease)).sorted(Comparator.comparing(Change::key)).toList(),
+        Stream.concat(spared.stream(), all.stream().filter(Change::defiesALease))
+            .sorted(Comparator.comparing(Change::key))
+            .toList(),
         order);
   }
 
@@ -89,7 +88,10 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
     if (change.keepsContent()) {
       lines = "  (written again unchanged)\n";
     } else {
-      lines = masked.test(change) ? LineDifference.masked(before, after) : LineDifference.of(before, after);
+      lines =
+          masked.test(change)
+              ? LineDifference.masked(before, after)
+              : LineDifference.of(before, after);
     }
     Output.print(TerminalText.line(change.key().asUtf8()) + remark + "\n" + lines);
   }
@@ -214,7 +216,10 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
 
   private long make(Connection store, List<Change> changes, String progress) {
     List<Change> guarded =
-        Stream.concat(changes.stream(), order.rivals().stream().limit(Math.max(0, 2 * AT_ONCE_MAX - changes.size()))).toList();
+        Stream.concat(
+                changes.stream(),
+                order.rivals().stream().limit(Math.max(0, 2 * AT_ONCE_MAX - changes.size())))
+            .toList();
     TxnResult result = store.txn(request(changes, guarded));
     if (!result.succeeded()) {
       throw conflict(guarded, result, progress);

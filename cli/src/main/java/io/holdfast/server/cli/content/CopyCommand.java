@@ -1,26 +1,25 @@
 package io.holdfast.server.cli.content;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-import io.holdfast.formats.layers.Layers;
-import io.holdfast.formats.layers.KeyUpdate;
-import io.holdfast.formats.text.Octets;
-import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.driver.Connection;
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code holdfast copy}: makes a folder hold what another one holds. */
 @Command(
@@ -64,7 +63,8 @@ public final class CopyCommand implements Comparison {
   }
 
   private Changes changes(Connection store, Folder source, Folder target) {
-    SortedMap<Bytes, KeyContent> wanted = new StoredFolders().read(store, source, 0).within(source, target);
+    SortedMap<Bytes, KeyContent> wanted =
+        new StoredFolders().read(store, source, 0).within(source, target);
     if (wanted.isEmpty()) {
       throw new CommandFailure(ExitCodes.FAILED, "there are no keys under " + source.path(), "");
     }
@@ -73,12 +73,22 @@ public final class CopyCommand implements Comparison {
     Map<Octets, StoredValue> stored = now.values();
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
     kept.keySet().removeIf(key -> replace && target.contains(key));
-    Layers layers = undertaking.layers().or(key -> layerInSource(key, source.path(), target.path()));
-    Map<Octets, StoredValue> promised = KeyUpdate.merged(kept, StoredFolders.values(wanted), layers);
-    KeyUpdate.warningIfLayer(stored, promised, layers, target.path()).ifPresent(note -> Notes.print(spec, note));
-    List<String> left = source.profileLayers(store, 0).stream().filter(layer -> !layer.equals(target.path())).toList();
+    Layers layers =
+        undertaking.layers().or(key -> layerInSource(key, source.path(), target.path()));
+    Map<Octets, StoredValue> promised =
+        KeyUpdate.merged(kept, StoredFolders.values(wanted), layers);
+    KeyUpdate.warningIfLayer(stored, promised, layers, target.path())
+        .ifPresent(note -> Notes.print(spec, note));
+    List<String> left =
+        source.profileLayers(store, 0).stream()
+            .filter(layer -> !layer.equals(target.path()))
+            .toList();
     if (!left.isEmpty()) {
-      Notes.print(spec, "the profile layers " + String.join(" and ", left) + " are not included; each needs a command of its own");
+      Notes.print(
+          spec,
+          "the profile layers "
+              + String.join(" and ", left)
+              + " are not included; each needs a command of its own");
     }
     return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
   }

@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -70,7 +68,9 @@ public final class DraftSource {
     if (file != null) {
       plans.add(
           ImportedFile.read(
-              file, Folder.of(target), fileOptions.forFile(file).withReplace(prune, prune).withRoot(root(target))));
+              file,
+              Folder.of(target),
+              fileOptions.forFile(file).withReplace(prune, prune).withRoot(root(target))));
     }
     if (!set.isEmpty()) {
       plans.add(planOfSet(target));
@@ -148,7 +148,10 @@ public final class DraftSource {
       return new ImportPlan(
           text.toString().getBytes(StandardCharsets.UTF_8),
           target,
-          new ImportOptions("set.properties").withProfile(fileOptions.profile().orElse("")).withRoot(root(target)).withStoredSpellings(true));
+          new ImportOptions("set.properties")
+              .withProfile(fileOptions.profile().orElse(""))
+              .withRoot(root(target))
+              .withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (IllegalArgumentException invalid) {

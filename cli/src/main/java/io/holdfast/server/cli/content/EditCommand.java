@@ -96,7 +96,8 @@ public final class EditCommand implements Callable<Integer> {
         new ImportOptions("")
             .withFormat(Format.YAML)
             .withNames(Names.KEYS)
-            .withReplace(true, false).withRoot(undertaking.root().orElse(null));
+            .withReplace(true, false)
+            .withRoot(undertaking.root().orElse(null));
     undertaking.runAtOnce(
         store, now.changes(ImportedFile.read(file.toString(), folder, asWritten)));
   }

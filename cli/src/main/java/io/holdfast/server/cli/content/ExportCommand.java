@@ -95,9 +95,14 @@ public final class ExportCommand implements Callable<Integer> {
         wanted.action("read", "read"),
         store -> {
           print(export, read(access, store, prefixes), wanted);
-          List<String> left = style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);
+          List<String> left =
+              style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);
           if (!left.isEmpty()) {
-            Notes.print(spec, "the profile layers " + String.join(" and ", left) + " are not in this file; --style application includes them");
+            Notes.print(
+                spec,
+                "the profile layers "
+                    + String.join(" and ", left)
+                    + " are not in this file; --style application includes them");
           }
           return 0;
         });

@@ -1,18 +1,18 @@
 package io.holdfast.server.cli.content;
 
-import io.holdfast.formats.text.Octets;
-import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.ErrorState;
-import java.util.List;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.reserved.CompanionKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -113,7 +113,8 @@ public record Folder(String path, KeyRange range) {
       return List.of();
     }
     RangeRequest request = RangeRequest.of(KeyRange.prefix(layers.get().prefix())).keysOnly();
-    try (Stream<KeyValue> keys = store.stream(revision > 0 ? request.atRevision(revision) : request)) {
+    try (Stream<KeyValue> keys =
+        store.stream(revision > 0 ? request.atRevision(revision) : request)) {
       return keys.map(pair -> pair.key().asUtf8())
           .map(key -> key.substring(0, key.indexOf('/', path.length()) + 1))
           .filter(layer -> !layer.isEmpty())

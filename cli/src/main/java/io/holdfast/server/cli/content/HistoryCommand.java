@@ -1,7 +1,7 @@
 package io.holdfast.server.cli.content;
 
-import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
@@ -89,7 +89,11 @@ public final class HistoryCommand implements Callable<Integer> {
           i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
       Optional<Bytes> after = value(version);
       boolean masked = !reveal && LineDifference.isSecret(key, Layers.DEFAULT, before, after);
-      Output.print(title(version) + (masked && !before.equals(after) ? LineDifference.masked(before, after) : LineDifference.of(before, after)));
+      Output.print(
+          title(version)
+              + (masked && !before.equals(after)
+                  ? LineDifference.masked(before, after)
+                  : LineDifference.of(before, after)));
     }
     return 0;
   }

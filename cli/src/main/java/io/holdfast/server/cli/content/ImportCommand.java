@@ -14,7 +14,6 @@ import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,7 +81,10 @@ public final class ImportCommand implements Comparison {
         ImportedFile.read(
             file,
             Folder.of(folder),
-            fileOptions.forFile(file).withReplace(replace, replaceProfiles).withRoot(undertaking.root().orElse(null)));
+            fileOptions
+                .forFile(file)
+                .withReplace(replace, replaceProfiles)
+                .withRoot(undertaking.root().orElse(null)));
     List<Folder> targets = plan.folders().stream().map(Folder::of).toList();
     return undertaking.runInSteps(
         inSteps,

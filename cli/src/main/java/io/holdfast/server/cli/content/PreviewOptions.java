@@ -49,7 +49,9 @@ public final class PreviewOptions {
             .collect(Collectors.toSet());
     changes.show(one -> !reveal && (secrets.contains(one.key().asUtf8()) || isSecret(one)));
     changes.order().notes().forEach(note -> Notes.print(spec, note));
-    if (plan.filter(one -> !one.applications().isEmpty() || !one.notes().isEmpty() || touchesLayer(changes)).isPresent()) {
+    if (plan.filter(
+            one -> !one.applications().isEmpty() || !one.notes().isEmpty() || touchesLayer(changes))
+        .isPresent()) {
       PrintWriter err = spec.commandLine().getErr();
       err.print(PlanText.of(plan.orElseThrow()));
       err.flush();
@@ -57,7 +59,8 @@ public final class PreviewOptions {
   }
 
   private boolean touchesLayer(Changes changes) {
-    return changes.all().stream().anyMatch(one -> Layers.of(root()).prefixOf(one.key().asUtf8()).isPresent());
+    return changes.all().stream()
+        .anyMatch(one -> Layers.of(root()).prefixOf(one.key().asUtf8()).isPresent());
   }
 
   private boolean isSecret(Change change) {

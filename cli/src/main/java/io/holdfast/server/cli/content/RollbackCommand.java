@@ -1,23 +1,22 @@
 package io.holdfast.server.cli.content;
 
-import io.holdfast.formats.layers.Layer;
-import io.holdfast.formats.layers.Layers;
-import io.holdfast.formats.layers.KeyUpdate;
-import io.holdfast.formats.text.Octets;
-import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.keys.ProfileLayers;
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.RangeRequest;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,10 +93,15 @@ public final class RollbackCommand implements Comparison {
             .max()
             .orElse(0);
     long newest = promised.values().stream().mapToLong(StoredValue::modRevision).max().orElse(0);
-    StoredFolders.values(wanted).forEach((name, held) ->
-        promised.put(name, held.modRevision() <= lost ? held : held.at(newest + held.modRevision())));
+    StoredFolders.values(wanted)
+        .forEach(
+            (name, held) ->
+                promised.put(
+                    name,
+                    held.modRevision() <= lost ? held : held.at(newest + held.modRevision())));
     if (!folder.range().isSingle()) {
-      KeyUpdate.warningIfLayer(stored, promised, layers, folder.path()).ifPresent(note -> Notes.print(spec, note));
+      KeyUpdate.warningIfLayer(stored, promised, layers, folder.path())
+          .ifPresent(note -> Notes.print(spec, note));
       noteProfileLayers(store, folder);
     }
     return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
@@ -106,7 +110,8 @@ public final class RollbackCommand implements Comparison {
   private void noteProfileLayers(Connection store, Folder folder) {
     String path = folder.path();
     Optional<Folder> profiles =
-        ProfileLayers.of(path, undertaking.layers().prefixOf(path).filter(path::equals)).map(one -> Folder.startingWith(one.prefix()));
+        ProfileLayers.of(path, undertaking.layers().prefixOf(path).filter(path::equals))
+            .map(one -> Folder.startingWith(one.prefix()));
     if (profiles.isEmpty()) {
       return;
     }
@@ -120,19 +125,27 @@ public final class RollbackCommand implements Comparison {
     StoredFolders now = new StoredFolders();
     if (!now.readIfPermitted(store, profiles.get(), 0)) {
       if (undertaking.layers().prefixOf(path).isPresent()) {
-        Notes.print(spec, "any profile layers, which this user may not list, stay as they are" + remedy);
+        Notes.print(
+            spec, "any profile layers, which this user may not list, stay as they are" + remedy);
       }
       return;
     }
     Layers layers = Layers.under(root);
-    Map<Octets, StoredValue> then = new StoredFolders().read(store, profiles.get(), revision).values();
+    Map<Octets, StoredValue> then =
+        new StoredFolders().read(store, profiles.get(), revision).values();
     List<String> left =
         KeyUpdate.mirroring(now.values(), then, layers).changes().keySet().stream()
             .flatMap(name -> layers.prefixOf(name.toString()).stream())
             .distinct()
             .toList();
     if (!left.isEmpty()) {
-      Notes.print(spec, "warning: these profile layers differ from revision " + revision + " and stay as they are: " + String.join(" and ", left) + remedy);
+      Notes.print(
+          spec,
+          "warning: these profile layers differ from revision "
+              + revision
+              + " and stay as they are: "
+              + String.join(" and ", left)
+              + remedy);
     }
   }
 

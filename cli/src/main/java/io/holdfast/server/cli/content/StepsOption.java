@@ -6,7 +6,8 @@ import picocli.CommandLine.Option;
 final class StepsOption {
   @Option(
       names = "--in-steps",
-      description = "Write up to 64 keys per revision, instead of all keys in one. Needed where documents that set the same property must be written one after the other.")
+      description =
+          "Write up to 64 keys per revision, instead of all keys in one. Needed where documents that set the same property must be written one after the other.")
   private boolean given;
 
   boolean isGiven() {

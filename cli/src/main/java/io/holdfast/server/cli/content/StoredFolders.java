@@ -1,18 +1,18 @@
 package io.holdfast.server.cli.content;
 
-import java.util.Collection;
-import io.holdfast.formats.layers.Layers;
-import io.holdfast.formats.layers.KeyUpdate;
-import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.ErrorState;
-import java.util.Map;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,17 +43,26 @@ public final class StoredFolders {
 
   /** Adds a folder, and the rest of its layer if the user may read that. */
   StoredFolders readWithLayer(Connection store, Folder folder, Layers layers, long revision) {
-    Optional<Folder> around = layers.prefixOf(folder.path()).filter(layer -> !layer.equals(folder.path())).map(Folder::of);
-    return around.isPresent() && readIfPermitted(store, around.get(), revision) ? this : read(store, folder, revision);
+    Optional<Folder> around =
+        layers
+            .prefixOf(folder.path())
+            .filter(layer -> !layer.equals(folder.path()))
+            .map(Folder::of);
+    return around.isPresent() && readIfPermitted(store, around.get(), revision)
+        ? this
+        : read(store, folder, revision);
   }
 
   /** Pretends that some changes have been made. */
   StoredFolders after(Collection<Change> changes) {
     long next = 1 + keys.values().stream().mapToLong(KeyContent::modRevision).max().orElse(0);
     for (Change change : changes) {
-      change.after().ifPresentOrElse(
-          held -> keys.put(change.key(), new KeyContent(held.value(), held.contentType(), next, 0)),
-          () -> keys.remove(change.key()));
+      change
+          .after()
+          .ifPresentOrElse(
+              held ->
+                  keys.put(change.key(), new KeyContent(held.value(), held.contentType(), next, 0)),
+              () -> keys.remove(change.key()));
     }
     return this;
   }
@@ -98,7 +107,9 @@ public final class StoredFolders {
       rivals.add(new Change(key, held, held));
     }
     return new Changes(
-        changes(update.changes(), despiteLease.or(update.duplicates()::contains)).all(), List.of(), WriteOrder.of(update, rivals));
+        changes(update.changes(), despiteLease.or(update.duplicates()::contains)).all(),
+        List.of(),
+        WriteOrder.of(update, rivals));
   }
 
   /**
@@ -120,11 +131,12 @@ public final class StoredFolders {
   SortedMap<Bytes, KeyContent> within(Folder folder, Folder renamed) {
     int common = Bytes.utf8(folder.path()).length();
     SortedMap<Bytes, KeyContent> found = new TreeMap<>();
-    keys.forEach((key, held) -> {
-      if (folder.range().contains(key)) {
-        found.put(renamed.key(key.dropFirst(common)), held);
-      }
-    });
+    keys.forEach(
+        (key, held) -> {
+          if (folder.range().contains(key)) {
+            found.put(renamed.key(key.dropFirst(common)), held);
+          }
+        });
     return found;
   }
 

@@ -27,7 +27,10 @@ final class ValidSteps {
     Changes all = changes.arranged(inDependencyOrder(changes.all()));
     List<Change> ordered = all.all();
     // The transactions before one are checked with it, as far as one request holds them.
-    int checkable = Math.min(SchemaPreview.partsOf(new Changes(ordered, List.of())).get(0).size(), ordered.size() - 1);
+    int checkable =
+        Math.min(
+            SchemaPreview.partsOf(new Changes(ordered, List.of())).get(0).size(),
+            ordered.size() - 1);
     List<List<Change>> steps = new ArrayList<>();
     int start = 0;
     while (start < ordered.size()) {

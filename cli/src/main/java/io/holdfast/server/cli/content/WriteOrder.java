@@ -62,7 +62,9 @@ public record WriteOrder(
   List<List<Change>> revisions(List<Change> changes) {
     return List.copyOf(
         changes.stream()
-            .collect(Collectors.groupingBy(one -> steps.getOrDefault(one.key(), 0), TreeMap::new, Collectors.toList()))
+            .collect(
+                Collectors.groupingBy(
+                    one -> steps.getOrDefault(one.key(), 0), TreeMap::new, Collectors.toList()))
             .values());
   }
 

@@ -31,11 +31,15 @@ final class EventOrder {
    * Two parts must not share a transaction. A part may be split between any two of its elements,
    * each of which has the events of a key and of its content type in one revision.
    */
-  static List<List<List<WatchEvent>>> parts(List<WatchEvent> events, Layers layers, PrefixMapping renaming) {
+  static List<List<List<WatchEvent>>> parts(
+      List<WatchEvent> events, Layers layers, PrefixMapping renaming) {
     SortedMap<Long, Map<Bytes, List<WatchEvent>>> revisions = new TreeMap<>();
     Set<Bytes> typed = new HashSet<>();
     for (WatchEvent event : events) {
-      Bytes owner = CompanionKey.owner(event.keyValue().key().toByteArray()).map(Bytes::of).orElse(event.keyValue().key());
+      Bytes owner =
+          CompanionKey.owner(event.keyValue().key().toByteArray())
+              .map(Bytes::of)
+              .orElse(event.keyValue().key());
       if (!owner.equals(event.keyValue().key())) {
         typed.add(owner);
       }
@@ -71,7 +75,9 @@ final class EventOrder {
 
   /** Keys without an event are older in both stores, so they need not be known. */
   private static Set<Bytes> contested(
-      SortedMap<Long, Map<Bytes, List<WatchEvent>>> revisions, Layers layers, PrefixMapping renaming) {
+      SortedMap<Long, Map<Bytes, List<WatchEvent>>> revisions,
+      Layers layers,
+      PrefixMapping renaming) {
     Map<Octets, StoredValue> source = new HashMap<>();
     Map<Octets, StoredValue> destination = new HashMap<>();
     Map<Octets, Bytes> origins = new HashMap<>();
@@ -95,11 +101,21 @@ final class EventOrder {
   }
 
   private static Optional<StoredValue> valueOf(Bytes key, List<WatchEvent> events) {
-    List<KeyValue> puts = events.stream().filter(one -> one.type() == WatchEvent.Type.PUT).map(WatchEvent::keyValue).toList();
-    Optional<String> type = puts.stream().filter(pair -> !pair.key().equals(key)).findFirst().map(pair -> pair.value().asUtf8());
+    List<KeyValue> puts =
+        events.stream()
+            .filter(one -> one.type() == WatchEvent.Type.PUT)
+            .map(WatchEvent::keyValue)
+            .toList();
+    Optional<String> type =
+        puts.stream()
+            .filter(pair -> !pair.key().equals(key))
+            .findFirst()
+            .map(pair -> pair.value().asUtf8());
     return puts.stream()
         .filter(pair -> pair.key().equals(key))
         .findFirst()
-        .map(pair -> new StoredValue(Octets.of(pair.value().toByteArray()), type, pair.modRevision()));
+        .map(
+            pair ->
+                new StoredValue(Octets.of(pair.value().toByteArray()), type, pair.modRevision()));
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.mirror;
 
-import io.holdfast.formats.layers.Layers;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
@@ -12,6 +11,7 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchRequest;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -59,7 +58,12 @@ final class Mirror {
   private Instant reported = Instant.now();
 
   Mirror(
-      Source source, Connection target, KeyRange range, PrefixMapping renaming, Layers layers, PrintWriter err) {
+      Source source,
+      Connection target,
+      KeyRange range,
+      PrefixMapping renaming,
+      Layers layers,
+      PrintWriter err) {
     this.source = source;
     this.target = target;
     this.range = range;
@@ -107,7 +111,10 @@ final class Mirror {
       return;
     }
     int bytes =
-        together.stream().map(WatchEvent::keyValue).mapToInt(pair -> renaming.of(pair.key()).length() + pair.value().length()).sum();
+        together.stream()
+            .map(WatchEvent::keyValue)
+            .mapToInt(pair -> renaming.of(pair.key()).length() + pair.value().length())
+            .sum();
     if (gathered.size() + together.size() > OPERATIONS_MAX || gatheredBytes + bytes > BYTES_MAX) {
       write();
     }

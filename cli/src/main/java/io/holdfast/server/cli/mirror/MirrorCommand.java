@@ -1,14 +1,14 @@
 package io.holdfast.server.cli.mirror;
 
-import io.holdfast.formats.layers.Layers;
-import java.util.Optional;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.OverrideOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

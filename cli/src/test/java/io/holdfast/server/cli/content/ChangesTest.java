@@ -8,9 +8,7 @@ import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,12 +49,14 @@ class ChangesTest {
     KeyContent leased = new KeyContent(Bytes.utf8("1"), Optional.empty(), 5, 7);
     Changes changes =
         new Changes(
-            List.of(
-                new Change(Bytes.utf8("shop/changed"), Optional.of(leased), Optional.of(held("2", 3))),
-                new Change(Bytes.utf8("shop/former"), Optional.empty(), Optional.of(leased)),
-                new Change(Bytes.utf8("shop/holder"), Optional.of(leased), Optional.empty()),
-                new Change(Bytes.utf8("shop/plain"), Optional.of(held("1", 6)), Optional.empty())),
-            List.of())
+                List.of(
+                    new Change(
+                        Bytes.utf8("shop/changed"), Optional.of(leased), Optional.of(held("2", 3))),
+                    new Change(Bytes.utf8("shop/former"), Optional.empty(), Optional.of(leased)),
+                    new Change(Bytes.utf8("shop/holder"), Optional.of(leased), Optional.empty()),
+                    new Change(
+                        Bytes.utf8("shop/plain"), Optional.of(held("1", 6)), Optional.empty())),
+                List.of())
             .sparingLeases();
     assertEquals(List.of("shop/changed", "shop/plain"), keys(changes.all()));
     assertEquals(List.of("shop/former", "shop/holder"), keys(changes.spared()));

@@ -195,7 +195,8 @@ public class ParseResource {
     try {
       all = plan.changes(stored);
     } catch (IllegalArgumentException unordered) {
-      throw new Problem(422, "needs-steps", "The import needs several revisions", unordered.getMessage());
+      throw new Problem(
+          422, "needs-steps", "The import needs several revisions", unordered.getMessage());
     }
     if (all.values().stream().filter(Optional::isPresent).count() > KEYS_MAX) {
       throw tooManyKeys();

@@ -51,7 +51,8 @@ record Drafts(StepRunner steps) {
     Permissions permissions = steps.permissions(who.caller());
     Target target = check(request);
     permissions.checkChanges(wanted);
-    List<Change> changes = againstPresent(reader, wanted, new LayerOrder(reader, permissions, target));
+    List<Change> changes =
+        againstPresent(reader, wanted, new LayerOrder(reader, permissions, target));
     long bytes = changes.stream().mapToLong(Change::sizeBytes).sum();
     WorkMeter.hold(bytes);
     List<byte[]> parts = ChangeCodec.encodeInParts(changes);
@@ -171,7 +172,8 @@ record Drafts(StepRunner steps) {
   }
 
   /** In key order, with the present values, and without those that change nothing. */
-  private static List<Change> againstPresent(RolloutReader reader, List<Change> wanted, LayerOrder order) {
+  private static List<Change> againstPresent(
+      RolloutReader reader, List<Change> wanted, LayerOrder order) {
     Set<Key> overtaking = order.overtaking(wanted);
     List<Change> changes = new ArrayList<>();
     List<Key> conflicts = new ArrayList<>();
@@ -260,10 +262,13 @@ record Drafts(StepRunner steps) {
             .map(Change::key)
             .toList();
     LayerOrder.Revert revert =
-        new LayerOrder(reader, permissions, done.place()).revert(done, inverse, steps.member().store());
+        new LayerOrder(reader, permissions, done.place())
+            .revert(done, inverse, steps.member().store());
     List<String> objections = new ArrayList<>(revert.objections());
     if (!conflicts.isEmpty()) {
-      objections.add(0, Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
+      objections.add(
+          0,
+          Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
     }
     if (!force && !objections.isEmpty()) {
       throw new StoreException(EtcdError.DRAFT_CONFLICT, String.join(". Also, ", objections));
@@ -278,7 +283,8 @@ record Drafts(StepRunner steps) {
       String end = "-" + Texts.digest(undo);
       undo = undo.substring(0, Math.min(undo.length(), NAME_CHARS_MAX - end.length())) + end;
     }
-    return create(reader, who, new NewDraft(undo, done.target(), message, true), revert.changes(), true);
+    return create(
+        reader, who, new NewDraft(undo, done.target(), message, true), revert.changes(), true);
   }
 
   StepRunner.Attempt<Status> approve(RolloutReader reader, Requester who, Name name) {

@@ -51,7 +51,10 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
         () -> {
           List<String> touched =
               wanted.stream()
-                  .filter(one -> one.after().isPresent() && reader.held(one.key()).value().equals(one.after()))
+                  .filter(
+                      one ->
+                          one.after().isPresent()
+                              && reader.held(one.key()).value().equals(one.after()))
                   .flatMap(one -> target.layerOf(one.key()).stream())
                   .distinct()
                   .toList();
@@ -69,19 +72,34 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
   Revert revert(Rollout done, List<Change> inverse, MvccStore store) {
     Map<Octets, StoredValue> stored = read(reader, done.draft().layers());
     Map<Octets, StoredValue> promised = written(stored, inverse);
-    Set<Octets> reverted = inverse.stream().map(one -> octets(one.key())).collect(Collectors.toSet());
+    Set<Octets> reverted =
+        inverse.stream().map(one -> octets(one.key())).collect(Collectors.toSet());
     List<Overlap> overlaps =
-        layers().overlaps(promised).stream().filter(one -> reverted.contains(one.winner()) || reverted.contains(one.loser())).toList();
+        layers().overlaps(promised).stream()
+            .filter(one -> reverted.contains(one.winner()) || reverted.contains(one.loser()))
+            .toList();
     if (overlaps.isEmpty()) {
       return new Revert(inverse, List.of());
     }
-    long before = reader.pair(RolloutKeys.completed(done.draft().id())).map(KeyValue::createRevision).orElse(1L) - 1;
+    long before =
+        reader
+                .pair(RolloutKeys.completed(done.draft().id()))
+                .map(KeyValue::createRevision)
+                .orElse(1L)
+            - 1;
     Optional<Map<Octets, StoredValue>> past = past(store, before, done);
     if (past.isEmpty()) {
-      return new Revert(inverse, List.of(pair(overlaps.get(0)) + ", and the history that shows which one won is compacted; force the revert to let the former win"));
+      return new Revert(
+          inverse,
+          List.of(
+              pair(overlaps.get(0))
+                  + ", and the history that shows which one won is compacted; force the revert to let the former win"));
     }
     // A key that was only written again since, as by a re-encryption, takes its former place.
-    past.get().forEach((key, then) -> promised.computeIfPresent(key, (same, now) -> now.sameAs(then) ? then : now));
+    past.get()
+        .forEach(
+            (key, then) ->
+                promised.computeIfPresent(key, (same, now) -> now.sameAs(then) ? then : now));
     KeyUpdate update = KeyUpdate.replacing(stored, promised, layers());
     List<String> objections = new ArrayList<>();
     if (!update.conflicts().isEmpty()) {
@@ -97,14 +115,31 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
         .filter(one -> !reverted.contains(one.winner()) && !reverted.contains(one.loser()))
         .filter(one -> order.compare(one.winner(), one.loser()) > 0)
         .findFirst()
-        .ifPresent(one -> objections.add(pair(one) + ", and their order changed after the rollout; force the revert to let the latter win"));
+        .ifPresent(
+            one ->
+                objections.add(
+                    pair(one)
+                        + ", and their order changed after the rollout; force the revert to let the latter win"));
     List<Change> changes = new ArrayList<>();
-    update.changes().forEach((name, after) -> changes.add(new Change(key(name), Optional.empty(), after.map(LayerOrder::value), OptionalLong.empty())));
+    update
+        .changes()
+        .forEach(
+            (name, after) ->
+                changes.add(
+                    new Change(
+                        key(name),
+                        Optional.empty(),
+                        after.map(LayerOrder::value),
+                        OptionalLong.empty())));
     return new Revert(changes, objections);
   }
 
   private static String pair(Overlap one) {
-    return "%s and %s both set %s".formatted(Texts.shortened(one.winner().toString()), Texts.shortened(one.loser().toString()), Texts.shortened(one.property()));
+    return "%s and %s both set %s"
+        .formatted(
+            Texts.shortened(one.winner().toString()),
+            Texts.shortened(one.loser().toString()),
+            Texts.shortened(one.property()));
   }
 
   private Optional<Map<Octets, StoredValue>> past(MvccStore store, long revision, Rollout done) {
@@ -112,7 +147,10 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
       return Optional.empty();
     }
     try {
-      return Optional.of(read(new RolloutReader(new PinnedView(store, revision, bytes -> {})), done.draft().layers()));
+      return Optional.of(
+          read(
+              new RolloutReader(new PinnedView(store, revision, bytes -> {})),
+              done.draft().layers()));
     } catch (StoreException failed) {
       if (failed.error() != EtcdError.COMPACTED) {
         throw failed;
@@ -144,13 +182,19 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
   private Map<Octets, StoredValue> written(Map<Octets, StoredValue> stored, List<Change> changes) {
     Map<Octets, StoredValue> keys = new HashMap<>(stored);
     for (Change change : changes) {
-      keys.compute(octets(change.key()), (key, before) -> change.after().map(value -> stored(value, reader.revision() + 1)).orElse(null));
+      keys.compute(
+          octets(change.key()),
+          (key, before) ->
+              change.after().map(value -> stored(value, reader.revision() + 1)).orElse(null));
     }
     return keys;
   }
 
   private static StoredValue stored(Value value, long revision) {
-    return new StoredValue(value.bytes(), Optional.of(value.contentType().toString()).filter(type -> !type.isEmpty()), revision);
+    return new StoredValue(
+        value.bytes(),
+        Optional.of(value.contentType().toString()).filter(type -> !type.isEmpty()),
+        revision);
   }
 
   private static Value value(StoredValue stored) {

@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.formats.layers.Layers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.grpc.LiveMember;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -84,7 +84,8 @@ class EncryptionRewriteTest {
           Proxy.newProxyInstance(
               Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, rival);
 
-      long written = ValueRewrite.all((Connection) contested, KeyRange.prefix("s/"), Layers.DEFAULT).written();
+      long written =
+          ValueRewrite.all((Connection) contested, KeyRange.prefix("s/"), Layers.DEFAULT).written();
 
       assertFalse(hasType(store, "s/losing"));
       assertTrue(hasType(store, "s/gaining"));

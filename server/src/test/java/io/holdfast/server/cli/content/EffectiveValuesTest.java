@@ -187,14 +187,20 @@ class EffectiveValuesTest {
 
   @Test
   void aDraftGivesAPropertyOneKey() throws IOException {
-    ok(new DraftCommand(), "create one --application one --set mail.port=2 --file", file("m.yaml", "mail: {port: 1}\n"));
+    ok(
+        new DraftCommand(),
+        "create one --application one --set mail.port=2 --file",
+        file("m.yaml", "mail: {port: 1}\n"));
     ok(new RolloutCommand(), "start one");
     assertEquals(List.of("config/one/mail/port"), keys("config/one/"));
     assertEquals("2", property("one", "mail.port"));
   }
 
   private void publish(String name, String document) {
-    ok(new DraftCommand(), "create " + name + " --application " + name + " --document --file", document);
+    ok(
+        new DraftCommand(),
+        "create " + name + " --application " + name + " --document --file",
+        document);
     ok(new RolloutCommand(), "start " + name);
   }
 
@@ -205,7 +211,11 @@ class EffectiveValuesTest {
   }
 
   private static String property(String application, String name) {
-    return Administration.of(store).schemas().properties("config/", application, List.of(), true).properties().stream()
+    return Administration.of(store)
+        .schemas()
+        .properties("config/", application, List.of(), true)
+        .properties()
+        .stream()
         .filter(one -> one.name().equals(name))
         .findFirst()
         .flatMap(one -> one.source())
@@ -214,7 +224,9 @@ class EffectiveValuesTest {
   }
 
   private static List<String> keys(String prefix) {
-    return store.range(RangeRequest.of(KeyRange.prefix(prefix))).keyValues().stream().map(pair -> pair.key().asUtf8()).toList();
+    return store.range(RangeRequest.of(KeyRange.prefix(prefix))).keyValues().stream()
+        .map(pair -> pair.key().asUtf8())
+        .toList();
   }
 
   private static long revision() {
@@ -241,7 +253,8 @@ class EffectiveValuesTest {
   private int run(Object command, String words, String... more) {
     List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
     arguments.addAll(List.of(more));
-    arguments.addAll(List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    arguments.addAll(
+        List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
     StringWriter errors = new StringWriter();
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     PrintStream original = System.out;
