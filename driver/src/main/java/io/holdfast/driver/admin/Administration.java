@@ -86,4 +86,14 @@ public interface Administration {
     throw new HoldfastException(
         ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support rollouts");
   }
+
+  /**
+   * Returns the API for the history of applications.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
+   */
+  default History history() {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support application history");
+  }
 }

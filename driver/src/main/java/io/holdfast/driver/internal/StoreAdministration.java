@@ -2,6 +2,7 @@ package io.holdfast.driver.internal;
 
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Encryption;
+import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Leases;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.Members;
@@ -23,6 +24,7 @@ final class StoreAdministration implements Administration {
   private final StoreEncryption encryption;
   private final StoreSchemas schemas;
   private final StoreRollouts rollouts;
+  private final StoreHistory history;
 
   StoreAdministration(Caller caller, Requests requests, BlockingCalls waiting) {
     AdministrativeCalls calls = new AdministrativeCalls(caller, requests, waiting);
@@ -35,6 +37,7 @@ final class StoreAdministration implements Administration {
     this.encryption = new StoreEncryption(calls);
     this.schemas = new StoreSchemas(calls);
     this.rollouts = new StoreRollouts(calls);
+    this.history = new StoreHistory(calls);
   }
 
   @Override
@@ -80,5 +83,10 @@ final class StoreAdministration implements Administration {
   @Override
   public Rollouts rollouts() {
     return rollouts;
+  }
+
+  @Override
+  public History history() {
+    return history;
   }
 }

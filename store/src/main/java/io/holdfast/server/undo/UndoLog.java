@@ -134,7 +134,7 @@ public final class UndoLog {
   private static Undo undoOf(KeyValue before, byte[] value) {
     return new Undo(
         before.modRevision(),
-        before.leaseId() != 0,
+        Undo.isLease(before.leaseId()),
         Optional.of(before.value()).filter(old -> !Arrays.equals(old, value)));
   }
 

@@ -29,6 +29,12 @@ public final class OverrideOption {
     return message == null ? "" : message;
   }
 
+  /** Sets the message if none is given, and returns these options. */
+  public OverrideOption withDefaultMessage(String text) {
+    message = message().isEmpty() ? text : message;
+    return this;
+  }
+
   public boolean isEmergency() {
     return emergency;
   }

@@ -27,7 +27,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
-    description = "Show the effective properties of an application.",
+    description = "Show the properties of an application and their history, or roll them back.",
+    subcommands = {
+      ConfigHistoryCommand.class,
+      ConfigRollbackCommand.class,
+      ConfigHistoryCommand.Purge.class,
+      ConfigHistoryCommand.Recording.class
+    },
     footer = {"", "Examples:", "  holdfast config show shop --profile prod"})
 public final class ConfigCommand extends Group {
   private static final List<String> HEADS =

@@ -1,0 +1,189 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.History;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.plan.PlanJson;
+import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast config history}, and the commands that manage what it has. */
+@Command(
+    name = "history",
+    description = "List who changed which properties, when and why.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast config history shop",
+      "  holdfast config history shop --profile prod --limit 100 -w json",
+      "",
+      "The history survives compaction. Each layer keeps up to 1,000 changes and 4 MiB."
+    })
+final class ConfigHistoryCommand implements Callable<Integer> {
+  @Mixin private StoreOptions store;
+  @Mixin private HistoryScopeOptions options;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "count",
+      defaultValue = "20",
+      description = "How many changes to list, the newest first (default: ${DEFAULT-VALUE}).")
+  private int limit;
+
+  @Override
+  public Integer call() {
+    if (limit < 1) {
+      throw CommandFailure.usage("--limit must be at least 1", "");
+    }
+    History.Scope scope = options.scope();
+    String layer = options.layer();
+    return store
+        .access()
+        .use(
+            new Action("read", "the history of " + layer, "read " + layer + " --prefix"),
+            connection -> {
+              History.Entries found =
+                  Administration.of(connection).history().list(scope, 0, limit, options.reveal());
+              store.print(answer(found));
+              if (found.entries().isEmpty()) {
+                store.complain(TerminalText.line("no changes are recorded for " + layer));
+                Plans.misspelling(connection, scope.prefix(), scope.application())
+                    .ifPresent(store::complain);
+              }
+              found.notes().forEach(note -> store.complain(TerminalText.line("note: " + note)));
+              if (found.more()) {
+                store.complain("note: raise --limit to see older changes");
+              }
+              return 0;
+            });
+  }
+
+  private static CommandOutput answer(History.Entries found) {
+    return new CommandOutput(
+        found.entries().stream().map(ConfigHistoryCommand::text).collect(Collectors.joining("\n")),
+        JsonText.object(
+            "entries", found.entries().stream().map(ConfigHistoryCommand::json).toList(),
+            "more", found.more(),
+            "notes", found.notes()),
+        Optional.empty());
+  }
+
+  private static String text(History.Entry entry) {
+    String heading =
+        "revision "
+            + entry.revision()
+            + entry.time().map(at -> "  " + at.truncatedTo(ChronoUnit.SECONDS)).orElse("")
+            + entry.user().map(user -> "  by " + user).orElse("")
+            + entry.origin().map(origin -> "  (" + origin + ")").orElse("");
+    String changes = PlanText.changes(List.of(entry.changes()));
+    String body =
+        entry.message().map(message -> TerminalText.line('"' + message + '"') + "\n").orElse("")
+            + (changes.isEmpty()
+                ? TerminalText.line("no property changed: " + String.join(", ", entry.keys()))
+                : changes);
+    return TerminalText.line(heading) + "\n" + body.indent(2);
+  }
+
+  private static Map<String, Object> json(History.Entry entry) {
+    return JsonText.object(
+        "revision", entry.revision(),
+        "time", entry.time().map(Instant::toString).orElse(null),
+        "user", entry.user().orElse(null),
+        "message", entry.message().orElse(null),
+        "origin", entry.origin().orElse(null),
+        "keys", entry.keys(),
+        "profiles", entry.changes().profiles().stream().map(PlanJson::of).toList());
+  }
+
+  @Command(
+      name = "purge-history",
+      description = "Remove an application's history, for example after a secret has leaked.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast config purge-history shop",
+        "",
+        "Requires root. Earlier versions of the keys remain until the next compaction."
+      })
+  static final class Purge implements Callable<Integer> {
+    @Mixin private StoreOptions store;
+
+    @Parameters(paramLabel = "APPLICATION", description = "The application's name.")
+    private String application;
+
+    @Option(
+        names = "--prefix",
+        paramLabel = "prefix",
+        defaultValue = Layer.DEFAULT_ROOT,
+        description = "What the layers start with (default: ${DEFAULT-VALUE}).")
+    private String prefix;
+
+    @Override
+    public Integer call() {
+      String target = ProfileLayers.asFolder(prefix) + application + "/";
+      return store.ask(
+          "purge",
+          "the history of " + target,
+          all -> {
+            all.history().purge(prefix, application);
+            return CommandOutput.line(
+                TerminalText.line("purged the history of " + target), Map.of("target", target));
+          });
+    }
+  }
+
+  @Command(
+      name = "record-history",
+      description = "Record the history of the applications under a prefix other than config/.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast config record-history settings/",
+        "",
+        "Requires root."
+      })
+  static final class Recording implements Callable<Integer> {
+    @Mixin private StoreOptions store;
+
+    @Parameters(paramLabel = "PREFIX", description = "What the layers start with.")
+    private String prefix;
+
+    @Option(names = "--stop", description = "Stop recording, and remove the history.")
+    private boolean stop;
+
+    @Override
+    public Integer call() {
+      String root = ProfileLayers.asFolder(prefix);
+      return store.ask(
+          stop ? "stop recording" : "record",
+          "the history under " + root,
+          all -> {
+            if (stop) {
+              all.history().stopRecording(root);
+            } else {
+              all.history().startRecording(root);
+            }
+            return CommandOutput.line(
+                TerminalText.line(
+                    (stop ? "no longer recording" : "recording") + " the history under " + root),
+                JsonText.object("prefix", root, "recorded", !stop));
+          });
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.History;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.plan.PlanJson;
+import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.error.EtcdError;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast config rollback}: gives an application the properties of an earlier revision. */
+@Command(
+    name = "rollback",
+    description = "Restore the properties that an application had at a revision.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast config rollback shop 1200 --dry-run",
+      "  holdfast config rollback shop 1200 --profile prod -m 'the pool was too small'",
+      "",
+      "The shared layer is not rolled back. If the change needs approval, it becomes a draft, and"
+          + " the exit code is 5."
+    })
+final class ConfigRollbackCommand implements Callable<Integer> {
+  private static final int NAMED_MAX = 5;
+
+  @Mixin private StoreOptions store;
+  @Mixin private HistoryScopeOptions options;
+  @Mixin private OverrideOption override;
+
+  @Parameters(index = "1", paramLabel = "REVISION", description = "The revision to roll back to.")
+  private long revision;
+
+  @Option(names = "--dry-run", description = "Show the changes without applying them.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--layer-only",
+      description = "With --profile: restore only its own layer, not what all profiles read.")
+  private boolean layerOnly;
+
+  @Option(
+      names = "--in-steps",
+      description = "Write several revisions if one cannot restore which key wins.")
+  private boolean inSteps;
+
+  @Override
+  public Integer call() {
+    if (revision < 1) {
+      throw CommandFailure.usage("REVISION must be at least 1", "");
+    } else if (layerOnly && options.scope().profile().isEmpty()) {
+      throw CommandFailure.usage("--layer-only requires --profile", "");
+    }
+    String layer = options.layer();
+    return store
+        .access()
+        .use(
+            new Action("roll back", layer, "readwrite " + layer + " --prefix"),
+            override.withDefaultMessage("Roll back to revision " + revision),
+            this::rollBack);
+  }
+
+  private int rollBack(Connection connection) {
+    Administration administration = Administration.of(connection);
+    History.Rollback rollback =
+        administration
+            .history()
+            .planRollback(options.scope(), revision, layerOnly, options.reveal());
+    List<List<KeyChange>> steps = rollback.steps();
+    if (steps.size() > 1 && !inSteps) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              "one revision cannot restore the properties: " + rollback.conflicts().orElse("")),
+          "Use --in-steps to write " + steps.size() + " revisions; readers may see each of them.");
+    }
+    Rollouts rollouts = administration.rollouts();
+    Long written = null;
+    for (int step = 0; step < steps.size() && !dryRun; step++) {
+      try {
+        written = apply(rollouts, steps.get(step));
+      } catch (HoldfastException refused) {
+        if (!refused.getMessage().contains(EtcdError.APPROVAL_REQUIRED.text())) {
+          throw refused;
+        }
+        return propose(rollouts, rollback, step);
+      }
+      if (step + 1 < steps.size()) {
+        store.complain("wrote step " + (step + 1) + " of " + steps.size());
+      }
+    }
+    print(rollback, written, null);
+    return 0;
+  }
+
+  private static long apply(Rollouts rollouts, List<KeyChange> changes) {
+    Rollouts.Applied applied = rollouts.apply(changes);
+    if (!applied.conflicts().isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              applied.conflicts().stream()
+                  .limit(NAMED_MAX)
+                  .map(Bytes::toString)
+                  .collect(Collectors.joining(", ", "another client has just changed ", ""))),
+          "Run the command again.");
+    }
+    return applied.revision();
+  }
+
+  /** Stores a step as a draft, and fails with what to do next. */
+  private int propose(Rollouts rollouts, History.Rollback rollback, int step) {
+    History.Scope scope = options.scope();
+    Rollout draft =
+        rollouts.create(
+            new Draft(
+                "rollback-" + revision + "-from-" + rollback.plan().revision(),
+                scope.prefix() + scope.application() + "/",
+                override.message(),
+                rollback.steps().get(step),
+                false));
+    String name = RolloutCommand.reference(rollouts, draft);
+    print(rollback, null, draft.name());
+    boolean last = step + 1 == rollback.steps().size();
+    throw new CommandFailure(
+        ExitCodes.REFUSED,
+        "not rolled back yet: the draft " + draft.name() + " needs approval",
+        "Have someone else run holdfast draft approve "
+            + name
+            + ", then run holdfast rollout start "
+            + name
+            + (last ? "." : ". Then run this command again for the next step."));
+  }
+
+  /** Both {@code written} and {@code draft} may be null. */
+  private void print(History.Rollback rollback, Long written, String draft) {
+    int keys = rollback.steps().stream().mapToInt(List::size).sum();
+    String outcome = "";
+    if (keys == 0) {
+      outcome = "nothing to change\n";
+    } else if (written != null) {
+      outcome = "changed " + keys + (keys == 1 ? " key" : " keys") + " at revision " + written + "\n";
+    }
+    store.print(
+        new CommandOutput(
+            PlanText.of(rollback.plan()) + outcome,
+            JsonText.object(
+                "plan", PlanJson.of(rollback.plan()),
+                "keys", keys,
+                "revision", written,
+                "draft", draft),
+            Optional.empty()));
+  }
+}

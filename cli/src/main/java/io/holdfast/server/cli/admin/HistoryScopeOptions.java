@@ -1,0 +1,43 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.admin.History;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layer;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Names the application, or the profile, whose history a command reads. */
+final class HistoryScopeOptions {
+  @Parameters(index = "0", paramLabel = "APPLICATION", description = "The application's name.")
+  private String application;
+
+  @Option(names = "--profile", paramLabel = "name", description = "Only what this profile reads.")
+  private String profile;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "prefix",
+      defaultValue = Layer.DEFAULT_ROOT,
+      description = "What the layers start with (default: ${DEFAULT-VALUE}).")
+  private String prefix;
+
+  @Option(names = "--reveal", description = "Print the values of secrets.")
+  private boolean reveal;
+
+  History.Scope scope() {
+    return new History.Scope(
+        ProfileLayers.asFolder(prefix),
+        application,
+        Optional.ofNullable(profile).filter(name -> !name.isEmpty()));
+  }
+
+  /** The layer of the profile, or the one without a profile. */
+  String layer() {
+    return new Layer(scope().prefix(), application, scope().profile()).prefix();
+  }
+
+  boolean reveal() {
+    return reveal;
+  }
+}

@@ -1,0 +1,96 @@
+package io.holdfast.driver.admin;
+
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollouts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The history of applications: who changed which properties, when and why. etcd and earlier
+ * releases have none: there, every method fails with state {@code 0A000}.
+ *
+ * <p>A request for a prefix that is not recorded, or for a revision that is no longer kept, fails
+ * with state {@code 55000}.
+ */
+public interface History {
+  /**
+   * An application, or one of its profiles.
+   *
+   * @param prefix what its layers start with
+   */
+  record Scope(String prefix, String application, Optional<String> profile) {
+    /** Selects all profiles of an application under {@code config/}. */
+    public static Scope of(String application) {
+      return new Scope("config/", application, Optional.empty());
+    }
+
+    /** Returns a copy that selects what one profile reads. */
+    public Scope withProfile(String name) {
+      return new Scope(prefix, application, Optional.of(name));
+    }
+  }
+
+  /**
+   * One revision.
+   *
+   * @param user empty without authentication
+   * @param origin such as a rollout, or the end of a lease
+   * @param keys the first 20 whose value changed
+   */
+  record Entry(
+      long revision,
+      Optional<Instant> time,
+      Optional<String> user,
+      Optional<String> message,
+      Optional<String> origin,
+      List<String> keys,
+      Plan.Application changes) {}
+
+  /**
+   * Some entries, the newest first.
+   *
+   * @param more whether there may be older ones
+   * @param notes what was left out, and why
+   */
+  record Entries(List<Entry> entries, boolean more, List<String> notes) {}
+
+  /**
+   * The writes that restore the properties of a revision.
+   *
+   * @param steps for {@link Rollouts#apply}, in order; each change is conditional on the present
+   *     revision of its key
+   * @param conflicts why one revision is not enough, if there are several steps
+   * @param plan the properties that change; its notes say what is not rolled back
+   */
+  record Rollback(List<List<KeyChange>> steps, Optional<String> conflicts, Plan plan) {}
+
+  /**
+   * Returns up to {@code limit} entries of the layers that the user may read.
+   *
+   * @param before only entries below this revision; 0 for the newest
+   * @param reveal whether to include the values of secrets
+   */
+  Entries list(Scope scope, long before, int limit, boolean reveal);
+
+  /**
+   * Returns the writes that restore the application's own layers, without applying them. For a
+   * profile, it fails with state {@code 55000} if another profile would change.
+   *
+   * @param layerOnly for a profile, whether to restore only its own layer
+   * @param reveal whether the plan includes the values of secrets; the steps always do
+   */
+  Rollback planRollback(Scope scope, long revision, boolean layerOnly, boolean reveal);
+
+  /** Removes the entries of all profiles of an application. Requires root. Can be repeated. */
+  void purge(String prefix, String application);
+
+  /** Records the applications under a further prefix. Requires root. Can be repeated. */
+  void startRecording(String prefix);
+
+  /**
+   * Undoes {@link #startRecording}, and removes the entries. Requires root. A repeated call fails
+   * with state {@code 55000}.
+   */
+  void stopRecording(String prefix);
+}

@@ -1,0 +1,185 @@
+package io.holdfast.server.history;
+
+import static com.google.common.base.Strings.emptyToNull;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.HistoryEntry;
+import io.holdfast.api.holdfastpb.HistoryGrpc;
+import io.holdfast.api.holdfastpb.HistoryListRequest;
+import io.holdfast.api.holdfastpb.HistoryScope;
+import io.holdfast.api.holdfastpb.KeyChange;
+import io.holdfast.api.holdfastpb.RollbackRequest;
+import io.holdfast.api.holdfastpb.RollbackResponse;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.BatchResource;
+import io.holdfast.server.rest.v1.Plan;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.QueryParam;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+
+/** Who changed which properties of an application, and the writes that restore earlier ones. */
+@Path("/application-history")
+@RequestScoped
+public class ApplicationHistoryResource {
+  private static final String PREFIX = "What the layers start with; config/ if omitted.";
+  private static final String PROFILE = "Only what this profile reads.";
+  private static final String REVEAL = "Include the values of secrets among the properties.";
+
+  /** A page of entries. */
+  public record ApplicationHistory(
+      long revision,
+      @Schema(description = "The newest first.") List<ApplicationChange> entries,
+      @Schema(description = "The parameter before for the next page. Absent on the last one.")
+          Long before,
+      @Schema(description = "What was left out, and why.") List<String> notes) {}
+
+  /** One revision. */
+  public record ApplicationChange(
+      long revision,
+      @Schema(format = "date-time") String time,
+      @Schema(description = "Absent without authentication.") String user,
+      String message,
+      @Schema(description = "Such as a rollout, or the end of a lease.") String origin,
+      @Schema(description = "The first 20 keys whose value changed.") List<String> keys,
+      List<Plan.Profile> profiles) {}
+
+  /** What restores the properties of a revision. */
+  public record ApplicationRollback(
+      long revision,
+      @Schema(description = "For a batch or a draft. It includes the values of secrets.")
+          List<BatchResource.Change> changes,
+      List<Plan.Profile> profiles,
+      @Schema(description = "What is not rolled back, and why.") List<String> notes) {}
+
+  @Inject Exchange exchange;
+
+  @GET
+  @Operation(operationId = "getApplicationHistory", summary = "List an application's changes")
+  public CompletionStage<ApplicationHistory> list(
+      @QueryParam("application") @Parameter(required = true) String application,
+      @QueryParam("prefix") @Parameter(description = PREFIX) String prefix,
+      @QueryParam("profile") @Parameter(description = PROFILE) String profile,
+      @QueryParam("before")
+          @DefaultValue("0")
+          @Parameter(description = "Only entries below this revision.")
+          long before,
+      @QueryParam("limit") @DefaultValue("20") @Parameter(description = "At most 100.") long limit,
+      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL) boolean reveal) {
+    HistoryListRequest request =
+        HistoryListRequest.newBuilder()
+            .setScope(scope(prefix, application, profile))
+            .setBefore(before)
+            .setLimit((int) Math.min(limit, Integer.MAX_VALUE))
+            .setReveal(reveal)
+            .build();
+    return exchange
+        .call(HistoryGrpc.getListMethod(), request)
+        .thenApply(
+            page ->
+                new ApplicationHistory(
+                    page.getHeader().getRevision(),
+                    page.getEntriesList().stream().map(ApplicationHistoryResource::entry).toList(),
+                    page.getBefore() == 0 ? null : page.getBefore(),
+                    List.copyOf(page.getNotesList())));
+  }
+
+  @GET
+  @Path("/rollback")
+  @Operation(
+      operationId = "getApplicationRollback",
+      summary = "Get the changes that restore an application's properties",
+      description = "Nothing is written.")
+  public CompletionStage<ApplicationRollback> rollback(
+      @QueryParam("application") @Parameter(required = true) String application,
+      @QueryParam("revision") @DefaultValue("0") @Parameter(required = true) long revision,
+      @QueryParam("prefix") @Parameter(description = PREFIX) String prefix,
+      @QueryParam("profile") @Parameter(description = PROFILE) String profile,
+      @QueryParam("layerOnly")
+          @DefaultValue("false")
+          @Parameter(description = "With profile: restore only its own layer.")
+          boolean layerOnly,
+      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL) boolean reveal) {
+    RollbackRequest request =
+        RollbackRequest.newBuilder()
+            .setScope(scope(prefix, application, profile))
+            .setRevision(revision)
+            .setLayerOnly(layerOnly)
+            .setReveal(reveal)
+            .build();
+    return exchange
+        .call(HistoryGrpc.getPlanRollbackMethod(), request)
+        .thenApply(ApplicationHistoryResource::rollback);
+  }
+
+  private static HistoryScope scope(String prefix, String application, String profile) {
+    if (application == null) {
+      throw Problem.invalidParameter("application", "is required");
+    }
+    return HistoryScope.newBuilder()
+        .setPrefix(Objects.requireNonNullElse(prefix, Layer.DEFAULT_ROOT))
+        .setApplication(application)
+        .setProfile(Objects.requireNonNullElse(profile, ""))
+        .build();
+  }
+
+  private static ApplicationChange entry(HistoryEntry entry) {
+    return new ApplicationChange(
+        entry.getRevision(),
+        entry.getTimeMillis() == 0 ? null : Instant.ofEpochMilli(entry.getTimeMillis()).toString(),
+        emptyToNull(entry.getUser()),
+        emptyToNull(entry.getMessage()),
+        emptyToNull(entry.getOrigin()),
+        List.copyOf(entry.getKeysList()),
+        Plan.Application.of(entry.getChanges()).profiles());
+  }
+
+  private static ApplicationRollback rollback(RollbackResponse plan) {
+    List<KeyChange> changes =
+        plan.getStepsList().stream().flatMap(step -> step.getChangesList().stream()).toList();
+    if (plan.getStepsCount() > 1) {
+      throw Problem.badRequest(
+          "several-revisions",
+          "One revision cannot restore the properties: "
+              + plan.getConflicts()
+              + ". Use holdfast config rollback --in-steps.");
+    } else if (!changes.stream().allMatch(change -> change.getKey().isValidUtf8())) {
+      throw Problem.badRequest(
+          "binary-key", "A key to restore is not UTF-8. Use holdfast config rollback.");
+    }
+    return new ApplicationRollback(
+        plan.getHeader().getRevision(),
+        changes.stream().map(ApplicationHistoryResource::change).toList(),
+        Plan.Application.of(plan.getChanges()).profiles(),
+        List.copyOf(plan.getNotesList()));
+  }
+
+  private static BatchResource.Change change(KeyChange change) {
+    String key = change.getKey().toStringUtf8();
+    if (!change.hasPut()) {
+      return new BatchResource.Change(key, change.getModRevision(), null, null, true, null, null);
+    }
+    ByteString value = change.getPut().getValue();
+    boolean text = value.isValidUtf8();
+    return new BatchResource.Change(
+        key,
+        change.getModRevision(),
+        text ? value.toStringUtf8() : null,
+        text ? null : Base64.getEncoder().encodeToString(value.toByteArray()),
+        null,
+        emptyToNull(change.getPut().getContentType().toStringUtf8()),
+        null);
+  }
+}

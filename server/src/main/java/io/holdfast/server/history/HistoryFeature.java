@@ -1,0 +1,26 @@
+package io.holdfast.server.history;
+
+import io.grpc.BindableService;
+import io.holdfast.api.holdfastpb.HistoryGrpc;
+import io.holdfast.server.grpc.GrpcFeature;
+import io.holdfast.server.grpc.Rpc;
+import io.holdfast.server.grpc.Rpc.Trait;
+import io.holdfast.server.member.FeatureContext;
+import java.util.List;
+
+/** Installs the API of the history of applications. */
+public final class HistoryFeature implements GrpcFeature {
+  @Override
+  public void install(FeatureContext context) {
+    context.add(BindableService.class, new HistoryGrpcService(context));
+  }
+
+  @Override
+  public List<Rpc> rpcs() {
+    return List.of(
+        Rpc.forUsers("history/list", HistoryGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("history/rollback", HistoryGrpc.getPlanRollbackMethod(), Trait.READ_ONLY),
+        Rpc.forRoot("history/purge", HistoryGrpc.getPurgeMethod()),
+        Rpc.forRoot("history/record", HistoryGrpc.getRecordMethod()));
+  }
+}

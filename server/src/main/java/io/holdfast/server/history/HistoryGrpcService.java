@@ -1,0 +1,161 @@
+package io.holdfast.server.history;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.holdfast.api.holdfastpb.HistoryChangeResponse;
+import io.holdfast.api.holdfastpb.HistoryGrpc;
+import io.holdfast.api.holdfastpb.HistoryListRequest;
+import io.holdfast.api.holdfastpb.HistoryListResponse;
+import io.holdfast.api.holdfastpb.HistoryPurgeRequest;
+import io.holdfast.api.holdfastpb.HistoryRecordRequest;
+import io.holdfast.api.holdfastpb.HistoryScope;
+import io.holdfast.api.holdfastpb.RollbackRequest;
+import io.holdfast.api.holdfastpb.RollbackResponse;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Command.HistoryChange.Action;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.grpc.Answers;
+import io.holdfast.server.grpc.Credential;
+import io.holdfast.server.grpc.Failures;
+import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.CommandPath;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.AuthChanges;
+import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.service.PlanService;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.undo.RecordedLayers;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** {@code holdfastpb.History}. */
+final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
+  private static final int DEFAULT_LIMIT = 20;
+  private static final int LIMIT_MAX = 100;
+
+  private final FeatureContext context;
+  private final MemberContext member;
+  private final CommandPath commands;
+
+  HistoryGrpcService(FeatureContext context) {
+    this.context = context;
+    this.member = context.member();
+    this.commands = context.replica().commands();
+  }
+
+  @Override
+  public void list(HistoryListRequest request, StreamObserver<HistoryListResponse> observer) {
+    long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
+    int limit = request.getLimit() <= 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+    Answers.send(
+        observer,
+        () -> {
+          Scope scope = scope(request.getScope());
+          return read(
+              commands.require(Feature.HISTORY),
+              reader -> new Listing(reader, scope, request.getReveal()).page(before, limit));
+        },
+        (header, page) -> page.setHeader(header).build());
+  }
+
+  @Override
+  public void planRollback(RollbackRequest request, StreamObserver<RollbackResponse> observer) {
+    Answers.send(
+        observer,
+        () -> {
+          Scope scope = scope(request.getScope());
+          if (request.getRevision() < 1) {
+            throw invalid("the revision must be at least 1");
+          }
+          return read(
+              CompletableFuture.completedStage(null),
+              reader ->
+                  new Restoration(reader, scope, request.getRevision())
+                      .plan(request.getLayerOnly(), request.getReveal()));
+        },
+        (header, plan) -> plan.setHeader(header).build());
+  }
+
+  private <T> CompletionStage<Response<T>> read(
+      CompletionStage<Void> ready, Function<HistoryReader, T> work) {
+    Caller caller = Credential.current().caller();
+    Optional<ResponseMemory> memory = CallMemory.ofResponse();
+    PlanService plans = context.useCases().extensions().get(PlanService.class);
+    return ready.thenCompose(
+        done ->
+            context
+                .replica()
+                .clientWork()
+                .respond(
+                    caller,
+                    memory,
+                    store ->
+                        new Response<>(
+                            member.header(store.revision()),
+                            work.apply(new HistoryReader(member, store, caller, plans)))));
+  }
+
+  @Override
+  public void purge(HistoryPurgeRequest request, StreamObserver<HistoryChangeResponse> observer) {
+    change(
+        observer,
+        Action.PURGE,
+        () -> scope(request.getPrefix(), request.getApplication(), "").base());
+  }
+
+  @Override
+  public void record(HistoryRecordRequest request, StreamObserver<HistoryChangeResponse> observer) {
+    change(
+        observer,
+        request.getStop() ? Action.REMOVE_ROOT : Action.ADD_ROOT,
+        () -> withinLimit(ProfileLayers.asFolder(request.getPrefix())));
+  }
+
+  private void change(
+      StreamObserver<HistoryChangeResponse> observer, Action action, Supplier<String> prefix) {
+    Answers.send(
+        observer,
+        () ->
+            new AuthChanges(member, commands)
+                .make(
+                    Credential.current().caller(),
+                    new Command.HistoryChange(action, Key.of(prefix.get()))),
+        (header, nothing) -> HistoryChangeResponse.newBuilder().setHeader(header).build());
+  }
+
+  private static Scope scope(HistoryScope given) {
+    return scope(given.getPrefix(), given.getApplication(), given.getProfile());
+  }
+
+  private static Scope scope(String prefix, String application, String profile) {
+    String names = application + profile;
+    if (application.isEmpty() || names.contains("/") || names.contains(",")) {
+      throw invalid("expected an application and at most one profile, without slashes or commas");
+    }
+    Scope scope =
+        new Scope(
+            ProfileLayers.asFolder(prefix),
+            application,
+            Optional.of(profile).filter(name -> !name.isEmpty()));
+    withinLimit(scope.layer());
+    return scope;
+  }
+
+  private static String withinLimit(String prefix) {
+    if (Key.of(prefix).bytes().length > RecordedLayers.PREFIX_BYTES_MAX) {
+      throw invalid("only layers with a prefix of up to 256 bytes have a history");
+    }
+    return prefix;
+  }
+
+  private static RuntimeException invalid(String problem) {
+    return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + problem));
+  }
+}

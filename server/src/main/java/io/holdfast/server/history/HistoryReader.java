@@ -1,0 +1,224 @@
+package io.holdfast.server.history;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.FeatureLevel;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
+import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoTable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** One request's access to the past of the layers that its caller may read in full. */
+final class HistoryReader {
+  private static final long ENTRY_BYTES = 300;
+  private static final int NOTES_MAX = 50;
+
+  private final StoreView store;
+  private final MvccStore versions;
+  private final UndoTable table;
+  private final boolean recording;
+  private final AuthState auth;
+  private final Caller caller;
+  private final PlanService plans;
+  private final Set<String> notes = new LinkedHashSet<>();
+
+  HistoryReader(MemberContext member, StoreView store, Caller caller, PlanService plans) {
+    this.store = store;
+    this.versions = member.store();
+    this.table = member.applier().undo().table();
+    this.recording = member.applier().members().featureLevel().includes(FeatureLevel.HISTORY);
+    this.auth = member.applier().auth();
+    this.caller = caller;
+    this.plans = plans;
+  }
+
+  StoreView store() {
+    return store;
+  }
+
+  UndoTable table() {
+    return table;
+  }
+
+  void note(String text) {
+    if (notes.size() < NOTES_MAX) {
+      notes.add(text);
+    }
+  }
+
+  List<String> notes() {
+    return List.copyOf(notes);
+  }
+
+  boolean mayRead(String prefix) {
+    return auth.isUnrestricted(caller)
+        || auth.allows(caller, KeyRange.prefix(prefix), AccessKind.READ);
+  }
+
+  void checkReadable(String prefix) {
+    auth.checkKeys(caller, KeyRange.prefix(prefix), AccessKind.READ);
+  }
+
+  boolean isRecorded(Scope scope) {
+    return recording && table.records(Key.of(scope.base()));
+  }
+
+  static StoreException unavailable(String detail) {
+    return new StoreException(EtcdError.HISTORY_UNAVAILABLE, detail);
+  }
+
+  /** The readable layers of a scope that have keys or a history, without the shared ones. */
+  SortedSet<String> layersOf(Scope scope) {
+    SortedSet<String> layers = new TreeSet<>(List.of(scope.base(), scope.layer()));
+    if (scope.profile().isEmpty()) {
+      Layers names = Layers.under(scope.root());
+      Consumer<byte[]> add =
+          key ->
+              names
+                  .prefixOf(Octets.of(key))
+                  .map(Octets::toString)
+                  .filter(this::mayRead)
+                  .filter(layers::add)
+                  .ifPresent(layer -> WorkMeter.hold(ENTRY_BYTES + layer.length()));
+      store.forEach(KeyRange.prefix(scope.profiles()), false, pair -> add.accept(pair.key()));
+      table.layersOf(Key.of(scope.base())).forEach(layer -> add.accept(layer.bytes()));
+    }
+    layers.removeIf(layer -> !mayRead(layer));
+    return layers;
+  }
+
+  /** The newest first. */
+  List<UndoEntry> entriesOf(String layer) {
+    List<UndoEntry> entries = new ArrayList<>();
+    table.forEachEntry(
+        Key.of(layer),
+        entry -> {
+          if (entry.firstRevision() <= store.revision()) {
+            WorkMeter.hold(ENTRY_BYTES + 2L * entry.annotation().message().length());
+            entries.add(entry);
+          }
+        });
+    Collections.reverse(entries);
+    return entries;
+  }
+
+  /** To be asked after the layer's entries were read, as they may be evicted meanwhile. */
+  long floor(String layer) {
+    return Math.min(store.revision(), table.floor(Key.of(layer)));
+  }
+
+  /**
+   * Some layers of a scope as they were at a revision: from the undo log, or else from the versions
+   * that are not compacted yet.
+   *
+   * @param all whether the layers stand for all of the scope, also for any that are not known now
+   * @throws StoreException HISTORY_UNAVAILABLE
+   */
+  KeyVersions at(long revision, Scope scope, SortedSet<String> layers, boolean all) {
+    KeyVersions state = new KeyVersions(store, layers);
+    Optional<String> gap = isRecorded(scope) ? undoUntil(revision, state, layers) : Optional.empty();
+    long oldest = store.revision();
+    String limiting = scope.base();
+    if (isRecorded(scope)) {
+      oldest = all ? Math.min(oldest, table.floorOfOtherLayers(Key.of(scope.base()))) : 0;
+      for (String layer : layers) {
+        long floor = floor(layer);
+        limiting = floor > oldest ? layer : limiting;
+        oldest = Math.max(oldest, floor);
+      }
+    }
+    if (revision >= oldest && gap.isEmpty()) {
+      return state;
+    } else if (revision >= versions.compactRevision()) {
+      return stored(revision, scope, layers, all);
+    }
+    throw unavailable(
+        revision >= oldest
+            ? gap.orElseThrow()
+            : "the oldest revision at which %s can be restored is %d"
+                .formatted(limiting, Math.min(oldest, versions.compactRevision())));
+  }
+
+  /** Returns why the state is not exact, if the revision is within an entry. */
+  private Optional<String> undoUntil(long revision, KeyVersions state, SortedSet<String> layers) {
+    Optional<String> gap = Optional.empty();
+    for (String layer : layers) {
+      for (UndoEntry entry : entriesOf(layer)) {
+        if (entry.firstRevision() > revision) {
+          state.undo(table, layer, entry, key -> {});
+        } else if (Math.min(entry.lastRevision(), store.revision()) > revision) {
+          gap =
+              Optional.of(
+                  "the keys of %s were written again with the same values around revision %d; choose %d or %d"
+                      .formatted(
+                          layer, revision, entry.firstRevision() - 1, entry.lastRevision()));
+        }
+      }
+    }
+    return gap;
+  }
+
+  private KeyVersions stored(long revision, Scope scope, SortedSet<String> layers, boolean all) {
+    List<String> prefixes = all ? List.of(scope.base(), scope.profiles()) : List.copyOf(layers);
+    return new KeyVersions(new PinnedView(versions, revision, bytes -> {}), prefixes);
+  }
+
+  /** The properties that differ between two states of an application's own and shared layers. */
+  Plan plan(
+      Scope scope,
+      SortedMap<Octets, StoredValue> before,
+      SortedMap<Octets, StoredValue> after,
+      boolean reveal) {
+    return plans.between(caller, scope.root(), scope.application(), before, after, reveal);
+  }
+
+  /** The one application of a plan; without profiles if no property changes. */
+  static Plan.Application applicationOf(Scope scope, Plan plan) {
+    return plan.applications().stream()
+        .findFirst()
+        .orElseGet(() -> withProfiles(scope, List.of()));
+  }
+
+  static Plan.Application withProfiles(Scope scope, List<Plan.Profile> profiles) {
+    return new Plan.Application(
+        scope.root(), scope.application(), Optional.empty(), profiles, List.of());
+  }
+
+  /** A profile that no key names reads what is read without any. */
+  static List<Plan.Change> changesIn(Plan.Application plan, String profile) {
+    return changesUnder(plan, List.of(profile))
+        .or(() -> changesUnder(plan, List.of()))
+        .orElse(List.of());
+  }
+
+  private static Optional<List<Plan.Change>> changesUnder(
+      Plan.Application plan, List<String> profiles) {
+    return plan.profiles().stream()
+        .filter(one -> one.profiles().equals(profiles))
+        .map(Plan.Profile::changes)
+        .findFirst();
+  }
+}

@@ -1,0 +1,97 @@
+package io.holdfast.server.history;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.undo.Undo;
+import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoTable;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The keys of some layers at one revision, which undoing entries moves back. Not thread-safe. */
+final class KeyVersions {
+  private static final Octets TYPE_SUFFIX = Octets.of(CompanionKey.suffix());
+  private static final long BYTES_PER_KEY = 200;
+
+  private record Version(Octets value, long modRevision, boolean leased) {}
+
+  private final SortedMap<Octets, Version> versions = new TreeMap<>();
+
+  KeyVersions(StoreView store, Collection<String> layers) {
+    for (String layer : layers) {
+      store.forEach(
+          KeyRange.prefix(layer),
+          true,
+          pair ->
+              versions.put(
+                  Octets.of(pair.key()),
+                  new Version(
+                      Octets.of(pair.value()), pair.modRevision(), Undo.isLease(pair.leaseId()))));
+    }
+  }
+
+  /**
+   * Returns a layer to its state before an entry, which must be the newest that is not yet undone.
+   *
+   * @param changed receives the keys whose value or content type the entry changed
+   */
+  void undo(UndoTable table, String layer, UndoEntry entry, Consumer<Octets> changed) {
+    Octets prefix = Octets.utf8(layer);
+    table.forEachUndo(
+        Key.of(layer),
+        entry.firstRevision(),
+        (name, undo) -> {
+          Octets key = prefix.concat(Octets.of(name));
+          Version after = versions.remove(key);
+          Optional<Octets> value =
+              undo.isRewrite()
+                  ? Optional.ofNullable(after).map(Version::value)
+                  : undo.value().map(Octets::of);
+          WorkMeter.spend(BYTES_PER_KEY + key.length());
+          value.ifPresent(
+              held -> {
+                long replaced =
+                    after == null ? -BYTES_PER_KEY - key.length() : after.value.length();
+                WorkMeter.hold(Math.max(0, held.length() - replaced));
+                versions.put(key, new Version(held, undo.modRevision(), undo.leased()));
+              });
+          if (!undo.isRewrite()) {
+            changed.accept(CompanionKey.owner(key.toByteArray()).map(Octets::of).orElse(key));
+          }
+        });
+  }
+
+  boolean isLeased(Octets key) {
+    return versions.containsKey(key) && versions.get(key).leased;
+  }
+
+  /** The keys that are not content types. A type counts only if it was written with its key. */
+  SortedMap<Octets, StoredValue> values() {
+    WorkMeter.hold(BYTES_PER_KEY * versions.size());
+    SortedMap<Octets, StoredValue> values = new TreeMap<>();
+    versions.forEach(
+        (key, version) -> {
+          if (CompanionKey.owner(key.toByteArray()).isEmpty()) {
+            Optional<String> type =
+                Optional.ofNullable(versions.get(key.concat(TYPE_SUFFIX)))
+                    .filter(companion -> companion.modRevision == version.modRevision)
+                    .map(companion -> companion.value.toString().strip());
+            values.put(key, new StoredValue(version.value, type, version.modRevision));
+          }
+        });
+    return values;
+  }
+
+  /** The part of some keys that is in a layer, as a view. */
+  static SortedMap<Octets, StoredValue> within(SortedMap<Octets, StoredValue> keys, String layer) {
+    return keys.subMap(Octets.utf8(layer), Octets.of(KeyRange.prefix(layer).end()));
+  }
+}

@@ -1,0 +1,168 @@
+package io.holdfast.server.history;
+
+import io.holdfast.api.holdfastpb.HistoryEntry;
+import io.holdfast.api.holdfastpb.HistoryListResponse;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.grpc.PlanMessages;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.undo.UndoEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** One page of an application's history, found by walking back from the present. Used once. */
+final class Listing {
+  private static final int KEYS_MAX = 20;
+
+  /** A page ends with the entry that takes its size, or all that it has compared, past these. */
+  private static final long PAGE_BYTES = 2 << 20;
+
+  private static final long PAGE_COMPARED_BYTES = 32 << 20;
+
+  /** A decoded message takes about this many times its size on the wire. */
+  private static final long HEAP_FACTOR = 4;
+
+  private final HistoryReader reader;
+  private final Scope scope;
+  private final boolean reveal;
+  private final SortedSet<String> layers = new TreeSet<>();
+  private long pageBytes;
+  private long comparedBytes;
+
+  Listing(HistoryReader reader, Scope scope, boolean reveal) {
+    this.reader = reader;
+    this.scope = scope;
+    this.reveal = reveal;
+  }
+
+  HistoryListResponse.Builder page(long before, int limit) {
+    reader.checkReadable(scope.layer());
+    if (!reader.isRecorded(scope)) {
+      throw HistoryReader.unavailable(
+          "changes under this prefix are not recorded; root can start that with holdfast config"
+              + " record-history PREFIX");
+    }
+    layers.addAll(reader.layersOf(scope));
+    scope.shared().map(reader::layersOf).ifPresent(layers::addAll);
+    if (scope.profile().isEmpty() && !reader.mayRead(scope.profiles())) {
+      reader.note("the layers of profiles that you may not read are left out");
+    }
+    KeyVersions state = new KeyVersions(reader.store(), layers);
+    HistoryListResponse.Builder page = HistoryListResponse.newBuilder();
+    for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
+      long revision = change.getKey();
+      if (revision >= before) {
+        change.getValue().forEach((layer, one) -> state.undo(reader.table(), layer, one, key -> {}));
+      } else if (page.getEntriesCount() == limit
+          || pageBytes > PAGE_BYTES
+          || comparedBytes > PAGE_COMPARED_BYTES) {
+        return page.setBefore(revision + 1).addAllNotes(reader.notes());
+      } else {
+        undo(state, revision, change.getValue()).ifPresent(page::addEntries);
+      }
+    }
+    for (String layer : layers) {
+      long floor = reader.floor(layer);
+      if (floor > 1 && scope.owns(layer)) {
+        reader.note("the history of " + layer + " starts after revision " + floor);
+      }
+    }
+    return page.addAllNotes(reader.notes());
+  }
+
+  /** The entries of each layer, the newest revision first. */
+  private SortedMap<Long, Map<String, UndoEntry>> byRevision() {
+    SortedMap<Long, Map<String, UndoEntry>> changes = new TreeMap<>(Comparator.reverseOrder());
+    for (String layer : layers) {
+      for (UndoEntry entry : reader.entriesOf(layer)) {
+        long revision = Math.min(entry.lastRevision(), reader.store().revision());
+        changes.computeIfAbsent(revision, first -> new TreeMap<>()).put(layer, entry);
+      }
+    }
+    return changes;
+  }
+
+  /** Undoes one revision, and describes it if it concerns the scope. */
+  private Optional<HistoryEntry> undo(
+      KeyVersions state, long revision, Map<String, UndoEntry> entries) {
+    SortedSet<Octets> keys = new TreeSet<>();
+    long held = WorkMeter.heldBytes();
+    long[] stateBytes = {0};
+    Optional<HistoryEntry> entry =
+        WorkMeter.part(
+            () -> {
+              SortedMap<Octets, StoredValue> after = state.values();
+              long start = WorkMeter.heldBytes();
+              entries.forEach((layer, one) -> state.undo(reader.table(), layer, one, keys::add));
+              stateBytes[0] = WorkMeter.heldBytes() - start;
+              Plan.Application changes = compare(revision, state.values(), after);
+              comparedBytes += held * Math.max(1, changes.profiles().size());
+              return isListed(changes, keys)
+                  ? Optional.of(entry(revision, entries.values().iterator().next(), keys, changes))
+                  : Optional.empty();
+            });
+    long bytes = entry.map(HistoryEntry::getSerializedSize).orElse(0);
+    pageBytes += bytes;
+    WorkMeter.hold(stateBytes[0] + HEAP_FACTOR * bytes);
+    return entry;
+  }
+
+  /** Leaves out the layers whose history does not reach back to the revision, and their profiles. */
+  private Plan.Application compare(
+      long revision, SortedMap<Octets, StoredValue> before, SortedMap<Octets, StoredValue> after) {
+    Set<String> unknownProfiles = new HashSet<>();
+    for (String layer : layers) {
+      long floor = reader.floor(layer);
+      if (floor >= revision) {
+        KeyVersions.within(before, layer).clear();
+        KeyVersions.within(after, layer).clear();
+        Layer.of(layer, scope.root()).flatMap(Layer::profile).ifPresent(unknownProfiles::add);
+        reader.note("entries up to revision " + floor + " do not take " + layer + " into account");
+      }
+    }
+    Plan plan = reader.plan(scope, before, after, reveal);
+    plan.notes().forEach(reader::note);
+    Plan.Application all = HistoryReader.applicationOf(scope, plan);
+    List<Plan.Profile> profiles = new ArrayList<>(all.profiles());
+    if (scope.profile().isPresent()) {
+      String profile = scope.profile().get();
+      profiles = List.of(new Plan.Profile(List.of(profile), HistoryReader.changesIn(all, profile)));
+    } else {
+      profiles.removeIf(one -> one.profiles().stream().anyMatch(unknownProfiles::contains));
+    }
+    return HistoryReader.withProfiles(scope, profiles);
+  }
+
+  /** A change of the scope's own keys is listed even if another key hides it. */
+  private boolean isListed(Plan.Application changes, SortedSet<Octets> keys) {
+    return changes.profiles().stream().anyMatch(profile -> !profile.changes().isEmpty())
+        || keys.stream()
+            .map(Octets::toString)
+            .anyMatch(
+                key -> scope.profile().isEmpty() ? scope.owns(key) : key.startsWith(scope.layer()));
+  }
+
+  private static HistoryEntry entry(
+      long revision, UndoEntry entry, SortedSet<Octets> keys, Plan.Application changes) {
+    return HistoryEntry.newBuilder()
+        .setRevision(revision)
+        .setTimeMillis(entry.annotation().timeMillis())
+        .setUser(entry.user())
+        .setMessage(entry.annotation().message())
+        .setOrigin(entry.annotation().origin())
+        .addAllKeys(keys.stream().limit(KEYS_MAX).map(Octets::toString).toList())
+        .setChanges(PlanMessages.application(changes))
+        .build();
+  }
+}

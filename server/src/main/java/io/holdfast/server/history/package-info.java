@@ -1,0 +1,5 @@
+/**
+ * The history of applications, read from the undo log of the state machine: the list of changes,
+ * and the writes that restore an earlier state. Reads run on the threads of {@code ClientWork}.
+ */
+package io.holdfast.server.history;
