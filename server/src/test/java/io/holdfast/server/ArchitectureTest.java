@@ -44,13 +44,21 @@ import java.util.stream.Stream;
 class ArchitectureTest {
   private static final String ROOT = "io.holdfast.server.";
   private static final DescribedPredicate<JavaClass> DETERMINISTIC =
-      resideInAnyPackage(rooms("raft", "apply", "mvcc", "lease", "auth", "reserved", "rollout"))
+      resideInAnyPackage(
+              rooms("raft", "apply", "mvcc", "lease", "auth", "undo", "reserved", "rollout"))
           .and(resideOutsideOfPackages(rooms("rollout.usecase", "rollout.api")));
 
   /** Where features serve gRPC, REST and metrics. The small ones have a single package. */
   private static final DescribedPredicate<JavaClass> FEATURE_APIS =
       resideInAnyPackage(
-              rooms("schema.api", "rollout.api", "tenant", "audit", "backup", "encryption"))
+              rooms(
+                  "schema.api",
+                  "rollout.api",
+                  "tenant",
+                  "audit",
+                  "backup",
+                  "encryption",
+                  "history"))
           .or(assignableTo(ROOT + "member.ServerFeature"));
 
   /** Once other modules are packaged, their test classes come in jars. */

@@ -77,7 +77,8 @@ public class ApplicationHistoryResource {
           @Parameter(description = "Only entries below this revision.")
           long before,
       @QueryParam("limit") @DefaultValue("20") @Parameter(description = "At most 100.") long limit,
-      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL) boolean reveal) {
+      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL)
+          boolean reveal) {
     HistoryListRequest request =
         HistoryListRequest.newBuilder()
             .setScope(scope(prefix, application, profile))
@@ -111,7 +112,8 @@ public class ApplicationHistoryResource {
           @DefaultValue("false")
           @Parameter(description = "With profile: restore only its own layer.")
           boolean layerOnly,
-      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL) boolean reveal) {
+      @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL)
+          boolean reveal) {
     RollbackRequest request =
         RollbackRequest.newBuilder()
             .setScope(scope(prefix, application, profile))

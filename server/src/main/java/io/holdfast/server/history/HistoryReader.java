@@ -139,7 +139,8 @@ final class HistoryReader {
    */
   KeyVersions at(long revision, Scope scope, SortedSet<String> layers, boolean all) {
     KeyVersions state = new KeyVersions(store, layers);
-    Optional<String> gap = isRecorded(scope) ? undoUntil(revision, state, layers) : Optional.empty();
+    Optional<String> gap =
+        isRecorded(scope) ? undoUntil(revision, state, layers) : Optional.empty();
     long oldest = store.revision();
     String limiting = scope.base();
     if (isRecorded(scope)) {
@@ -173,8 +174,7 @@ final class HistoryReader {
           gap =
               Optional.of(
                   "the keys of %s were written again with the same values around revision %d; choose %d or %d"
-                      .formatted(
-                          layer, revision, entry.firstRevision() - 1, entry.lastRevision()));
+                      .formatted(layer, revision, entry.firstRevision() - 1, entry.lastRevision()));
         }
       }
     }
@@ -197,9 +197,7 @@ final class HistoryReader {
 
   /** The one application of a plan; without profiles if no property changes. */
   static Plan.Application applicationOf(Scope scope, Plan plan) {
-    return plan.applications().stream()
-        .findFirst()
-        .orElseGet(() -> withProfiles(scope, List.of()));
+    return plan.applications().stream().findFirst().orElseGet(() -> withProfiles(scope, List.of()));
   }
 
   static Plan.Application withProfiles(Scope scope, List<Plan.Profile> profiles) {

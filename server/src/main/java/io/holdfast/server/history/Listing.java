@@ -63,7 +63,9 @@ final class Listing {
     for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
       long revision = change.getKey();
       if (revision >= before) {
-        change.getValue().forEach((layer, one) -> state.undo(reader.table(), layer, one, key -> {}));
+        change
+            .getValue()
+            .forEach((layer, one) -> state.undo(reader.table(), layer, one, key -> {}));
       } else if (page.getEntriesCount() == limit
           || pageBytes > PAGE_BYTES
           || comparedBytes > PAGE_COMPARED_BYTES) {
@@ -118,7 +120,9 @@ final class Listing {
     return entry;
   }
 
-  /** Leaves out the layers whose history does not reach back to the revision, and their profiles. */
+  /**
+   * Leaves out the layers whose history does not reach back to the revision, and their profiles.
+   */
   private Plan.Application compare(
       long revision, SortedMap<Octets, StoredValue> before, SortedMap<Octets, StoredValue> after) {
     Set<String> unknownProfiles = new HashSet<>();

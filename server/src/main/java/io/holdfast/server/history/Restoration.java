@@ -163,7 +163,8 @@ final class Restoration {
       KeyVersions past = reader.at(revision, owner, new TreeSet<>(List.of(layer)), false);
       SortedSet<Octets> changed = changedKeys(layer, past.values());
       if (!changed.isEmpty()) {
-        reader.note("changed since revision " + revision + ", and not rolled back: " + named(changed));
+        reader.note(
+            "changed since revision " + revision + ", and not rolled back: " + named(changed));
       }
     } catch (StoreException refusal) {
       if (refusal.error() != EtcdError.HISTORY_UNAVAILABLE) {

@@ -104,6 +104,9 @@ class SameRightsTest {
           "/api/v1/rights",
           // ReviewTest covers plans.
           "/api/v1/plan",
+          // HistoryCommandsTest covers these two.
+          "/api/v1/application-history",
+          "/api/v1/application-history/rollback",
           // SchemaPermissionsTest covers these four.
           "/api/v1/check",
           "/api/v1/properties",

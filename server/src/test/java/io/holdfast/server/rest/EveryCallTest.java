@@ -12,6 +12,7 @@ import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
+import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
@@ -70,6 +71,7 @@ class EveryCallTest {
           EncryptionGrpc.getServiceDescriptor(),
           SchemasGrpc.getServiceDescriptor(),
           RolloutsGrpc.getServiceDescriptor(),
+          HistoryGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());
 
   @TempDir static Path directory;

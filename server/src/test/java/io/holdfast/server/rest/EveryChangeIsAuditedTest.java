@@ -55,6 +55,7 @@ class EveryChangeIsAuditedTest {
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
               + "|Roles/Get|Tenants/List|Encryption/Status|Schemas/(List|Check|Properties)"
               + "|Rollouts/(Get|List|Diff|Overlay|ListApprovalRules)"
+              + "|History/(List|PlanRollback)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =

@@ -100,7 +100,7 @@ final class GeneratedRequests {
               ? any(SharedStore.DOCUMENTS)
               : anyOf("${mail.token}", any(SharedStore.VALUES), any(SharedStore.VALUES));
       case "prefix" ->
-          isFor("properties|alerts|grants")
+          isFor("properties|alerts|application-history|history/(list|planrollback|purge)|grants")
               ? "config/"
               : isFor("tree") ? anyOf("config/shop", "config/application") : any(PREFIXES);
       case "target" ->
@@ -117,6 +117,7 @@ final class GeneratedRequests {
       case "id" -> isFor("lease") ? anyOf("8", "9") : "";
       case "lease" -> isFor("lock|election") ? "7" : "";
       case "ttl" -> "9000";
+      case "revision" -> isFor("history.*rollback|planrollback") ? anyOf("1", "5", "20") : "";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
       case "message" -> isFor("reject") ? "no" : "";
       case "as" -> "owner";

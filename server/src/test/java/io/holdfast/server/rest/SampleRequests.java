@@ -240,6 +240,11 @@ final class SampleRequests {
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
     add("holdfastpb.Schemas", "{}", "Check", "Plan");
     add("holdfastpb.Schemas", "{\"application\":\"none\"}", "Properties");
+    String own = "{\"prefix\":\"own/config/\",\"application\":\"none\"}";
+    add("holdfastpb.History", "{\"scope\":" + own + "}", "List");
+    add("holdfastpb.History", "{\"scope\":" + own + ",\"revision\":1}", "PlanRollback");
+    add("holdfastpb.History", own, "Purge");
+    add("holdfastpb.History", "{\"prefix\":\"none/\"}", "Record");
   }
 
   private void ofRollouts() {
@@ -354,6 +359,8 @@ final class SampleRequests {
             "DELETE /api/v1/schemas?target=own/",
             "GET /api/v1/schemas/violations",
             "GET /api/v1/properties?application=own&prefix=",
+            "GET /api/v1/application-history?application=none&prefix=own/config/",
+            "GET /api/v1/application-history/rollback?application=none&prefix=own/config/&revision=1",
             "GET /api/v1/rights",
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",

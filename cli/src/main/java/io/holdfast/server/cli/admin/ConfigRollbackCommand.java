@@ -158,7 +158,8 @@ final class ConfigRollbackCommand implements Callable<Integer> {
     if (keys == 0) {
       outcome = "nothing to change\n";
     } else if (written != null) {
-      outcome = "changed " + keys + (keys == 1 ? " key" : " keys") + " at revision " + written + "\n";
+      outcome =
+          "changed " + keys + (keys == 1 ? " key" : " keys") + " at revision " + written + "\n";
     }
     store.print(
         new CommandOutput(
