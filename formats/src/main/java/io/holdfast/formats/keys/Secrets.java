@@ -1,5 +1,6 @@
 package io.holdfast.formats.keys;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -11,6 +12,10 @@ public final class Secrets {
           "password|passwd|passphrase|pwd|secret|token|credential|api.?key|private.?key|access.?key"
               + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
               + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])");
+
+  /** Each match of {@link #NAME} contains one of these, which are much faster to look for. */
+  private static final List<String> STEMS =
+      List.of("pass", "pwd", "secret", "token", "credential", "key", "embedded", "authorization");
 
   /** As in {@code "password": "..."} and {@code ?token=...}. */
   private static final Pattern ENTRY =
@@ -39,7 +44,13 @@ public final class Secrets {
 
   /** Whether the text contains a word that names a secret. */
   public static boolean isName(String text) {
-    return NAME.matcher(text.toLowerCase(Locale.ROOT)).find();
+    String lowercase = text.toLowerCase(Locale.ROOT);
+    for (String stem : STEMS) {
+      if (lowercase.contains(stem)) {
+        return NAME.matcher(lowercase).find();
+      }
+    }
+    return false;
   }
 
   /** Whether a value contains a named secret, or a URL with credentials. */

@@ -106,6 +106,32 @@ class PlanTest {
   }
 
   @Test
+  void unchangedKeysThatCompeteWithAChangedOneCount() {
+    stored("shop/mail.port", "25");
+    stored("shop/mail/port", "587");
+    stored("application/hosts[0]", "a");
+    stored("shop/hosts[1]", "b");
+    stored("shop/b.yaml", "'%dev':\n  hosts: [d]");
+    stored("application/level", "info");
+    stored("shop/%dev.level", "debug");
+    assertEquals(
+        """
+        shop in all profiles:
+          ~ mail.port: 587 -> 25  (shop/mail/port -> shop/mail.port)
+        shop in all profiles except dev:
+          ~ hosts[0]: a -> c  (application/hosts[0])
+          ~ level: info -> warn  (application/level)
+        """,
+        text(
+            plan(
+                Plan.Options.DEFAULT.withApplications(List.of("shop")),
+                List.of(
+                    delete(root + "shop/mail/port"),
+                    set("application/hosts[0]", "c"),
+                    set("application/level", "warn")))));
+  }
+
+  @Test
   void referencesAndListsChangeOnce() {
     stored("shop/url", "http://${HOST}:${port}/${path:start}");
     stored("shop/port", "1");

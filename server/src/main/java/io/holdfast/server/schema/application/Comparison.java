@@ -87,14 +87,27 @@ public final class Comparison {
     ApplicationKeys place = after.place();
     Set<String> changedLayers = new HashSet<>();
     changed.forEach(key -> place.layerOf(key.toString()).ifPresent(changedLayers::add));
+    List<List<String>> lists = profileLists(further, notes);
+    // A schema checks properties together.
+    IndependentKeys independent =
+        schemas.apply(List.of()).isEmpty()
+            ? IndependentKeys.of(before, after, changed)
+            : IndependentKeys.NONE;
+    List<Plan.Change> everywhere =
+        compare(
+            before.only(independent.affected()::contains),
+            after.only(independent.affected()::contains),
+            List.of());
+    StoredLayers former = before.only(key -> !independent.all().contains(key));
+    StoredLayers next = after.only(key -> !independent.all().contains(key));
     Map<List<String>, List<Plan.Change>> found = new LinkedHashMap<>();
-    for (List<String> profiles : profileLists(further, notes)) {
+    for (List<String> profiles : lists) {
       List<String> layers = place.layers(profiles);
-      List<Plan.Change> changes = List.of();
+      List<Plan.Change> changes = new ArrayList<>(everywhere);
       if (layers.stream().anyMatch(changedLayers::contains)) {
         affectedLayers.addAll(layers);
-        changes = WorkMeter.part(() -> compare(profiles));
-        changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
+        changes.addAll(compare(former, next, profiles));
+        changes.sort(Comparator.comparing(Plan.Change::name));
       }
       found.put(profiles, changes);
     }
@@ -130,10 +143,21 @@ public final class Comparison {
     return found.stream().limit(PROFILE_LISTS_MAX).sorted(SHORTEST_FIRST).toList();
   }
 
-  private List<Plan.Change> compare(List<String> profiles) {
-    List<Declarations> declared = schemas.apply(profiles);
-    Side former = new Side(new Resolution(before, profiles, declared));
-    Side next = new Side(new Resolution(after, profiles, declared));
+  private List<Plan.Change> compare(StoredLayers from, StoredLayers to, List<String> profiles) {
+    List<Plan.Change> changes =
+        WorkMeter.part(
+            () -> {
+              List<Declarations> declared = schemas.apply(profiles);
+              return compare(
+                  new Side(new Resolution(from, profiles, declared)),
+                  new Side(new Resolution(to, profiles, declared)),
+                  profiles);
+            });
+    changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
+    return changes;
+  }
+
+  private List<Plan.Change> compare(Side former, Side next, List<String> profiles) {
     Map<String, String> invalid = next.resolution.problems();
     Map<String, String> unreadable = unreadableKeys(next.config);
     Set<String> names = new TreeSet<>(former.config.names());

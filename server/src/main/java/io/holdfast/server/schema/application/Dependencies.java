@@ -7,13 +7,14 @@ import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * What makes a key's effect depend on other keys: it is a document, or {@code ${...}} refers to its
- * property. It covers all profiles. Immutable.
+ * property. It covers all profiles. Immutable outside this package.
  */
 public final class Dependencies {
   /** A name, and the dollar sign of an expression inside it. */
@@ -26,7 +27,7 @@ public final class Dependencies {
   private boolean computedNames;
   private long heapBytes;
 
-  private Dependencies() {}
+  Dependencies() {}
 
   /** Of the keys in one layer. */
   static Dependencies ofLayer(StoredLayers stored, String layer) {
@@ -78,7 +79,7 @@ public final class Dependencies {
     }
   }
 
-  private void scan(String value) {
+  void scan(String value) {
     WorkMeter.spend(value.length());
     Matcher reference = REFERENCE.matcher(value);
     while (reference.find()) {
@@ -93,5 +94,10 @@ public final class Dependencies {
 
   boolean mayBeReferenced(String name) {
     return computedNames || referenced.contains(name);
+  }
+
+  /** Empty if a reference computes its name, which may then be any. */
+  Optional<Set<String>> referenced() {
+    return computedNames ? Optional.empty() : Optional.of(referenced);
   }
 }

@@ -25,6 +25,7 @@ final class EffectiveConfig {
   /** How many of the strongest layers were read in full. */
   private final int knownLayers;
 
+  private final boolean hasLists;
   private final List<StoredClaim> claims = new ArrayList<>();
   private final SortedMap<String, StoredClaim> winners = new TreeMap<>();
   private final SortedMap<Octets, String> unreadable = new TreeMap<>();
@@ -50,6 +51,7 @@ final class EffectiveConfig {
     for (StoredClaim claim : claims) {
       byRoot.computeIfAbsent(ListNames.root(claim.name()), root -> new ArrayList<>(1)).add(claim);
     }
+    hasLists = claims.stream().anyMatch(claim -> claim.name().endsWith("]"));
     byRoot.values().forEach(rivals -> winners.putAll(Precedence.winners(rivals)));
   }
 
@@ -82,6 +84,9 @@ final class EffectiveConfig {
 
   /** The names of a list's indexed elements. */
   List<String> elementsOf(String list) {
+    if (!hasLists) {
+      return List.of();
+    }
     return winners.subMap(list + "[", list + "\\").keySet().stream()
         .filter(name -> isElement(name, list))
         .toList();

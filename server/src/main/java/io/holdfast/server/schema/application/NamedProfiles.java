@@ -25,11 +25,14 @@ record NamedProfiles(Set<List<String>> found) {
 
   /** Adds those that these keys name, and parses their documents. */
   void addFrom(StoredLayers stored, Collection<Octets> keys) {
+    Octets base = Octets.utf8(stored.place().target());
     for (Octets key : keys) {
       if (stored.values().containsKey(key)) {
-        Layer.of(key.toString(), stored.place().root())
-            .flatMap(Layer::profile)
-            .ifPresent(this::add);
+        if (!key.startsWith(base)) {
+          Layer.of(key.toString(), stored.place().root())
+              .flatMap(Layer::profile)
+              .ifPresent(this::add);
+        }
         stored.parse(key, true).ifPresent(this::addFrom);
       }
     }

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** An application's properties under one list of profiles, with what its schemas say of them. */
@@ -31,7 +30,6 @@ final class Resolution {
   private final List<Declarations> versions;
 
   private final EffectiveConfig config;
-  private final Predicate<String> isSecretName;
   private Map<String, List<StoredClaim>> claims;
 
   /**
@@ -53,7 +51,6 @@ final class Resolution {
                 ? StoredKey.Profiles.of(profiles)
                 : versions.get(0).activeUnder(profiles),
             versions.isEmpty() || versions.get(0).schema().documents());
-    isSecretName = stored::isSecretName;
   }
 
   EffectiveConfig config() {
@@ -115,7 +112,7 @@ final class Resolution {
         name.endsWith(VALUE)
             && valuesOf(name.substring(0, name.length() - VALUE.length()) + ".name").stream()
                 .anyMatch(Secrets::isName);
-    return isSecretName.test(name)
+    return Secrets.isName(name)
         || labeled
         || values.stream().anyMatch(Secrets::isIn)
         || has(name, Trait.SECRET);

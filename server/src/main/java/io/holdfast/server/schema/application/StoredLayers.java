@@ -1,10 +1,10 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -21,13 +22,14 @@ import java.util.regex.Pattern;
 public final class StoredLayers {
   private static final Pattern PROFILE_PREFIX = Pattern.compile("%([^.,]+)[.,]");
 
+  private static final long ENTRY_BYTES = 40;
+
   private record Parsing(Octets key, StoredValue value, boolean documents) {}
 
   private final ApplicationKeys place;
   private final SortedMap<Octets, StoredValue> values;
   private final Map<Parsing, StoredKey> parsed;
 
-  private final Map<String, Boolean> secretNames;
   private final Predicate<String> unread;
   private final Map<String, Dependencies> dependencies = new HashMap<>();
 
@@ -44,16 +46,14 @@ public final class StoredLayers {
   /** The same with a test for the layers that may have further keys. */
   public StoredLayers(
       ApplicationKeys place, SortedMap<Octets, StoredValue> values, Predicate<String> unread) {
-    this(place, values, unread, new HashMap<>(), new HashMap<>());
+    this(place, values, unread, new HashMap<>());
   }
 
   private StoredLayers(
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
       Predicate<String> unread,
-      Map<Parsing, StoredKey> parsed,
-      Map<String, Boolean> secretNames) {
-    this.secretNames = secretNames;
+      Map<Parsing, StoredKey> parsed) {
     this.place = place;
     this.values = values;
     this.unread = unread;
@@ -62,7 +62,15 @@ public final class StoredLayers {
 
   /** The same layers at another revision, which shares the documents that are already parsed. */
   public StoredLayers with(SortedMap<Octets, StoredValue> others) {
-    return new StoredLayers(place, others, unread, parsed, secretNames);
+    return new StoredLayers(place, others, unread, parsed);
+  }
+
+  /** The same with only some keys. */
+  StoredLayers only(Predicate<Octets> kept) {
+    WorkMeter.hold(ENTRY_BYTES * values.size());
+    SortedMap<Octets, StoredValue> some = new TreeMap<>(values);
+    some.keySet().removeIf(kept.negate());
+    return with(some);
   }
 
   public Dependencies dependenciesOf(String layer) {
@@ -89,11 +97,6 @@ public final class StoredLayers {
 
   boolean isUnread(String layer) {
     return unread.test(layer);
-  }
-
-  /** Matches each name once for all profiles and revisions. */
-  boolean isSecretName(String name) {
-    return secretNames.computeIfAbsent(name, Secrets::isName);
   }
 
   SortedMap<Octets, StoredValue> valuesOf(String layer) {

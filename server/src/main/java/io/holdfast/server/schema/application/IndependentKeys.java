@@ -1,0 +1,118 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.Octets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The keys whose properties are the same under all profiles, and take part in no reference: plain
+ * keys of the base layers that compete only with each other. Most keys are such. A comparison
+ * resolves those that are affected once, and the others not at all.
+ *
+ * @param affected those that are changed, or compete with a changed one
+ */
+record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
+  static final IndependentKeys NONE = new IndependentKeys(Set.of(), Set.of());
+
+  static IndependentKeys of(StoredLayers before, StoredLayers after, Set<Octets> changed) {
+    Finder finder = new Finder(after.place());
+    after.values().keySet().forEach(key -> finder.add(after, key));
+    changed.stream().filter(before.values()::containsKey).forEach(key -> finder.add(before, key));
+    return finder.result(changed);
+  }
+
+  /** Names compete if they have the same root: that of their outermost list, or the whole name. */
+  private static final class Finder {
+    private final Octets ownLayer;
+    private final Octets sharedLayer;
+    private final Map<Octets, String> rootsOfPlainKeys = new HashMap<>();
+    private final Set<String> dependentRoots = new HashSet<>();
+    private final Set<Octets> dependentKeys = new HashSet<>();
+    private final Dependencies references = new Dependencies();
+
+    Finder(ApplicationKeys place) {
+      ownLayer = Octets.utf8(place.target());
+      sharedLayer = Octets.utf8(place.sharedLayer());
+    }
+
+    void add(StoredLayers stored, Octets key) {
+      stored.parse(key, true).ifPresent(this::add);
+    }
+
+    private void add(StoredKey key) {
+      List<StoredClaim> claims = key.read(0, StoredKey.Profiles.NONE, List::of).claims();
+      if (claims.size() == 1 && isPlain(key, claims.get(0))) {
+        rootsOfPlainKeys.put(key.key(), ListNames.root(claims.get(0).name()));
+        return;
+      }
+      dependentKeys.add(key.key());
+      List<String> names = new ArrayList<>();
+      for (StoredClaim claim : claims) {
+        names.add(claim.name());
+        references.scan(claim.property().value());
+      }
+      for (Section section : Dependencies.sectionsOf(key)) {
+        for (Entry entry :
+            Stream.concat(section.entries().values().stream(), section.aliases().stream())
+                .toList()) {
+          key.document().flatMap(one -> one.name(entry.name())).ifPresent(names::add);
+          references.scan(entry.value().toString());
+        }
+      }
+      names.forEach(name -> dependentRoots.add(ListNames.root(withoutProfiles(name))));
+    }
+
+    /** Whether {@code a.value} is a secret depends on {@code a.name}. */
+    private boolean isPlain(StoredKey key, StoredClaim claim) {
+      String name = claim.name();
+      return key.document().isEmpty()
+          && (key.key().startsWith(ownLayer) || key.key().startsWith(sharedLayer))
+          && !name.startsWith("%")
+          && !name.endsWith(".name")
+          && !name.endsWith(".value")
+          && claim.property().value().indexOf('$') < 0;
+    }
+
+    private static String withoutProfiles(String name) {
+      int start = 0;
+      while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
+        start = name.indexOf('.', start) + 1;
+      }
+      return name.substring(start);
+    }
+
+    IndependentKeys result(Set<Octets> changed) {
+      Optional<Set<String>> referenced = references.referenced();
+      if (referenced.isEmpty()) {
+        return NONE;
+      }
+      referenced.get().forEach(name -> dependentRoots.add(ListNames.root(name)));
+      // A key can be plain in only one of the states.
+      dependentKeys.stream()
+          .filter(rootsOfPlainKeys::containsKey)
+          .forEach(key -> dependentRoots.add(rootsOfPlainKeys.get(key)));
+      rootsOfPlainKeys.values().removeIf(dependentRoots::contains);
+      Set<String> changedRoots = new HashSet<>();
+      changed.forEach(key -> changedRoots.add(rootsOfPlainKeys.get(key)));
+      Set<Octets> affected = new HashSet<>();
+      rootsOfPlainKeys.forEach(
+          (key, root) -> {
+            if (changedRoots.contains(root)) {
+              affected.add(key);
+            }
+          });
+      return new IndependentKeys(rootsOfPlainKeys.keySet(), affected);
+    }
+  }
+}
