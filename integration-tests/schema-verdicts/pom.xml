@@ -36,6 +36,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Its commands run in the test's JVM. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the order of the build: the test runs the packaged server. -->
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -195,6 +195,9 @@ public final class Overlaps {
       for (Map.Entry<Octets, Share> weaker : shares.subList(index + 1, end)) {
         if (!(decides && share.sameAs(weaker.getValue()))) {
           found.add(new Overlap(property, key, weaker.getKey()));
+        } else if (index > 0) {
+          // It may take this key's place, but not that of a stronger one.
+          found.add(new Overlap(property, shares.get(index - 1).getKey(), weaker.getKey()));
         }
       }
       if (decides) {

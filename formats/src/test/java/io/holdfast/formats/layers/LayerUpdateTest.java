@@ -68,6 +68,22 @@ class LayerUpdateTest {
   }
 
   @Test
+  void aDocumentThatAgreesWithTheSecondStaysOlderThanTheFirst() {
+    Map<Octets, StoredValue> stored =
+        layer(
+            "d.properties",
+            "l=7",
+            "c.yaml",
+            "l: [y]",
+            "b.yaml",
+            "l: [y]",
+            "a.properties",
+            "l[0]=3");
+    LayerUpdate update = LayerUpdate.rewriting(stored, Set.of(Octets.utf8("c.yaml")));
+    assertEquals(properties(stored), properties(applied(stored, update)));
+  }
+
+  @Test
   void generatedLayersKeepTheirProperties() {
     for (int seed = 0; seed < 500; seed++) {
       Random random = new Random(seed);

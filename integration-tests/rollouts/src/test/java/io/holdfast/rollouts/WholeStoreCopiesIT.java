@@ -48,6 +48,9 @@ class WholeStoreCopiesIT {
 
   @TempDir private Path folder;
 
+  /** Of two keys that set one property the newer one wins, so a copy must keep revisions. */
+  private long modRevision;
+
   @Test
   void backupAndPointInTimeRecoveryOfAnEncryptedStore() throws IOException {
     String keys =
@@ -133,6 +136,7 @@ class WholeStoreCopiesIT {
         administration.users().grantRole(user, user);
       }
       open.put(KEY, "secret-stored");
+      modRevision = open.get(KEY).orElseThrow().modRevision();
       administration.schemas().set(TARGET, Bytes.utf8("pattern: ^secret"));
       administration.users().enableAuthentication();
     }
@@ -160,6 +164,7 @@ class WholeStoreCopiesIT {
       assertRefused("approval required", () -> ann.put(KEY, "secret-direct"));
       assertRefused("schema violation", () -> editor.create(draft("invalid", KEY, "other")));
       assertEquals("secret-stored", ann.get(KEY).orElseThrow().value().asUtf8());
+      assertEquals(modRevision, ann.get(KEY).orElseThrow().modRevision());
       Await.until(
           () -> {
             report(root);

@@ -174,8 +174,8 @@ final class RolloutAnswers {
       text.append(TerminalText.line(key.key().asUtf8()))
           .append(key.conflict() ? " (conflict: changed after the draft was created)\n" : "\n");
       if (key.masked() || secret.contains(key.key().asUtf8())) {
-        text.append(key.before().isPresent() ? "- ***\n" : "")
-            .append(key.after().isPresent() ? "+ ***\n" : "");
+        text.append(
+            LineDifference.masked(key.before().map(Value::bytes), key.after().map(Value::bytes)));
       } else {
         text.append(
             LineDifference.of(key.before().map(Value::bytes), key.after().map(Value::bytes)));
