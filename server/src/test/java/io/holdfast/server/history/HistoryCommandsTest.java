@@ -17,15 +17,19 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.AuthCommand;
+import io.holdfast.server.cli.admin.CompactionCommand;
 import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.admin.TenantCommand;
 import io.holdfast.server.cli.admin.UserCommand;
+import io.holdfast.server.cli.snapshot.SnapshotCommand;
+import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -83,7 +87,8 @@ class HistoryCommandsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    member = LiveMember.start(directory.resolve("data"));
+    member = LiveMember.startConfigured(directory.resolve("data"), new RecordedAudit(),
+ config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
     Path password = Files.writeString(directory.resolve("password"), "pw");
     run(new AuthCommand(), "init", "--new-password-file=" + password).exits(0);
     Properties login = new Properties();
@@ -291,6 +296,19 @@ class HistoryCommandsTest {
     config("history", "orders").exits(0).says("size: 1 -> 2");
     run(new ConfigCommand(), "record-history", prefix, "--stop", ROOT).exits(0);
     config("history", "orders").exits(1);
+  }
+
+  @Test
+  void encryptingAPrefixLeavesNoEarlierValueInABackup(@TempDir Path work) throws Exception {
+    put("orders/host", "once-in-the-clear");
+    put("orders/host", "encrypted");
+    admin.encryption().encrypt(key(""));
+    put("orders/host", "encrypted");
+    run(new CompactionCommand(), "" + latest, "--physical", ROOT).exits(0);
+    Path backup = work.resolve("backup.db");
+    run(new SnapshotCommand(), "save", backup.toString(), ROOT).exits(0);
+    assertFalse(new String(Files.readAllBytes(backup), UTF_8).contains("once-in-the-clear"));
+    config("history", "orders").says("once-in-the-clear -> encrypted");
   }
 
   private Bytes key(String name) {
