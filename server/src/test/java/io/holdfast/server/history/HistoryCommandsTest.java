@@ -87,8 +87,11 @@ class HistoryCommandsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    member = LiveMember.startConfigured(directory.resolve("data"), new RecordedAudit(),
- config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
+    member =
+        LiveMember.startConfigured(
+            directory.resolve("data"),
+            new RecordedAudit(),
+            config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
     Path password = Files.writeString(directory.resolve("password"), "pw");
     run(new AuthCommand(), "init", "--new-password-file=" + password).exits(0);
     Properties login = new Properties();

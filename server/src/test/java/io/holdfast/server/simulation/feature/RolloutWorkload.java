@@ -261,7 +261,7 @@ final class RolloutWorkload {
 
   private Map<String, Rollout.State> states() {
     return rules
-        .insist(member -> rollouts(member).list(Requester.of(rules.as("root")), TARGET))
+        .insist(member -> rollouts(member).list(Requester.of(rules.as("root")), TARGET, false))
         .body()
         .stream()
         .map(Status::rollout)
