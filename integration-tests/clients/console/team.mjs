@@ -241,6 +241,29 @@ await play({
     assert.deepEqual([await read('prod', 'pool'), await read('dev', 'pool')], ['50', '10']);
   },
 
+  async 'the history shows who and why, and the change is undone'() {
+    await become('erin');
+    await open('history-of/config/payments,prod');
+    const newest = main.getByRole('listitem').first();
+    await see('More connections for Zoë’s sale', newest);
+    await see('pool.size', newest);
+    await assertMasked();
+    await lookAtBothSizes('team-history');
+    await button(/^Undo/, newest).click();
+    await see('pool.size', plan());
+    await saveAsDraft('Undo');
+    await become('avi');
+    await approveAndStart();
+    assert.equal(await read('prod', 'pool'), '10');
+  },
+
+  async 'a profile is rolled back'() {
+    await open('history-of/config/payments,dev');
+    await button(/^Roll back/, main.getByRole('listitem').filter({hasText: 'First import'})).click();
+    await confirm('Roll back');
+    assert.deepEqual([await read('dev', 'hosts'), await read('dev', 'mail.port'), await read('test', 'hosts')], ['a,b,c', '25', 'x,b,c']);
+  },
+
   async 'a user changes their password'() {
     await link('Access').click();
     await button('Change my password').click();

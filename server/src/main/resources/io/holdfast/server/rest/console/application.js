@@ -9,12 +9,14 @@ import {mayCreateIn} from './rights.js';
 import {rolloutBanner, rolloutsTab} from './rollouts.js';
 import {setupTab} from './setup.js';
 import {shownName} from './text.js';
+import {historyTab} from './timeline.js';
 import {importTab} from './transfer.js';
 
 /** By page. `render(place, signal, profiles)` gives a tab's content. */
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
   compare: {title: 'Profiles', render: profilesTab},
+  'history-of': {title: 'History', render: historyTab},
   'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},
   instances: {title: 'Instances', render: instancesTab},
   'rollouts-of': {title: 'Rollouts', render: rolloutsTab},

@@ -1,0 +1,90 @@
+// The history of an application: who changed which properties, when and why, and the ways back.
+import * as api from './api.js';
+import {bar, button, element, note, time} from './dom.js';
+import {restoringTo} from './layers.js';
+import {livePart} from './live.js';
+import {concerns, layerOf} from './places.js';
+import {changeTable, distinctChanges} from './plan.js';
+import {review, sameEntry} from './review.js';
+import {mayCreateIn} from './rights.js';
+
+const ENTRIES_PER_PAGE = 20;
+const UNFOLDED_ROWS = 5;
+const TEXT = 'text/plain; charset=utf-8';
+const BINARY = 'application/octet-stream';
+
+const parametersOf = ({prefix, application, profile}) => ({prefix, application, profile: profile.split(',').at(-1) || undefined});
+
+export function historyTab(place, signal) {
+  /** Where each page begins that was turned to. Only the first page changes. */
+  const pages = [];
+  const turn = (text, step) => button(text, () => {
+    step();
+    part.refresh();
+    part.scrollIntoView();
+  });
+  const part = livePart(signal, key => pages.length === 0 && concerns(place)(key), async () => {
+    const start = pages.at(-1);
+    const {entries, before, notes = []} = await api.get('application-history', {...parametersOf(place), before: start, limit: ENTRIES_PER_PAGE, reveal: true});
+    return [
+      note(place.profile ? `The changes that reach ${parametersOf(place).profile}. Rolling back here leaves the other profiles as they are.` : 'The changes of all profiles.'),
+      entries.length === 0 ? note('No changes found.')
+        : element('ol', {class: 'history', 'aria-label': 'History'}, entries.map((entry, at) => entryItem(place, entry, at === 0 && !start))),
+      notes.map(text => note(`Note: ${text}.`)),
+      bar(start && turn('Newer', () => pages.pop()), before && turn('Older', () => pages.at(-1) === before || pages.push(before))),
+    ];
+  });
+  return part;
+}
+
+function entryItem(place, entry, isNewest) {
+  const {revision, time: at, user, message, origin, profiles = []} = entry;
+  const changes = distinctChanges(profiles);
+  const mayChange = mayCreateIn(layerOf(place));
+  return element('li', {class: 'card'},
+    bar(element('strong', {}, `Revision ${revision}`),
+      element('span', {class: 'quiet grow'}, user && ['by ', element('strong', {}, user), ' · '], at && time(at), origin && ` · ${origin}`),
+      mayChange && !isNewest && button('Roll back', () => rollBack(place, revision),
+        {'aria-label': `Roll back to revision ${revision}`, title: 'Restore the properties as they were after this change'}),
+      mayChange && changes.length > 0 && button('Undo', () => undo(place, entry),
+        {'aria-label': `Undo revision ${revision}`, title: 'Revert only this change'})),
+    message && element('p', {class: 'prose message'}, message),
+    changes.length === 0 ? note('No property changed.') : changeTable(changes, place, `in revision ${revision}`, UNFOLDED_ROWS));
+}
+
+/** Resolves with {changes, notes}. */
+async function readRollback(parameters) {
+  const {changes: batch, notes} = await api.get('application-history/rollback', parameters);
+  const changes = await Promise.all(batch.map(async ({key, deleted, modRevision, ...after}) => {
+    const before = await api.read(key);
+    if ((before?.modRevision ?? 0) !== modRevision) {
+      throw new Error(`Another client has just changed ${key}. Try again.`);
+    }
+    // A type that follows from the content is not part of the batch.
+    return {key, before, after: deleted ? undefined : {contentType: after.value === undefined ? BINARY : TEXT, ...after}};
+  }));
+  return {changes, notes};
+}
+
+async function rollBack(place, revision) {
+  const parameters = {...parametersOf(place), revision};
+  const {changes, notes} = await readRollback(parameters).catch(refusal =>
+    // The notes then name the keys of the base layer that stay as they are.
+    (refusal.message.includes('--layer-only') ? readRollback({...parameters, layerOnly: true}) : Promise.reject(refusal)));
+  const title = `Roll back to revision ${revision}`;
+  await review(title, 'Roll back', changes, {notes, prefix: place.prefix, message: title});
+}
+
+/** Takes back the keys in which the states before and after a revision differ. */
+async function undo(place, {revision, keys}) {
+  const isOwn = place.profile !== '' && keys.every(key => key.startsWith(layerOf(place)));
+  const scope = isOwn ? {...parametersOf(place), layerOnly: true} : parametersOf({...place, profile: ''});
+  const [earlier, later] = await Promise.all([revision - 1, revision].map(at => readRollback({...scope, revision: at})));
+  const since = new Map(later.changes.map(change => [change.key, change]));
+  const changes = earlier.changes.filter(({key, after}) => !since.has(key) || !sameEntry(since.get(key).after, after))
+    .map(change => (since.has(change.key) && !sameEntry(change.before, since.get(change.key).after)
+      ? {...change, skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'} : change));
+  const title = `Undo revision ${revision}`;
+  await review(title, 'Undo', changes, {notes: earlier.notes, prefix: place.prefix, message: title,
+    update: since.size > 0 ? restoringTo(revision - 1, changes.map(({key}) => key), {prefix: ''}) : undefined});
+}
