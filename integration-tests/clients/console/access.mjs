@@ -81,6 +81,7 @@ await play({
     try {
       await button('Sign out developer').click();
       await button('Sign in').waitFor();
+      await link('Keys').click();
       await item('public').click();
       await see('needle in public', value);
       assert.equal(await page.getByRole('treeitem').count(), 1);

@@ -167,6 +167,7 @@ await play({
     await confirm('Add');
     await textbox('mail/port').fill('27');
     await button('Review changes').click();
+    await see('Another key sets this property now', dialog);
     await confirm('Save');
     assert.deepEqual(await stored('config/payments,dev/mail'), {'/port': '27'});
   },
