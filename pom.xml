@@ -58,7 +58,7 @@
     <protobuf.version>4.32.1</protobuf.version>
 
     <!-- Each test carries its kind as a tag. "mvnw test", the quick lane, leaves these out. -->
-    <excludedGroups>process,client,soak,thorough,alone</excludedGroups>
+    <excludedGroups>process,client,soak,thorough,alone,slow</excludedGroups>
     <!-- The modules with long simulations set it to false. -->
     <holdfast.simulations.skip>true</holdfast.simulations.skip>
     <tests.slow>process,client</tests.slow>
@@ -215,6 +215,15 @@
             <runOrder>reversealphabetical</runOrder>
           </configuration>
           <executions>
+            <!-- The tests that are too slow for the quick suite. A module adds the goal. -->
+            <execution>
+              <id>slow</id>
+              <phase>integration-test</phase>
+              <configuration>
+                <groups>slow</groups>
+                <excludedGroups>soak,thorough</excludedGroups>
+              </configuration>
+            </execution>
             <!-- The quick suite has run a few seeds of each simulation; "mvnw verify" runs the rest.
                  Those tagged "once" have no more than it has run. A module adds the goal. -->
             <execution>
@@ -391,19 +400,6 @@
               <executions>
                 <execution>
                   <id>default-test</id>
-                  <configuration>
-                    <skipTests>true</skipTests>
-                  </configuration>
-                </execution>
-                <!-- Declared in the server's pom. -->
-                <execution>
-                  <id>alone</id>
-                  <configuration>
-                    <skipTests>true</skipTests>
-                  </configuration>
-                </execution>
-                <execution>
-                  <id>quarkus</id>
                   <configuration>
                     <skipTests>true</skipTests>
                   </configuration>

@@ -310,6 +310,17 @@
             <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>slow</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <workingDirectory>${maven.multiModuleProjectDirectory}/config-source</workingDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The tests with a real store. -->
       <plugin>

@@ -20,6 +20,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Keeps target/quarkus-app, and with it the launcher's class cache; see runtimes.sh. -->
     <holdfast.server.package.skip>false</holdfast.server.package.skip>
+    <!-- The tests that need a JVM of their own belong to the long suites; "check" sets it to test. -->
+    <tests.separate.phase>integration-test</tests.separate.phase>
     <tests.quick.forks>4</tests.quick.forks>
   </properties>
 
@@ -317,7 +319,7 @@
           <!-- The @QuarkusTests, in one fork so that the application is built once. -->
           <execution>
             <id>quarkus</id>
-            <phase>test</phase>
+            <phase>${tests.separate.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
@@ -340,7 +342,7 @@
           <!-- What measures how much is kept for others, with nothing beside it. -->
           <execution>
             <id>alone</id>
-            <phase>test</phase>
+            <phase>${tests.separate.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
@@ -350,6 +352,12 @@
               <excludedGroups>soak</excludedGroups>
               <forkCount>1</forkCount>
             </configuration>
+          </execution>
+          <execution>
+            <id>slow</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
           </execution>
           <execution>
             <id>every-seed</id>

@@ -31,8 +31,10 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - name: Run the quick suite
-        run: ./mvnw${{ matrix.suffix }} -B -ntp test
+      - name: Run the tests that need only a JDK
+        run: >-
+          ./mvnw${{ matrix.suffix }} -B -ntp test
+          "-Dtests.separate.phase=test" "-DexcludedGroups=process,client,soak,thorough,alone"
       - name: Build the server with the launcher
         run: ./holdfast${{ matrix.suffix }} --version
       - name: Write and read a key

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The file that holds the last good values. */
 @Tag("unit")
+@Tag("slow")
 class SavedValuesFileTest {
   private static final ConfigSnapshot SNAPSHOT =
       ConfigSnapshot.EMPTY.with(

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 @Tag("unit")
+@Tag("slow")
 class CommandLineRunnerTest {
   private static final CommandLine WITH_EVERY_COMMAND = CommandLineRunner.commandLine();
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** For each way in which a start is refused, doctor reports the server's own message. */
 @Tag("unit")
+@Tag("slow")
 class RefusedStartsTest {
   @TempDir private Path directory;
   private final Map<String, String> flags = new HashMap<>();

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An import of 6 MB, watched by clients with gRPC's default message limit. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(300)
 class LargeRevisionTest {
   private static final int KEYS = 3_000;

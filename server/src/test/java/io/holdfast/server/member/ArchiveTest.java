@@ -49,6 +49,7 @@ import picocli.CommandLine;
 
 /** Real members archive into a folder, and the command line brings their past back. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class ArchiveTest {
   private static final int FIRST_PORT = 26_700;

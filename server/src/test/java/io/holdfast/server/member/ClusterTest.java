@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members in one process, over loopback, with real logs and stores. */
 @Tag("unit")
+@Tag("slow")
 class ClusterTest {
   @TempDir Path directory;
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster may use follows from its log, not from who is reachable. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class FeatureLevelTest {
   private static final Caller NOBODY = Caller.ANONYMOUS;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Signed tokens on a member that is alone in its cluster, with its real files. */
 @Tag("unit")
+@Tag("slow")
 class MemberSignedTokensTest {
   private static final String PASSWORD = "a password";
   private static final Caller NOBODY = Caller.ANONYMOUS;

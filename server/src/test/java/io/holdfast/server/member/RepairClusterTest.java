@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three real members, one of which finds its files damaged when it starts again. */
 @Tag("unit")
+@Tag("slow")
 class RepairClusterTest {
   private static final int FIRST_PORT = 27410;
   private static final int KEYS = 50;

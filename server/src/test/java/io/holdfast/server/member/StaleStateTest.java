@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No request is judged by a state that has not caught up. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class StaleStateTest {
   private static final Caller NOBODY = Caller.ANONYMOUS;

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Teams that share a store, on a member with its real files. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class TenantsTest {
   @TempDir Path directory;

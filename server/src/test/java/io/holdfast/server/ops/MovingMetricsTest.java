@@ -66,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
  * here, nor a test elsewhere that is named here, fails the test.
  */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class MovingMetricsTest {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(40);

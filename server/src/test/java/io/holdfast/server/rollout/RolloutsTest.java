@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Drafts and rollouts on a real member; each test has an application of its own. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class RolloutsTest {
   private static final Plan HELD = new Plan("1,100%", Duration.ofHours(1), Duration.ofHours(1));

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member checks writes against the schemas that applications publish. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class ApplicationSchemasTest {
   private static final String SHOP = "config/shop/";

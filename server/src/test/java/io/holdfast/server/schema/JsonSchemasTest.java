@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member checks values against JSON Schemas. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class JsonSchemasTest {
   private static final String ROUTE =

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who may publish, see and override schemas. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class SchemaPermissionsTest {
   private static final String SHOP = "config/shop/";

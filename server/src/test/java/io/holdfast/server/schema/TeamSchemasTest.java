@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The schemas of one team neither reveal another's values nor stop its writes. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(300)
 class TeamSchemasTest {
   private static final String SHOP = "config/shop/";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * sets the situation up, beside the code that was fixed.
  */
 @Tag("simulation")
+@Tag("slow")
 class ServerSimulationTest {
   private static final List<String> DEEDS_OF_DISKS =
       List.of(

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
+@Tag("slow")
 class PemFileTest {
   private static final String MARK = "\uFEFF";
 

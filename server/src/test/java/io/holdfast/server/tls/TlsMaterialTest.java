@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("unit")
+@Tag("slow")
 class TlsMaterialTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long DAY_SECONDS = 86_400;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
+@Tag("slow")
 @Timeout(60)
 class OpenIdTokensTest {
   private final AtomicLong nanos = new AtomicLong();

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What is taken for a token, and the known ways to pass something else for one. */
 @DisplayName("signed tokens, and JWT confusion")
 @Tag("unit")
+@Tag("slow")
 class SignedTokensTest {
   private static final long NOW = 1_800_000_000_500L;
   private static final String CLAIMS = "{\"username\":\"root\",\"revision\":7,\"exp\":1800000300}";

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("unit")
+@Tag("slow")
 class SigningKeysTest {
   @TempDir Path directory;
 

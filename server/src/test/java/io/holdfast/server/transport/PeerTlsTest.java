@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two real transports on loopback that demand certificates of each other. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class PeerTlsTest {
   private static final long CLUSTER = 0xc3;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("unit")
+@Tag("slow")
 class ResumingOutputTest {
   private static final int STEP = HeldPrefix.SPACING_BYTES_MAX / 2;
 

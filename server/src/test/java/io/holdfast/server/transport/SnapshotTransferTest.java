@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots between two real transports on loopback, which end and come back half way. */
 @Tag("unit")
+@Tag("slow")
 class SnapshotTransferTest {
   private static final long CLUSTER = 0xc1;
   private static final long SENDER = 1;

@@ -56,6 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The same protocols as without TLS, and who is let in. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class ClientListenerTlsTest {
   private static final String HTTP = "/tmp/holdfast-listener-tls-test";

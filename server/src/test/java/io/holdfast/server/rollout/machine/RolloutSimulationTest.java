@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link SimulatedRollout} with many seeds, or with the one in {@code holdfast.seed}. */
 @Tag("simulation")
+@Tag("slow")
 class RolloutSimulationTest {
   private static final int SEEDS = 1_000;
 

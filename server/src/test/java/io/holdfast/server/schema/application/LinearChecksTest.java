@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks take steps in proportion to their input, and their indexes find what a scan finds. */
 @Tag("unit")
+@Tag("slow")
 class LinearChecksTest {
   private static final ApplicationKeys SHOP = new ApplicationKeys("config/", "shop");
 

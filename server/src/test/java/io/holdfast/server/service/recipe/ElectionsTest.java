@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class ElectionsTest {
   private static final byte[] NAME = bytes("election");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class LocksTest {
   @TempDir Path directory;
