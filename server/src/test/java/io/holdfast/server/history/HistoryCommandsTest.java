@@ -57,6 +57,7 @@ import picocli.CommandLine;
 
 /** Runs config history and config rollback against one secured member; each test has a prefix. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class HistoryCommandsTest {
   private static final String ROOT = "--user=root:pw";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The history of applications across an upgrade, on every member. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class HistoryClusterTest {
   private static final Key LAYER = Key.of("config/shop/");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A plan has the properties that change. Each test has a root of its own. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class PlanTest {
   @TempDir static Path directory;

@@ -36,6 +36,7 @@ import picocli.CommandLine;
 
 /** The commands leave an application with the properties that they promise, or refuse. */
 @Tag("unit")
+@Tag("slow")
 @Tag("alone")
 @Timeout(120)
 class EffectiveValuesTest {
