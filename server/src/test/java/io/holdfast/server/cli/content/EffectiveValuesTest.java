@@ -36,7 +36,6 @@ import picocli.CommandLine;
 
 /** The commands leave an application with the properties that they promise, or refuse. */
 @Tag("unit")
-@Tag("slow")
 @Tag("alone")
 @Timeout(120)
 class EffectiveValuesTest {

@@ -58,6 +58,7 @@ import picocli.CommandLine;
 
 /** Runs plan, apply and pull against one secured member; each test has a prefix of its own. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class GitOpsTest {
   private static final String ROOT = "--user=root:pw";
