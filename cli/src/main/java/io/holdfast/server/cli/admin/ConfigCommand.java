@@ -12,6 +12,7 @@ import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.input.CommaList;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,9 @@ public final class ConfigCommand extends Group {
                   Administration.of(connection)
                       .schemas()
                       .properties(prefix, application, CommaList.of(profiles), reveal);
+              Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
+                  .map(TerminalText::line)
+                  .ifPresent(store::complain);
               if (found.properties().isEmpty()) {
                 throw new CommandFailure(
                     ExitCodes.FAILED,

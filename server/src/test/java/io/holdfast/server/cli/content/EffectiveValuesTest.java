@@ -68,6 +68,13 @@ class EffectiveValuesTest {
   }
 
   @Test
+  void showingAMisspelledApplicationNamesTheKnownOne() {
+    put("typo/config/", "application/region", "eu", "orders/threads", "8");
+    ok(new ConfigCommand(), "show ordrs --prefix typo/config/");
+    assertHas("did you mean orders?", err);
+  }
+
+  @Test
   void aHiddenSpellingIsNotRevived() throws IOException {
     put("config/old/", "mail.port", "25", "mail/port", "587");
     long revision = revision();
