@@ -46,7 +46,7 @@ public final class LineDifference {
   }
 
   /** By the key's name within its layer, or by an entry or a URL in either value. */
-  static boolean isSecret(
+  public static boolean isSecret(
       String key, Layers layers, Optional<Bytes> before, Optional<Bytes> after) {
     return Secrets.isName(key.substring(layers.prefixOf(key).orElse("").length()))
         || Stream.concat(before.stream(), after.stream())

@@ -1,11 +1,12 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.LayerNames;
-import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.content.Change;
@@ -63,20 +64,27 @@ final class PlanReport {
   }
 
   /**
-   * Adds an application.
+   * Requests an application's plan, on any thread. Empty without changes, or if the store has none.
    *
-   * @param changes its own, with those of the shared layer
+   * @param earlier the changes of the shared layer
    * @param shown for the shared layer, the applications to leave out
    */
-  void add(Comparison one, List<Change> changes, Set<String> shown, List<String> notes) {
-    Plan.Options scope =
+  Optional<Plan> fetch(Comparison one, List<Change> earlier, Set<String> shown) {
+    if (one.changes().isEmpty()) {
+      return Optional.empty();
+    }
+    return Plans.of(
+        store,
+        Stream.concat(earlier.stream(), one.changes().all().stream())
+            .map(Change::conditional)
+            .toList(),
         one.name().equals(LayerNames.SHARED)
             ? options.withExcluded(List.copyOf(shown))
-            : options.withApplications(List.of(one.name()));
-    Optional<Plan> plan =
-        changes.isEmpty()
-            ? Optional.empty()
-            : Plans.of(store, changes.stream().map(Change::conditional).toList(), scope);
+            : options.withApplications(List.of(one.name())));
+  }
+
+  void add(Comparison one, Optional<Plan> plan, List<String> notes) {
+    List<Change> changes = one.changes().all();
     String files =
         one.name()
             + ": read "
@@ -96,7 +104,7 @@ final class PlanReport {
     }
     applications++;
     changed += changes.isEmpty() ? 0 : 1;
-    keys += one.changes().all().size();
+    keys += changes.size();
   }
 
   private static String describe(ApplicationFile file) {
@@ -113,23 +121,26 @@ final class PlanReport {
     // Either the store makes no plans, or only the form of the properties changes.
     return TerminalText.line(one.name())
         + ", by key:\n"
-        + one.changes().all().stream().map(this::text).collect(Collectors.joining())
+        + one.changes().all().stream()
+            .map(
+                change ->
+                    plan.isPresent()
+                        ? "  " + TerminalText.line(change.key().asUtf8()) + "\n"
+                        : text(change))
+            .collect(Collectors.joining())
         + plan.map(PlanText::of).orElse("");
   }
 
   private String text(Change change) {
     String key = change.key().asUtf8();
-    boolean secret =
-        Secrets.isName(key)
-            || Stream.concat(change.before().stream(), change.after().stream())
-                .anyMatch(held -> Secrets.isIn(held.value().asUtf8()));
+    Optional<Bytes> before = change.before().map(KeyContent::value);
+    Optional<Bytes> after = change.after().map(KeyContent::value);
+    Layers layers = Layers.of(options.prefix());
     return TerminalText.line(key)
         + "\n"
-        + (secret && !options.reveal()
-            ? change.before().map(any -> "- ***\n").orElse("")
-                + change.after().map(any -> "+ ***\n").orElse("")
-            : LineDifference.of(
-                change.before().map(KeyContent::value), change.after().map(KeyContent::value)));
+        + (!options.reveal() && LineDifference.isSecret(key, layers, before, after)
+            ? LineDifference.masked(before, after)
+            : LineDifference.of(before, after));
   }
 
   private static Map<String, Object> json(Comparison one, Optional<Plan> plan, List<String> notes) {

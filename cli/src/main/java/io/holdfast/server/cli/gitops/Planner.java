@@ -8,6 +8,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
@@ -35,10 +36,15 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Compares a folder with the store, one application at a time, and reports what would change. */
+/**
+ * Compares a folder with the store, a few applications at a time, and reports what would change.
+ */
 final class Planner {
   private static final int NAMED_MAX = 20;
   private static final int SUGGESTION_DISTANCE_MAX = 2;
+
+  private record Examined(
+      Comparison one, Optional<Plan> plan, SchemaPreview schemas, List<String> notes) {}
 
   private final Connection store;
   private final Access access;
@@ -128,27 +134,29 @@ final class Planner {
           record(one, check);
         });
     List<Change> ofShared = withShared.all();
-    for (String name : names) {
-      Comparison one = compare(name);
-      record(one, check);
-      List<String> notes = notes(one, shared);
-      if (!join(one)) {
-        checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
-      }
-      report.add(
-          one,
-          one.changes().isEmpty() ? List.of() : both(ofShared, one.changes().all()),
-          Set.of(),
-          notes);
-    }
+    Lookahead.forEach(
+        names,
+        name -> {
+          Comparison one = compare(name);
+          List<String> notes = notes(one, shared);
+          SchemaPreview schemas = checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
+          return new Examined(one, report.fetch(one, ofShared, Set.of()), schemas, notes);
+        },
+        next -> {
+          record(next.one, check);
+          if (!join(next.one)) {
+            count(next.schemas, next.notes);
+          }
+          report.add(next.one, next.plan, next.notes);
+        });
     // Last, since it shows only the applications that have no changes of their own.
     shared.ifPresent(
         one -> {
           List<String> notes = notes(one, Optional.empty());
-          checkSchemas(withShared, List.of(), notes);
+          count(checkSchemas(withShared, List.of(), notes), notes);
           Set<String> shown = new HashSet<>(changed.keySet());
           shown.remove(SHARED);
-          report.add(one, ofShared, shown, notes);
+          report.add(one, report.fetch(one, List.of(), shown), notes);
         });
     noteAbsent(report);
     if (writesProfiles && encrypted.isEmpty()) {
@@ -269,7 +277,7 @@ final class Planner {
   }
 
   /** Changes that violate a schema alone may be valid after the earlier ones. */
-  private void checkSchemas(Changes changes, List<Change> earlier, List<String> notes) {
+  private SchemaPreview checkSchemas(Changes changes, List<Change> earlier, List<String> notes) {
     SchemaPreview preview = SchemaPreview.of(store, changes, notes::add);
     if (!earlier.isEmpty() && preview.findings().stream().anyMatch(SchemaFinding::violation)) {
       Set<SchemaFinding> later =
@@ -280,6 +288,10 @@ final class Planner {
       preview =
           new SchemaPreview(preview.findings().stream().filter(later::contains).toList(), true);
     }
+    return preview;
+  }
+
+  private void count(SchemaPreview preview, List<String> notes) {
     preview.report(true, notes::add);
     violations += (int) preview.findings().stream().filter(SchemaFinding::violation).count();
   }

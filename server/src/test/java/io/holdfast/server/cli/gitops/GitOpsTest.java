@@ -22,6 +22,7 @@ import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.server.audit.RecordedAudit;
+import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.AuthCommand;
@@ -506,6 +507,16 @@ class GitOpsTest {
         .says("deleted orders-gone.yml");
     assertEquals("size: 1\n", Files.readString(folder.resolve("orders/application.yaml")));
     assertFalse(Files.exists(work.resolve("application.yaml")));
+  }
+
+  @Test
+  void diffReportsDrift() throws IOException {
+    file("a.yml", "size: 1\n");
+    String[] arguments = {prefix + "a", "--file=" + folder.resolve("a.yml"), "--exit-code", ROOT};
+
+    run(new DiffCommand(), arguments).exits(ExitCodes.DRIFT);
+    apply().exits(0);
+    run(new DiffCommand(), arguments).exits(0);
   }
 
   private void assertSettled(String option) {

@@ -1,0 +1,42 @@
+package io.holdfast.server.cli.gitops;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Prepares the next few applications on other threads, so that parsing overlaps with requests. */
+final class Lookahead {
+  private static final int THREADS = 3;
+  private static final int PENDING_MAX = 2 * THREADS;
+
+  private Lookahead() {}
+
+  /**
+   * Consumes the results on the calling thread, in order; throws the first failure in that order.
+   */
+  static <T> void forEach(
+      Iterable<String> names, Function<String, T> prepare, Consumer<T> consume) {
+    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    Deque<CompletableFuture<T>> pending = new ArrayDeque<>();
+    try {
+      for (String name : names) {
+        pending.add(CompletableFuture.supplyAsync(() -> prepare.apply(name), threads));
+        if (pending.size() == PENDING_MAX) {
+          consume.accept(pending.remove().join());
+        }
+      }
+      while (!pending.isEmpty()) {
+        consume.accept(pending.remove().join());
+      }
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}
