@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -159,7 +161,7 @@ public final class KeyUpdate {
 
   /** The changes of all steps. Write them as one revision only without {@link #conflicts}. */
   public SortedMap<Octets, Optional<StoredValue>> changes() {
-    SortedMap<Octets, Optional<StoredValue>> all = new TreeMap<>();
+    NavigableMap<Octets, Optional<StoredValue>> all = new TreeMap<>();
     steps.forEach(all::putAll);
     return all;
   }
@@ -191,7 +193,7 @@ public final class KeyUpdate {
 
   /** The stored keys that are not written, and that the result depends on. */
   public SortedSet<Octets> rivals() {
-    SortedSet<Octets> rivals = new TreeSet<>(relied);
+    NavigableSet<Octets> rivals = new TreeSet<>(relied);
     steps.forEach(step -> step.keySet().forEach(rivals::remove));
     return rivals;
   }

@@ -186,7 +186,7 @@ public final class LayerUpdate {
 
   /** The changes of all steps. Write them as one revision only without {@link #conflicts}. */
   public SortedMap<Octets, Optional<StoredValue>> changes() {
-    SortedMap<Octets, Optional<StoredValue>> all = new TreeMap<>();
+    NavigableMap<Octets, Optional<StoredValue>> all = new TreeMap<>();
     steps.forEach(all::putAll);
     return all;
   }

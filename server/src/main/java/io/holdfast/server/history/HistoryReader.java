@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -92,7 +93,7 @@ final class HistoryReader {
 
   /** The readable layers of a scope that have keys or a history, without the shared ones. */
   SortedSet<String> layersOf(Scope scope) {
-    SortedSet<String> layers = new TreeSet<>(List.of(scope.base(), scope.layer()));
+    NavigableSet<String> layers = new TreeSet<>(List.of(scope.base(), scope.layer()));
     if (scope.profile().isEmpty()) {
       Layers names = Layers.under(scope.root());
       Consumer<byte[]> add =

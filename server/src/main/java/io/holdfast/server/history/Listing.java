@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,7 +37,7 @@ final class Listing {
   private final HistoryReader reader;
   private final Scope scope;
   private final boolean reveal;
-  private final SortedSet<String> layers = new TreeSet<>();
+  private final NavigableSet<String> layers = new TreeSet<>();
   private long pageBytes;
   private long comparedBytes;
 
@@ -98,7 +99,7 @@ final class Listing {
   /** Undoes one revision, and describes it if it concerns the scope. */
   private Optional<HistoryEntry> undo(
       KeyVersions state, long revision, Map<String, UndoEntry> entries) {
-    SortedSet<Octets> keys = new TreeSet<>();
+    NavigableSet<Octets> keys = new TreeSet<>();
     long held = WorkMeter.heldBytes();
     long[] stateBytes = {0};
     Optional<HistoryEntry> entry =

@@ -16,6 +16,7 @@ import io.holdfast.server.service.Plan;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -50,7 +51,7 @@ final class Restoration {
     if (revision > reader.store().revision()) {
       throw EtcdError.FUTURE_REVISION.asException();
     }
-    SortedSet<String> read = reader.layersOf(scope.allProfiles());
+    NavigableSet<String> read = new TreeSet<>(reader.layersOf(scope.allProfiles()));
     scope.allProfiles().shared().map(reader::layersOf).ifPresent(read::addAll);
     this.present = new KeyVersions(reader.store(), read);
     this.now = present.values();

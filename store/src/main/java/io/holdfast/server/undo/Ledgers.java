@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -26,7 +27,7 @@ final class Ledgers {
   private final NavigableSet<Ledger> byCreation = orderedBy(ledger -> ledger.created);
   private final NavigableSet<Ledger> possiblyEmpty = orderedBy(ledger -> ledger.newestLast);
   private final NavigableSet<Ledger> unsaved = orderedBy(ledger -> 0);
-  private volatile long totalBytes;
+  private final AtomicLong totalBytes = new AtomicLong();
 
   Ledgers(UndoTable table, UndoBounds bounds, Runnable progress) {
     this.table = table;
@@ -42,7 +43,7 @@ final class Ledgers {
 
   /** Any thread. */
   long totalBytes() {
-    return totalBytes;
+    return totalBytes.get();
   }
 
   /** Returns the ledger of a layer, for which another layer may have to make room. */
@@ -116,7 +117,7 @@ final class Ledgers {
     while (grown.entries > bounds.layerEntries() || grown.bytes > bounds.layerBytes()) {
       evictOldest(grown);
     }
-    while (totalBytes > bounds.totalBytes()) {
+    while (totalBytes.get() > bounds.totalBytes()) {
       evictOldest(bySize.last());
     }
   }
@@ -169,7 +170,7 @@ final class Ledgers {
   }
 
   private void index(Ledger ledger) {
-    totalBytes = totalBytes + ledger.bytes;
+    totalBytes.addAndGet(ledger.bytes);
     bySize.add(ledger);
     if (ledger.mayBeEmpty) {
       possiblyEmpty.add(ledger);
@@ -177,7 +178,7 @@ final class Ledgers {
   }
 
   private void unindex(Ledger ledger) {
-    totalBytes = totalBytes - ledger.bytes;
+    totalBytes.addAndGet(-ledger.bytes);
     bySize.remove(ledger);
     possiblyEmpty.remove(ledger);
   }

@@ -107,7 +107,7 @@ public final class StoredFolders {
       rivals.add(new Change(key, held, held));
     }
     return new Changes(
-        changes(update.changes(), despiteLease.or(update.duplicates()::contains)).all(),
+        changes(update.changes(), despiteLease.or(key -> update.duplicates().contains(key))).all(),
         List.of(),
         WriteOrder.of(update, rivals));
   }

@@ -98,7 +98,7 @@ public final class PullCommand implements Callable<Integer> {
         Folder.of(options.root()).action("read", "read"),
         store -> {
           SortedSet<String> names = applications(store);
-          folder.applications().stream().filter(options::hasApplication).forEach(names::add);
+          names.addAll(folder.applications().stream().filter(options::hasApplication).toList());
           if (names.isEmpty()) {
             note("there is no application under " + options.root());
           }

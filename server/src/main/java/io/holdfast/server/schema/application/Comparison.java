@@ -257,7 +257,7 @@ public final class Comparison {
 
   /** What it takes until the response is sent, about. */
   public static long heapBytes(Plan.Change change) {
-    long chars = change.name().length() + change.problem().orElse("").length();
+    long chars = (long) change.name().length() + change.problem().orElse("").length();
     return CHANGE_BYTES + COPIES * (chars + chars(change.before()) + chars(change.after()));
   }
 

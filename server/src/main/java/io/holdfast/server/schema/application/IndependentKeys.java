@@ -28,7 +28,9 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
   static IndependentKeys of(StoredLayers before, StoredLayers after, Set<Octets> changed) {
     Finder finder = new Finder(after.place());
     after.values().keySet().forEach(key -> finder.add(after, key));
-    changed.stream().filter(before.values()::containsKey).forEach(key -> finder.add(before, key));
+    changed.stream()
+        .filter(key -> before.values().containsKey(key))
+        .forEach(key -> finder.add(before, key));
     return finder.result(changed);
   }
 
