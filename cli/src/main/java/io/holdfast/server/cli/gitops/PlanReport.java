@@ -116,7 +116,7 @@ final class PlanReport {
 
   private String text(Comparison one, Optional<Plan> plan) {
     if (plan.filter(Plan::hasChanges).isPresent()) {
-      return PlanText.of(plan.get());
+      return PlanText.of(plan.get()) + otherDeletions(one, plan.get());
     }
     // Either the store makes no plans, or only the form of the properties changes.
     return TerminalText.line(one.name())
@@ -129,6 +129,23 @@ final class PlanReport {
                         : text(change))
             .collect(Collectors.joining())
         + plan.map(PlanText::of).orElse("");
+  }
+
+  /** The deleted keys that give none of the changed properties, such as a hidden spelling. */
+  private static String otherDeletions(Comparison one, Plan plan) {
+    Set<String> shown =
+        plan.applications().stream()
+            .flatMap(application -> application.profiles().stream())
+            .flatMap(profile -> profile.changes().stream())
+            .flatMap(change -> change.before().stream())
+            .map(Plan.Value::key)
+            .collect(Collectors.toSet());
+    return one.changes().all().stream()
+        .filter(change -> change.after().isEmpty())
+        .map(change -> change.key().asUtf8())
+        .filter(key -> !shown.contains(key))
+        .map(key -> "  also deletes " + TerminalText.line(key) + "\n")
+        .collect(Collectors.joining());
   }
 
   private String text(Change change) {

@@ -313,7 +313,9 @@ final class Planner {
       if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
         throw failed;
       }
-      report.note("this user may not list the other applications under " + options.root());
+      if (prune) {
+        report.note("this user may not list the other applications under " + options.root());
+      }
     }
   }
 

@@ -318,6 +318,17 @@ class GitOpsTest {
   }
 
   @Test
+  void aPlanNamesTheHiddenKeysThatItDeletes() throws IOException {
+    file("orders.yml", "size: 1\n");
+    put("orders/mail.port", "25");
+    put("orders/mail/port", "587");
+
+    plan("--prune")
+        .says("- mail.port: 587", "also deletes " + prefix + "orders/mail.port")
+        .omits("also deletes " + prefix + "orders/mail/port");
+  }
+
+  @Test
   void aRoleForOneProfileAppliesItsLayer() throws IOException {
     file("orders/application.yaml", "a: 1\n\"%prod\": {b: 2}\n\"%dev\": {b: 3}\n");
     put("orders,prod/old", "1");
