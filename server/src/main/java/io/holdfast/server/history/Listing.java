@@ -38,6 +38,10 @@ final class Listing {
   private final Scope scope;
   private final boolean reveal;
   private final NavigableSet<String> layers = new TreeSet<>();
+
+  /** What is a secret now, or in a newer entry, is masked in the older ones too. */
+  private final Set<String> secrets = new HashSet<>();
+
   private long pageBytes;
   private long comparedBytes;
 
@@ -60,6 +64,9 @@ final class Listing {
       reader.note("the layers of profiles that you may not read are left out");
     }
     KeyVersions state = new KeyVersions(reader.store(), layers);
+    if (!reveal) {
+      WorkMeter.part(() -> noteSecrets(reader.plan(scope, new TreeMap<>(), state.values(), false)));
+    }
     HistoryListResponse.Builder page = HistoryListResponse.newBuilder();
     for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
       long revision = change.getKey();
@@ -136,7 +143,7 @@ final class Listing {
         reader.note("entries up to revision " + floor + " do not take " + layer + " into account");
       }
     }
-    Plan plan = reader.plan(scope, before, after, reveal);
+    Plan plan = noteSecrets(reader.plan(scope, before, after, reveal));
     plan.notes().forEach(reader::note);
     Plan.Application all = HistoryReader.applicationOf(scope, plan);
     List<Plan.Profile> profiles = new ArrayList<>(all.profiles());
@@ -146,7 +153,23 @@ final class Listing {
     } else {
       profiles.removeIf(one -> one.profiles().stream().anyMatch(unknownProfiles::contains));
     }
-    return HistoryReader.withProfiles(scope, profiles);
+    return HistoryReader.withProfiles(scope, profiles.stream().map(this::masked).toList());
+  }
+
+  private Plan noteSecrets(Plan plan) {
+    HistoryReader.applicationOf(scope, plan).profiles().stream()
+        .flatMap(profile -> profile.changes().stream())
+        .filter(Plan.Change::secret)
+        .forEach(change -> secrets.add(change.name()));
+    return plan;
+  }
+
+  private Plan.Profile masked(Plan.Profile profile) {
+    return new Plan.Profile(
+        profile.profiles(),
+        profile.changes().stream()
+            .map(change -> !reveal && secrets.contains(change.name()) ? change.masked() : change)
+            .toList());
   }
 
   /** A change of the scope's own keys is listed even if another key hides it. */

@@ -36,7 +36,18 @@ public record Plan(List<Application> applications, List<String> notes, Optional<
       Optional<Value> after,
       boolean secret,
       boolean restartRequired,
-      Optional<String> problem) {}
+      Optional<String> problem) {
+    /** The same as a secret, without its values. */
+    public Change masked() {
+      return new Change(
+          name,
+          before.map(Value::masked),
+          after.map(Value::masked),
+          true,
+          restartRequired,
+          problem);
+    }
+  }
 
   /**
    * One side of a change.
@@ -44,6 +55,9 @@ public record Plan(List<Application> applications, List<String> notes, Optional<
    * @param value empty if it is masked
    * @param expanded present if it differs from {@code value}
    */
-  public record Value(
-      Optional<String> value, Optional<String> expanded, String key, String layer) {}
+  public record Value(Optional<String> value, Optional<String> expanded, String key, String layer) {
+    Value masked() {
+      return new Value(Optional.empty(), Optional.empty(), key, layer);
+    }
+  }
 }

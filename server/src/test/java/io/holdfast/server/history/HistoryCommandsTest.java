@@ -145,6 +145,23 @@ class HistoryCommandsTest {
   }
 
   @Test
+  void aValueThatBecameASecretLaterIsMasked() {
+    put("orders/pw0", "hunter2");
+    put("orders/db/password", "${pw0}");
+
+    Result listed = config("history", "orders").exits(0).says("pw0: ***");
+    assertFalse(listed.text().contains("hunter2"), listed.text());
+    config("history", "orders", "--reveal").exits(0).says("pw0: hunter2");
+  }
+
+  @Test
+  void aMisspelledApplicationIsNamedDespiteSharedEntries() {
+    put("orders/size", "1");
+    put("application/region", "eu");
+    config("history", "ordrs").exits(0).says("did you mean orders?");
+  }
+
+  @Test
   void rollbackRestoresEveryProfileAndNamesTheSharedLayer() {
     put("orders/mail.port", "25");
     put("orders/mail/port", "587");

@@ -63,9 +63,9 @@ final class ConfigHistoryCommand implements Callable<Integer> {
               store.print(answer(found));
               if (found.entries().isEmpty()) {
                 store.complain(TerminalText.line("no changes are recorded for " + layer));
-                Plans.misspelling(connection, scope.prefix(), scope.application())
-                    .ifPresent(store::complain);
               }
+              Plans.misspelling(connection, scope.prefix(), scope.application())
+                  .ifPresent(store::complain);
               found.notes().forEach(note -> store.complain(TerminalText.line("note: " + note)));
               if (found.more()) {
                 store.complain("note: raise --limit to see older changes");

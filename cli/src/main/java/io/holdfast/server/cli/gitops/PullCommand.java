@@ -4,6 +4,7 @@ import io.holdfast.api.internal.PlatformFiles;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
@@ -30,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,6 +86,9 @@ public final class PullCommand implements Callable<Integer> {
   private final Set<String> foldedNames = new HashSet<>();
   private boolean incomplete;
 
+  /** The keys of the current application that give a property which the store masks. */
+  private Set<String> secretKeys = Set.of();
+
   @Override
   public Integer call() {
     Access access = connection.access();
@@ -103,7 +108,10 @@ public final class PullCommand implements Callable<Integer> {
             note("there is no application under " + options.root());
           }
           for (String name : names) {
-            pull(folder, StoredApplication.read(store, access, options, name, List.of()));
+            StoredApplication stored =
+                StoredApplication.read(store, access, options, name, List.of());
+            secretKeys = secretKeys(store, stored);
+            pull(folder, stored);
           }
           return incomplete ? ExitCodes.FAILED : 0;
         });
@@ -123,6 +131,33 @@ public final class PullCommand implements Callable<Integer> {
           "this user may not list the applications under " + options.root(),
           "Name them with --application.");
     }
+  }
+
+  /** Only the store knows the secrets that a schema declares, and those that a secret refers to. */
+  private Set<String> secretKeys(Connection store, StoredApplication stored) {
+    Set<String> keys = new HashSet<>();
+    for (String profile : stored.layers().keySet()) {
+      List<String> active = profile.isEmpty() ? List.of() : List.of(profile);
+      try {
+        Administration.of(store)
+            .schemas()
+            .properties(options.root(), stored.name(), active, false)
+            .properties()
+            .stream()
+            .filter(property -> property.secret())
+            .flatMap(one -> Stream.concat(one.source().stream(), one.hidden().stream()))
+            .forEach(source -> keys.add(source.key()));
+      } catch (HoldfastException failed) {
+        if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
+          note(
+              "warning: the secrets of "
+                  + stored.prefix(profile)
+                  + " are recognized only by their names and values: "
+                  + failed.getMessage());
+        }
+      }
+    }
+    return keys;
   }
 
   private void pull(ConfigurationFolder folder, StoredApplication all) {
@@ -172,7 +207,7 @@ public final class PullCommand implements Callable<Integer> {
       reason = "has a lease";
     } else if (layer.others().contains(key)) {
       reason = "gives no property";
-    } else if (withoutSecrets && isSecret(layer, key)) {
+    } else if (withoutSecrets && isSecret(stored, profile, key)) {
       reason = "is a secret, which apply --prune would delete,";
     } else {
       return false;
@@ -181,22 +216,26 @@ public final class PullCommand implements Callable<Integer> {
     return true;
   }
 
-  private static boolean isSecret(StoredLayer layer, Octets key) {
+  private boolean isSecret(StoredApplication stored, String profile, Octets key) {
+    StoredLayer layer = stored.layer(profile);
     return layer.names().containsKey(key)
-        && (Secrets.isName(layer.names().get(key))
+        && (secretKeys.contains(stored.prefix(profile) + key)
+            || Secrets.isName(layer.names().get(key))
             || StoredLayer.valueOf(key, layer.all().get(key)).filter(Secrets::isIn).isPresent());
   }
 
-  private static boolean hasSecret(StoredLayer layer, StoredKey document) {
-    return Secrets.isName(document.key().toString()) || Secrets.isIn(layer.textOf(document));
+  private boolean hasSecret(StoredApplication stored, String profile, StoredKey document) {
+    return secretKeys.contains(stored.prefix(profile) + document.key())
+        || Secrets.isName(document.key().toString())
+        || Secrets.isIn(stored.layer(profile).textOf(document));
   }
 
-  private static List<String> secretDocuments(StoredApplication stored) {
+  private List<String> secretDocuments(StoredApplication stored) {
     return stored.layers().entrySet().stream()
         .flatMap(
             one ->
                 one.getValue().documents().values().stream()
-                    .filter(document -> hasSecret(one.getValue(), document))
+                    .filter(document -> hasSecret(stored, one.getKey(), document))
                     .map(document -> stored.prefix(one.getKey()) + document.key()))
         .toList();
   }
@@ -223,7 +262,7 @@ public final class PullCommand implements Callable<Integer> {
     Set<String> written = new HashSet<>();
     try {
       for (ApplicationFile file : files) {
-        write(file, stored.layer(file.source().profile()));
+        write(file, stored);
         written.add(file.source().path());
       }
       for (ApplicationFile file : replaced) {
@@ -266,12 +305,14 @@ public final class PullCommand implements Callable<Integer> {
     return false;
   }
 
-  private void write(ApplicationFile file, StoredLayer layer) throws IOException {
+  private void write(ApplicationFile file, StoredApplication stored) throws IOException {
+    String profile = file.source().profile();
+    StoredLayer layer = stored.layer(profile);
     Path path = directory.resolve(file.source().path());
     Files.createDirectories(path.getParent());
     boolean secret =
-        layer.names().keySet().stream().anyMatch(key -> isSecret(layer, key))
-            || layer.documents().values().stream().anyMatch(one -> hasSecret(layer, one));
+        layer.names().keySet().stream().anyMatch(key -> isSecret(stored, profile, key))
+            || layer.documents().values().stream().anyMatch(one -> hasSecret(stored, profile, one));
     // A link is replaced, not written through.
     Files.deleteIfExists(path);
     if (secret) {

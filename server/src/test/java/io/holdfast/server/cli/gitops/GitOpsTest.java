@@ -521,6 +521,16 @@ class GitOpsTest {
   }
 
   @Test
+  void pullLeavesOutWhatASecretRefersTo() throws IOException {
+    put("orders/size", "1");
+    put("orders/pw0", "hunter2");
+    put("orders,prod/db/password", "${pw0}");
+
+    pull("--no-secrets").exits(0).says("orders/pw0 is a secret");
+    assertEquals("size: 1\n", Files.readString(folder.resolve("orders/application.yaml")));
+  }
+
+  @Test
   void diffReportsDrift() throws IOException {
     file("a.yml", "size: 1\n");
     String[] arguments = {prefix + "a", "--file=" + folder.resolve("a.yml"), "--exit-code", ROOT};
