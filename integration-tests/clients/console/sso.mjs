@@ -114,6 +114,11 @@ await play({
     // The member rejects this one, so the console renews again at once.
     faults.push(EXPIRED);
     await renewal();
+    // The last renewal follows the next request with the rejected token.
+    for (let tries = 0; seen.length < 4 && tries < 30; tries++) {
+      await page.clock.fastForward('00:11');
+      await pause(500);
+    }
     assert.deepEqual(seen, ['authorization_code', 'refresh_token', 'refresh_token', 'refresh_token']);
     await saveDraft('typed before a renewal');
     await put(KEY, 'still live');
