@@ -1,0 +1,39 @@
+package io.holdfast.formats.rollout;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What an instance has done with one changed property.
+ *
+ * @param detail who reads the property, the source that overrides it, or the group with which it
+ *     was rejected; may be empty, and never contains a value
+ */
+public record Evidence(String property, State state, String detail) {
+  /** Only {@link #APPLIED} shows that the value was tried. */
+  public enum State {
+    /** The application has read and converted the new value, while running or at its start. */
+    APPLIED,
+    /** It is read only at startup, and the instance has started without it. */
+    STARTUP,
+    /** It was fixed when the application was built. */
+    BUILD_TIME,
+    /** A stronger layer or config source has the property. */
+    OVERRIDDEN,
+    /** The application has rejected the value, or the group that it belongs to. */
+    REJECTED,
+    /** Nothing has read the new value so far. */
+    UNREAD;
+
+    /** The name in reports and in JSON, such as {@code build-time}. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Empty for a state that a later release has added. */
+    public static Optional<State> of(String label) {
+      return Arrays.stream(values()).filter(state -> state.label().equals(label)).findFirst();
+    }
+  }
+}
