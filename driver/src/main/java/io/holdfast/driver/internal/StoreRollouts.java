@@ -9,11 +9,14 @@ import io.holdfast.api.holdfastpb.CreateDraftRequest;
 import io.holdfast.api.holdfastpb.DraftDiffRequest;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
 import io.holdfast.api.holdfastpb.DraftPlanRequest;
+import io.holdfast.api.holdfastpb.JoinRequest;
+import io.holdfast.api.holdfastpb.JoinResponse;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
 import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
+import io.holdfast.api.holdfastpb.RolloutOptionsRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
 import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
@@ -36,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** The store's drafts and rollouts. */
 final class StoreRollouts implements Rollouts {
@@ -193,14 +197,24 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Rollout start(String name, Plan plan) {
-    return change(
-        "start",
-        RolloutsGrpc.getStartMethod(),
+    RolloutStartRequest start =
         RolloutStartRequest.newBuilder()
             .setName(name)
             .setStages(plan.stages())
             .setBakeMillis(plan.bake().toMillis())
             .setReportTimeoutMillis(plan.reportTimeout().toMillis())
+            .build();
+    if (!plan.restart() && !plan.requireTried() && plan.startTimeout().isZero()) {
+      return change("start", RolloutsGrpc.getStartMethod(), start);
+    }
+    return change(
+        "start",
+        RolloutsGrpc.getStartWithOptionsMethod(),
+        RolloutOptionsRequest.newBuilder()
+            .setStart(start)
+            .setRestart(plan.restart())
+            .setRequireTried(plan.requireTried())
+            .setStartTimeoutMillis(plan.startTimeout().toMillis())
             .build());
   }
 
@@ -249,6 +263,29 @@ final class StoreRollouts implements Rollouts {
     return new Overlay(
         part.getParts() == 0 ? List.of() : List.copyOf(changes),
         completed == 0 ? OptionalLong.empty() : OptionalLong.of(completed));
+  }
+
+  @Override
+  public Joined join(Joining instance) {
+    JoinRequest.Builder request =
+        JoinRequest.newBuilder()
+            .setApplication(instance.application())
+            .setId(instance.id())
+            .setName(instance.name())
+            .addAllPrefixes(instance.prefixes())
+            .addAllProfiles(instance.profiles())
+            .setLease(instance.lease());
+    instance.labels().forEach((name, value) -> request.addLabels(name + "=" + value));
+    // Joining again returns the same places.
+    JoinResponse joined =
+        calls.read("rollouts.join", RolloutsGrpc.getJoinMethod(), request.build());
+    return new Joined(
+        joined.getHeader().getRevision(),
+        joined.getAssignmentsList().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    one -> one.getKey().toStringUtf8(),
+                    one -> one.getPut().getValue().toStringUtf8())));
   }
 
   @Override

@@ -3,18 +3,44 @@ package io.holdfast.driver.rollout;
 import java.time.Duration;
 
 /**
- * How a draft is published.
+ * How a draft is published. A store of an earlier release refuses a plan with one of the last three
+ * options, with state {@code 0A000}.
  *
  * @param stages such as {@code 1,zone=a,50%@10m,100%}; empty to publish at once
  * @param bake for the stages without a bake time of their own
  * @param reportTimeout how long a chosen instance may take to report; zero for 30 seconds
+ * @param restart whether the stages take only instances that start during them
+ * @param requireTried whether a property that no instance of a stage has read rolls it back
+ * @param startTimeout with {@code restart}, how long an instance may take to become ready; zero for
+ *     five minutes
  */
-public record Plan(String stages, Duration bake, Duration reportTimeout) {
+public record Plan(
+    String stages,
+    Duration bake,
+    Duration reportTimeout,
+    boolean restart,
+    boolean requireTried,
+    Duration startTimeout) {
   /** Writes the keys without trying them on any instance. */
   public static final Plan AT_ONCE = staged("", Duration.ZERO);
+
+  /** Creates a plan for running instances. */
+  public Plan(String stages, Duration bake, Duration reportTimeout) {
+    this(stages, bake, reportTimeout, false, false, Duration.ZERO);
+  }
 
   /** Creates a plan with the default report timeout. */
   public static Plan staged(String stages, Duration bake) {
     return new Plan(stages, bake, Duration.ZERO);
+  }
+
+  /** Returns this plan for starting instances; a timeout of zero is five minutes. */
+  public Plan withRestart(Duration timeout) {
+    return new Plan(stages, bake, reportTimeout, true, requireTried, timeout);
+  }
+
+  /** Returns this plan with {@code requireTried}. */
+  public Plan requiringTried() {
+    return new Plan(stages, bake, reportTimeout, restart, true, startTimeout);
   }
 }

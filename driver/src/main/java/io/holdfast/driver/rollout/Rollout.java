@@ -21,7 +21,20 @@ public record Rollout(
     Optional<Run> run,
     List<Instance> instances,
     int instanceCount,
-    List<Bytes> conflicts) {
+    List<Bytes> conflicts,
+    Findings findings) {
+
+  /** Creates one without findings. */
+  public Rollout(
+      String name,
+      State state,
+      Content draft,
+      Optional<Run> run,
+      List<Instance> instances,
+      int instanceCount,
+      List<Bytes> conflicts) {
+    this(name, state, draft, run, instances, instanceCount, conflicts, Findings.NONE);
+  }
 
   /** The lifecycle state of a rollout. */
   public enum State {
@@ -128,7 +141,62 @@ public record Rollout(
       Optional<String> startedBy,
       Instant started,
       Optional<Instant> ended,
-      Optional<String> reason) {}
+      Optional<String> reason,
+      boolean restart,
+      boolean requireTried) {
+    /** Creates one without the options of {@link Plan}. */
+    public Run(
+        List<Stage> stages,
+        int stage,
+        Phase phase,
+        Duration baked,
+        int chosen,
+        Optional<String> startedBy,
+        Instant started,
+        Optional<Instant> ended,
+        Optional<String> reason) {
+      this(stages, stage, phase, baked, chosen, startedBy, started, ended, reason, false, false);
+    }
+  }
+
+  /**
+   * What the chosen instances have reported. While a rollout is in progress, only {@link
+   * Rollouts#get} has it. Property names require read permission on the changed layers, and on the
+   * instances' reports or layers.
+   *
+   * @param waitingFor a sentence for people, while it is in progress
+   * @param evidence only from {@link Rollouts#get}: up to 100 entries, the applied ones last; 20
+   *     once it has ended
+   * @param unread the changed properties that no chosen instance has read
+   * @param withoutEvidence the chosen instances whose library reports no evidence
+   * @param stillRunning only from {@link Rollouts#get}: the instances that started with the change
+   *     and still run, although it was rolled back
+   */
+  public record Findings(
+      Optional<String> waitingFor,
+      List<Evidence> evidence,
+      Names unread,
+      Names withoutEvidence,
+      Names stillRunning) {
+    /** Those of a draft, and all that a store of an earlier release returns. */
+    public static final Findings NONE =
+        new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
+  }
+
+  /**
+   * The chosen instances that report one state for a changed property.
+   *
+   * @param state {@code applied}, {@code startup}, {@code build-time}, {@code overridden}, {@code
+   *     rejected} or {@code unread}; a later release may add some
+   * @param detail from the first instance, such as the source that overrides the property
+   */
+  public record Evidence(String property, String state, String detail, Names instances) {}
+
+  /** How many there are, and the first few. */
+  public record Names(int count, List<String> names) {
+    /** The count 0. */
+    public static final Names NONE = new Names(0, List.of());
+  }
 
   /** A running instance; each label is {@code name=value}. */
   public record Instance(

@@ -5,6 +5,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan.Options;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -31,6 +32,32 @@ public interface Rollouts {
    * @param completedRevision the revision that wrote the changes to their keys
    */
   record Overlay(List<KeyChange> changes, OptionalLong completedRevision) {}
+
+  /**
+   * An instance that has not read its configuration yet, as its report describes it.
+   *
+   * @param id up to 32 hexadecimal digits, new at each start
+   * @param prefixes the layers that it reads
+   * @param profiles its active profiles
+   * @param lease the lease of its report
+   */
+  record Joining(
+      String application,
+      String id,
+      String name,
+      Map<String, String> labels,
+      List<String> prefixes,
+      List<String> profiles,
+      long lease) {}
+
+  /**
+   * The outcome of {@link #join}.
+   *
+   * @param revision one at which the assignments exist
+   * @param assignments the instance's keys under {@code holdfast/rollouts/chosen/}, with their
+   *     values; none if it is to start with the stored values
+   */
+  record Joined(long revision, Map<String, String> assignments) {}
 
   /** Writes changes in one revision, without a draft, however many requests they need. */
   Applied apply(List<KeyChange> changes);
@@ -97,6 +124,19 @@ public interface Rollouts {
 
   /** Returns the new values of the draft with this ID. */
   Overlay overlay(String draftId);
+
+  /**
+   * Gives a starting instance a free place in the rollouts that were started with {@link
+   * Plan#restart}. Requires the permissions of an instance, and can be repeated.
+   *
+   * <p>With a place, the store writes the instance's first report under its lease. Every later
+   * report must have the same ID, or the instance counts as stopped. If the call fails, it may have
+   * taken a place: an instance that then starts with the stored values must use another ID.
+   */
+  default Joined join(Joining instance) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation has no rollouts for starting instances");
+  }
 
   /** Adds or replaces a rule. Requires authentication to be enabled, and the role root. */
   void requireApproval(ApprovalRule rule);

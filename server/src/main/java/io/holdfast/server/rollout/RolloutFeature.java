@@ -62,6 +62,8 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/reject", RolloutsGrpc.getRejectMethod()),
         Rpc.forUsers("rollout/delete", RolloutsGrpc.getDeleteMethod()),
         Rpc.forUsers("rollout/start", RolloutsGrpc.getStartMethod()),
+        Rpc.forUsers("rollout/startwithoptions", RolloutsGrpc.getStartWithOptionsMethod()),
+        Rpc.forUsers("rollout/join", RolloutsGrpc.getJoinMethod()),
         Rpc.forUsers("rollout/pause", RolloutsGrpc.getPauseMethod()),
         Rpc.forUsers("rollout/resume", RolloutsGrpc.getResumeMethod()),
         Rpc.forUsers("rollout/promote", RolloutsGrpc.getPromoteMethod()),

@@ -1,6 +1,7 @@
 package io.holdfast.driver.internal.wire;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.Names;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import io.holdfast.api.holdfastpb.TypedValue;
@@ -84,7 +85,29 @@ public final class RolloutMessages {
         info.getState() == RolloutInfo.State.DRAFT ? Optional.empty() : Optional.of(run(info)),
         info.getInstancesList().stream().map(RolloutMessages::instance).toList(),
         info.getInstanceCount(),
-        keys(info.getConflictsList()));
+        keys(info.getConflictsList()),
+        findings(info));
+  }
+
+  private static Rollout.Findings findings(RolloutInfo info) {
+    return new Rollout.Findings(
+        unlessEmpty(info.getWaitingFor()),
+        info.getEvidenceList().stream()
+            .map(
+                one ->
+                    new Rollout.Evidence(
+                        one.getProperty(),
+                        one.getState(),
+                        one.getDetail(),
+                        names(one.getInstances())))
+            .toList(),
+        names(info.getUnread()),
+        names(info.getWithoutEvidence()),
+        names(info.getStillRunning()));
+  }
+
+  private static Rollout.Names names(Names names) {
+    return new Rollout.Names(names.getCount(), List.copyOf(names.getNamesList()));
   }
 
   private static Rollout.Run run(RolloutInfo info) {
@@ -100,7 +123,9 @@ public final class RolloutMessages {
         unlessEmpty(info.getStartedBy()),
         Instant.ofEpochMilli(info.getStartedMillis()),
         Optional.of(info.getEndedMillis()).filter(at -> at > 0).map(Instant::ofEpochMilli),
-        unlessEmpty(info.getReason()));
+        unlessEmpty(info.getReason()),
+        info.getRestart(),
+        info.getRequireTried());
   }
 
   private static Rollout.Instance instance(RolloutInstance instance) {

@@ -65,7 +65,15 @@ public final class Requests {
           String stages,
       @Schema(description = "For the stages without a bake time of their own.") double bakeSeconds,
       @Schema(description = "How long a chosen instance may take to report. The default is 30.")
-          double reportTimeoutSeconds) {}
+          double reportTimeoutSeconds,
+      @Schema(description = "The stages take only instances that start during them.")
+          boolean restart,
+      @Schema(description = "Roll back if no instance of a stage has read a changed property.")
+          boolean requireTried,
+      @Schema(
+              description =
+                  "With restart: how long an instance may take to become ready. The default is 300.")
+          double startTimeoutSeconds) {}
 
   /** Aborts a rollout. */
   @Schema(additionalProperties = Schema.False.class)

@@ -3,6 +3,7 @@ package io.holdfast.server.rollout.api;
 import static com.google.common.base.Strings.emptyToNull;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.PropertyEvidence;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import java.time.Instant;
@@ -45,7 +46,46 @@ public record Rollout(
         List<Instance> instances,
     Integer instanceCount,
     @Schema(description = "Only after a get: up to 100 keys that changed after the draft was made.")
-        List<String> conflicts) {
+        List<String> conflicts,
+    @Schema(description = "Present if the stages take only instances that start during them.")
+        Boolean restart,
+    @Schema(description = "Present if a property that no instance has read rolls it back.")
+        Boolean requireTried,
+    @Schema(description = "Only after a get, while it is in progress: a sentence for people.")
+        String waitingFor,
+    @Schema(
+            description =
+                "Only after a get: up to 100 entries, the applied ones last; 20 once it has ended. Requires read permission on the changed layers, and on the instances' reports or layers.")
+        List<Evidence> evidence,
+    @Schema(description = "The changed properties that no chosen instance has read.") Names unread,
+    @Schema(description = "The chosen instances whose library reports no evidence.")
+        Names withoutEvidence,
+    @Schema(
+            description =
+                "Only after a get: the instances that started with the change and still run, although it was rolled back.")
+        Names stillRunning) {
+
+  /** The chosen instances that report one state for a changed property. */
+  @Schema(name = "RolloutEvidence")
+  public record Evidence(
+      String property,
+      @Schema(
+              enumeration = {
+                "applied",
+                "startup",
+                "build-time",
+                "overridden",
+                "rejected",
+                "unread"
+              })
+          String state,
+      @Schema(description = "From the first instance, such as the source that overrides it.")
+          String detail,
+      Names instances) {}
+
+  /** How many there are, and the first few that the caller may see. */
+  @Schema(name = "RolloutNames")
+  public record Names(int count, List<String> names) {}
 
   /** Who has rejected the draft, why and when. */
   @Schema(name = "DraftRejection")
@@ -110,7 +150,25 @@ public record Rollout(
         emptyToNull(info.getReason()),
         whole ? info.getInstancesList().stream().map(Rollout::instance).toList() : null,
         whole ? info.getInstanceCount() : null,
-        whole ? info.getConflictsList().stream().map(ByteString::toStringUtf8).toList() : null);
+        whole ? info.getConflictsList().stream().map(ByteString::toStringUtf8).toList() : null,
+        info.getRestart() ? true : null,
+        info.getRequireTried() ? true : null,
+        emptyToNull(info.getWaitingFor()),
+        whole ? info.getEvidenceList().stream().map(Rollout::evidence).toList() : null,
+        names(info.getUnread()),
+        names(info.getWithoutEvidence()),
+        names(info.getStillRunning()));
+  }
+
+  private static Evidence evidence(PropertyEvidence one) {
+    return new Evidence(
+        one.getProperty(), one.getState(), emptyToNull(one.getDetail()), names(one.getInstances()));
+  }
+
+  private static Names names(io.holdfast.api.holdfastpb.Names some) {
+    return some.getCount() == 0
+        ? null
+        : new Names(some.getCount(), List.copyOf(some.getNamesList()));
   }
 
   private static Instance instance(RolloutInstance one) {

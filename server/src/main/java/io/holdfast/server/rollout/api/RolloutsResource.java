@@ -10,6 +10,7 @@ import io.holdfast.api.holdfastpb.PlanOptions;
 import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
+import io.holdfast.api.holdfastpb.RolloutOptionsRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
 import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
@@ -221,8 +222,7 @@ public class RolloutsResource {
       content = @Content(schema = @Schema(implementation = Requests.RolloutPlan.class)))
   public CompletionStage<Rollout> start(@PathParam("name") String name, byte[] body) {
     Requests.RolloutPlan plan = Requests.read(body, Requests.RolloutPlan.class);
-    return change(
-        RolloutsGrpc.getStartMethod(),
+    RolloutStartRequest start =
         RolloutStartRequest.newBuilder()
             .setName(name)
             .setDraftId(nullToEmpty(plan.draftId()))
@@ -230,6 +230,18 @@ public class RolloutsResource {
             .setBakeMillis(Requests.millis("bakeSeconds", plan.bakeSeconds()))
             .setReportTimeoutMillis(
                 Requests.millis("reportTimeoutSeconds", plan.reportTimeoutSeconds()))
+            .build();
+    if (!plan.restart() && !plan.requireTried() && plan.startTimeoutSeconds() == 0) {
+      return change(RolloutsGrpc.getStartMethod(), start);
+    }
+    return change(
+        RolloutsGrpc.getStartWithOptionsMethod(),
+        RolloutOptionsRequest.newBuilder()
+            .setStart(start)
+            .setRestart(plan.restart())
+            .setRequireTried(plan.requireTried())
+            .setStartTimeoutMillis(
+                Requests.millis("startTimeoutSeconds", plan.startTimeoutSeconds()))
             .build());
   }
 
