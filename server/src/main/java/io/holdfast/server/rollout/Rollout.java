@@ -1,6 +1,9 @@
 package io.holdfast.server.rollout;
 
 import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.server.rollout.machine.Findings;
+import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.TreeSet;
  * @param run without stages for a draft, and for one that was published at once
  * @param updatedMillis when it was stored, by the clock of the member that did; only for display
  * @param reason why it was rolled back, or who promoted it early
+ * @param findings stored when it ends
  */
 public record Rollout(
     String name,
@@ -24,7 +28,8 @@ public record Rollout(
     Start start,
     Run run,
     long updatedMillis,
-    String reason) {
+    String reason,
+    Findings findings) {
 
   /** A paused rollout is active too. */
   public enum State {
@@ -50,9 +55,10 @@ public record Rollout(
         draft,
         State.DRAFT,
         new Start("", 0, false, false, Signature.NONE),
-        Run.of("", List.of(), 0),
+        Run.of("", List.of(), 0, Run.Options.NONE),
         draft.createdMillis(),
-        "");
+        "",
+        Findings.NONE);
   }
 
   public Target place() {
@@ -95,19 +101,37 @@ public record Rollout(
   }
 
   public Rollout with(Draft approved) {
-    return new Rollout(name, target, approved, state, start, run, updatedMillis, reason);
+    return new Rollout(name, target, approved, state, start, run, updatedMillis, reason, findings);
+  }
+
+  public Rollout with(Findings found) {
+    return new Rollout(name, target, draft, state, start, run, updatedMillis, reason, found);
   }
 
   public Rollout started(Start by, Run first) {
-    return new Rollout(name, target, draft, State.ACTIVE, by, first, by.millis(), "");
+    return new Rollout(
+        name, target, draft, State.ACTIVE, by, first, by.millis(), "", Findings.NONE);
   }
 
   public Rollout at(Run next, long nowMillis) {
-    return new Rollout(name, target, draft, state, start, next, nowMillis, reason);
+    return new Rollout(name, target, draft, state, start, next, nowMillis, reason, findings);
   }
 
   public Rollout ended(State outcome, String why, long nowMillis) {
-    return new Rollout(name, target, draft, outcome, start, run, nowMillis, why);
+    return new Rollout(name, target, draft, outcome, start, run, nowMillis, why, findings);
+  }
+
+  /** Asks an instance to run with the changes, and to report the run's latest check. */
+  public Assignment assignment(Instance instance, int spreadMillis) {
+    return new Assignment(
+        instance.application(),
+        instance.id(),
+        run.id(),
+        draft.id(),
+        run.check(),
+        title(),
+        spreadMillis,
+        instance.name());
   }
 
   /** For messages. */

@@ -7,16 +7,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +33,17 @@ public final class RolloutJson {
   private static final SparseLog UNREADABLE =
       SparseLog.of(System.getLogger(RolloutJson.class.getName()));
   private static final int FORMAT = 1;
+
+  /** For a run with options. A release that would ignore them does not read it. */
+  private static final int FORMAT_WITH_OPTIONS = 2;
+
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int ENTRIES_MAX = 64;
   private static final int TEXT_CHARS_MAX = 500;
+  private static final int LAYER_CHARS_MAX = 2_000;
+  private static final int OMITTED_MAX = 1_000_000;
+  private static final Map<String, Evidence.State> STATES =
+      Maps.uniqueIndex(List.of(Evidence.State.values()), Evidence.State::label);
 
   private static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -44,8 +58,31 @@ public final class RolloutJson {
   private RolloutJson() {}
 
   public static byte[] write(Rollout rollout) {
+    boolean plain = rollout.run().options().equals(Run.Options.NONE);
+    return bytes(new Versioned(plain ? FORMAT : FORMAT_WITH_OPTIONS, rollout));
+  }
+
+  /** The report of an instance that has joined, until it writes its own. */
+  public static byte[] firstReport(Joining instance, long revision, long nowMillis) {
+    ObjectNode report =
+        JSON.createObjectNode()
+            .put("format", 1)
+            .put("instance", instance.name())
+            .put("revision", revision)
+            .put("since", Instant.ofEpochMilli(nowMillis).toString())
+            .put("id", instance.id())
+            .put("starting", true);
+    instance.prefixes().forEach(report.putArray("prefixes")::add);
+    for (String label : instance.labels()) {
+      String[] parts = label.split("=", 2);
+      report.withObjectProperty("labels").put(parts[0], parts[1]);
+    }
+    return bytes(report);
+  }
+
+  private static byte[] bytes(Object value) {
     try {
-      return JSON.writeValueAsBytes(new Versioned(FORMAT, rollout));
+      return JSON.writeValueAsBytes(value);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -65,12 +102,17 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
       addDefault(tree.at("/rollout/draft"), "rejection", Rejection.NONE);
       addDefault(tree.at("/rollout/start"), "signature", Signature.NONE);
+      addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);
+      addDefault(tree.at("/rollout/run"), "places", Run.Places.NONE);
+      addDefault(tree.at("/rollout"), "findings", Findings.NONE);
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
-      return stored != null && stored.format() == FORMAT && isUsable(stored.rollout())
+      return stored != null
+              && (stored.format() == FORMAT || stored.format() == FORMAT_WITH_OPTIONS)
+              && isUsable(stored.rollout())
           ? Optional.of(stored.rollout())
-          : unreadable(pair);
+          : unreadable(Key.of(pair.key()));
     } catch (IOException malformed) {
-      return unreadable(pair);
+      return unreadable(Key.of(pair.key()));
     }
   }
 
@@ -89,17 +131,17 @@ public final class RolloutJson {
   }
 
   /** Empty for a value that is not a report. Whatever an instance writes is bounded here. */
-  static Optional<Instance> report(KeyValue pair) {
-    String key = Key.of(pair.key()).toString();
+  public static Optional<Instance> report(Key place, byte[] value) {
+    String key = place.toString();
     int slash = key.lastIndexOf('/');
-    if (slash <= RolloutKeys.INSTANCES.length() || pair.value().length > REPORT_BYTES_MAX) {
-      return unreadable(pair);
+    if (slash <= RolloutKeys.INSTANCES.length() || value.length > REPORT_BYTES_MAX) {
+      return unreadable(place);
     }
     JsonNode report;
     try {
-      report = JSON.readTree(pair.value());
+      report = JSON.readTree(value);
     } catch (IOException malformed) {
-      return unreadable(pair);
+      return unreadable(place);
     }
     String id = report.path("id").asText();
     List<String> labels = new ArrayList<>();
@@ -118,8 +160,10 @@ public final class RolloutJson {
                 .valueStream()
                 .limit(ENTRIES_MAX)
                 .map(JsonNode::asText)
-                .filter(layer -> ReportKey.allows(key, layer))
+                .filter(layer -> layer.length() <= LAYER_CHARS_MAX && ReportKey.allows(key, layer))
                 .toList(),
+            report.path("starting").asBoolean(),
+            report.path("stopping").asBoolean(),
             trials(report.path("rollouts"))));
   }
 
@@ -136,19 +180,47 @@ public final class RolloutJson {
                         entry.path("check").asInt(),
                         entry.path("ready").asBoolean(),
                         text(entry.path("failure").asText("")),
-                        entry.path("unaffected").asBoolean())));
+                        entry.path("unaffected").asBoolean(),
+                        evidence(entry))));
     return trials;
+  }
+
+  private static Optional<Instance.Changed> evidence(JsonNode trial) {
+    if (!trial.path("evidence").isArray()) {
+      return Optional.empty();
+    }
+    Map<String, Evidence> listed = new HashMap<>();
+    for (JsonNode one : trial.path("evidence")) {
+      String property = text(one.path("property").asText());
+      listed.put(
+          property,
+          new Evidence(
+              property, state(one.path("state").asText()), text(one.path("detail").asText(""))));
+    }
+    Map<Evidence.State, Integer> omitted = new EnumMap<>(Evidence.State.class);
+    for (Map.Entry<String, JsonNode> one : trial.path("omitted").properties()) {
+      int count = Math.min(one.getValue().asInt(), OMITTED_MAX);
+      if (count > 0) {
+        omitted.merge(state(one.getKey()), count, Math::max);
+      }
+    }
+    return Optional.of(new Instance.Changed(listed, omitted));
+  }
+
+  /** A state of a later release does not show that the value was tried. */
+  private static Evidence.State state(String label) {
+    return STATES.getOrDefault(label, Evidence.State.UNREAD);
   }
 
   private static String text(String given) {
     return Texts.shortened(given, TEXT_CHARS_MAX);
   }
 
-  private static <T> Optional<T> unreadable(KeyValue pair) {
+  private static <T> Optional<T> unreadable(Key key) {
     UNREADABLE.say(
         () ->
             "ignoring the key "
-                + Texts.shortened(Key.of(pair.key()).toString())
+                + Texts.shortened(key.toString())
                 + ": its value is not in a format that this release reads");
     return Optional.empty();
   }

@@ -58,6 +58,11 @@ public final class RolloutKeys {
     return Key.of(DATA + draftId + "/completed");
   }
 
+  /** Followed by the ID of each instance that has started with the changes, in any run. */
+  public static String startedWith(String draftId) {
+    return DATA + draftId + "/started/";
+  }
+
   /** What the parts of all of a user's uploads start with. */
   public static String uploadsOf(String user) {
     return DATA + "upload/" + HexFormat.of().formatHex(Key.of(user).bytes()) + "/";

@@ -17,7 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reads drafts, rollouts, reports and the keys that they concern, all at one revision. */
 public record RolloutReader(StoreView view) {
@@ -163,7 +166,7 @@ public record RolloutReader(StoreView view) {
     forEach(
         RolloutKeys.INSTANCES + rollout.place().readers(),
         pair ->
-            RolloutJson.report(pair)
+            RolloutJson.report(Key.of(pair.key()), pair.value())
                 .filter(one -> !Collections.disjoint(one.prefixes(), rollout.draft().layers()))
                 .ifPresent(
                     one -> {
@@ -179,14 +182,31 @@ public record RolloutReader(StoreView view) {
   }
 
   public List<Assignment> assignments(Rollout rollout) {
+    return assignments(
+        Assignment.PREFIX + rollout.place().readers(), one -> one.run().equals(rollout.run().id()));
+  }
+
+  public List<Assignment> assignments(Instance instance) {
+    return assignments(Assignment.prefixOf(instance.application(), instance.id()), any -> true);
+  }
+
+  private List<Assignment> assignments(String prefix, Predicate<Assignment> wanted) {
     List<Assignment> assignments = new ArrayList<>();
     forEach(
-        Assignment.PREFIX + rollout.place().readers(),
+        prefix,
         pair ->
             Assignment.parse(text(pair.key()), text(pair.value()))
-                .filter(one -> one.run().equals(rollout.run().id()))
+                .filter(wanted)
                 .ifPresent(assignments::add));
     return assignments;
+  }
+
+  /** The IDs of the instances that have started with a draft's changes. */
+  public Set<String> startedWith(Draft draft) {
+    String prefix = RolloutKeys.startedWith(draft.id());
+    return keys(KeyRange.prefix(prefix)).stream()
+        .map(pair -> text(pair.key()).substring(prefix.length()))
+        .collect(Collectors.toSet());
   }
 
   private void forEach(String prefix, Consumer<KeyValue> visitor) {

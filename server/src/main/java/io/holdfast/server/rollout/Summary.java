@@ -13,6 +13,7 @@ public record Summary(
     long bytes,
     Rollout.State state,
     boolean paused,
+    boolean restart,
     long updatedMillis) {
   public static final Comparator<Summary> NEWEST_FIRST =
       Comparator.comparingLong(Summary::modRevision).reversed();
@@ -30,6 +31,7 @@ public record Summary(
         one.draft().bytes(),
         one.state(),
         one.run().paused(),
+        one.run().options().restart(),
         one.updatedMillis());
   }
 

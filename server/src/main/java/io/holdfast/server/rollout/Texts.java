@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 import io.holdfast.server.mvcc.Key;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.util.stream.Collectors;
 public final class Texts {
   private static final int CHARS_MAX = 120;
   private static final int KEYS_MAX = 3;
+  private static final CharMatcher CONTROL = CharMatcher.javaIsoControl();
 
   private Texts() {}
 
@@ -19,6 +21,9 @@ public final class Texts {
 
   /** Also replaces control characters, since the text goes into logs and terminals. */
   public static String shortened(String text, int charsMax) {
+    if (text.length() <= charsMax && CONTROL.matchesNoneOf(text)) {
+      return text;
+    }
     StringBuilder kept = new StringBuilder();
     text.codePoints()
         .limit(charsMax)

@@ -81,19 +81,32 @@ public final class Transaction {
   public Transaction assign(Rollout rollout, List<Instance> instances) {
     int spreadMillis = rollout.run().spreadMillis(instances.size());
     for (Instance instance : instances) {
-      Assignment assignment =
-          new Assignment(
-              instance.application(),
-              instance.id(),
-              rollout.run().id(),
-              rollout.draft().id(),
-              rollout.run().check(),
-              rollout.title(),
-              spreadMillis,
-              instance.name());
+      Assignment assignment = rollout.assignment(instance, spreadMillis);
       put(Key.of(assignment.key()), utf8(assignment.value()));
     }
     return this;
+  }
+
+  /** The note that it started with the changes outlasts a rollback. */
+  public Transaction join(Rollout rollout, Instance instance) {
+    Assignment assignment = rollout.assignment(instance, 0);
+    return put(Key.of(assignment.key()), utf8(assignment.value()))
+        .put(startedWith(rollout, instance), new byte[0]);
+  }
+
+  /** Frees the places of instances that stop, or that the changes do not affect. */
+  public Transaction release(Rollout rollout, List<Instance> instances) {
+    for (Instance instance : instances) {
+      delete(KeyRange.single(Key.of(rollout.assignment(instance, 0).key())));
+      if (rollout.run().options().restart()) {
+        delete(KeyRange.single(startedWith(rollout, instance)));
+      }
+    }
+    return this;
+  }
+
+  private static Key startedWith(Rollout rollout, Instance instance) {
+    return Key.of(RolloutKeys.startedWith(rollout.draft().id()) + instance.id());
   }
 
   public Transaction unassign(Rollout rollout) {
@@ -140,11 +153,19 @@ public final class Transaction {
   }
 
   public Transaction markCompleted(Draft draft) {
+    KeyRange started = KeyRange.prefix(RolloutKeys.startedWith(draft.id()));
+    if (reader.count(started) > 0) {
+      delete(started);
+    }
     return put(RolloutKeys.completed(draft.id()), new byte[0]);
   }
 
   private Transaction put(Key key, byte[] value) {
-    operations.add(Command.Put.of(key, value));
+    return put(Command.Put.of(key, value));
+  }
+
+  public Transaction put(Command.Put put) {
+    operations.add(put);
     return this;
   }
 

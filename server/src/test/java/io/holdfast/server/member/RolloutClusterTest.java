@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmType;
 import io.holdfast.server.apply.FeatureLevel;
@@ -14,16 +15,23 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Value;
+import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +93,54 @@ class RolloutClusterTest {
           assertThrows(StoreException.class, () -> createDraft(cluster.member(0))).getMessage();
       assertTrue(refusal.contains("for drafts and rollouts, member m2 ("), refusal);
     }
+  }
+
+  @Test
+  void aRestartWaitsForTheUpgradeAndJoinsOnAllMembersKeepItsLimit() throws Exception {
+    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
+      cluster.startMember(0);
+      cluster.startMember(1);
+      cluster.startMember(2, Environments.atLevel(FeatureLevel.HISTORY));
+      cluster.awaitJoined();
+      Member member = cluster.member(0);
+      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.HISTORY);
+      createDraft(member);
+      Run.Options restart = new Run.Options(true, false, 0);
+      Callable<?> start =
+          () -> await(rollouts(member).start(NOBODY, NAME, Stage.parse("7", 0), 0, restart));
+      String refusal = assertThrows(StoreException.class, start::call).getMessage();
+      assertTrue(refusal.contains("with --restart or --require-tried, member m2 ("), refusal);
+
+      cluster.stopMember(2);
+      cluster.startMember(2);
+      cluster.awaitLeader();
+      awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
+      start.call();
+      List<Joining> instances = new ArrayList<>();
+      for (long lease = 1; lease <= 24; lease++) {
+        await(member.leases().grant(lease, 600));
+        List<String> layers = List.of("config/shop/");
+        instances.add(new Joining("shop", "" + lease, "pod", List.of(), layers, List.of(), lease));
+      }
+      Set<String> placed = joinTwice(cluster, instances);
+      assertEquals(7, placed.size());
+      awaitChosen(member, placed);
+    }
+  }
+
+  /** All at once, each on two members, as after a timeout. Returns the IDs that got a place. */
+  private static Set<String> joinTwice(TestCluster cluster, List<Joining> instances)
+      throws Exception {
+    List<CompletionStage<Response<List<Assignment>>>> calls = new ArrayList<>();
+    for (int call = 0; call < 2 * instances.size(); call++) {
+      calls.add(
+          rollouts(cluster.member(call % TestCluster.SIZE)).join(NOBODY, instances.get(call / 2)));
+    }
+    Set<String> placed = new HashSet<>();
+    for (CompletionStage<Response<List<Assignment>>> call : calls) {
+      await(call).body().forEach(one -> placed.add(one.instance()));
+    }
+    return placed;
   }
 
   @Test

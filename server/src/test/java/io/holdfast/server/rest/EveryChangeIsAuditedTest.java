@@ -176,6 +176,7 @@ class EveryChangeIsAuditedTest {
       case "Maintenance/Downgrade" -> "{'action':'ENABLE','version':'3.5'}";
       case "Rollouts/Pause", "Rollouts/Resume", "Rollouts/Promote", "Rollouts/Abort" ->
           running(name.endsWith("Resume"));
+      case "Rollouts/Join" -> samples.joining();
       default -> {
         List<SampleRequests.Sample> all = samples.of(method);
         yield all.get(all.size() - 1).requests().call().get(0);

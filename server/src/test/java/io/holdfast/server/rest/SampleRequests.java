@@ -262,6 +262,8 @@ final class SampleRequests {
         List.of("Delete", "Start", "Pause", "Resume", "Promote", "Abort", "Get", "Diff", "Plan")) {
       add(service + "/" + method, "", () -> List.of(draftOfRoot()));
     }
+    add(service + "/StartWithOptions", "", () -> List.of("{\"start\":" + draftOfRoot() + "}"));
+    add(service, "{\"application\":\"own\",\"id\":\"1\",\"lease\":1}", "Join");
     add(service + "/Revert", "", () -> List.of(startedByRoot("")));
     add(service, "{\"target\":\"own/\"}", "List");
     add(service, "{\"draft_id\":\"1\"}", "Overlay");
@@ -291,6 +293,19 @@ final class SampleRequests {
     String start = new JsonObject(named).put("stages", stages).encode();
     doors.ask("/v3/holdfast/rollout/start", start, tokenOf("root"));
     return named;
+  }
+
+  /** Starts a rollout for starting instances, and returns a request that takes its place. */
+  String joining() throws Exception {
+    String start = new JsonObject(draftOfRoot()).put("stages", "1").encode();
+    String root = tokenOf("root");
+    doors.ask(
+        "/v3/holdfast/rollout/startwithoptions",
+        "{\"restart\":true,\"start\":" + start + "}",
+        root);
+    return new JsonObject("{\"application\":\"own\",\"id\":\"2\",\"prefixes\":[\"own/\"]}")
+        .put("lease", doors.ask("/v3/lease/grant", "{\"TTL\":600}", root).getString("ID"))
+        .encode();
   }
 
   private void ofRolloutResources(Map<String, Doors.Question> questions) {

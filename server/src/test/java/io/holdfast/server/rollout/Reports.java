@@ -19,34 +19,42 @@ public record Reports(Connection store, String application) {
 
   /** An instance that runs with the stored values. */
   public void announce(String id) {
-    write(id, "");
+    write(id, "", "");
   }
 
   /** Answers an assignment; an empty failure means that the instance is ready. */
   public void answer(Assignment assignment, String failure) {
     write(
         assignment.instance(),
+        "",
         "{'run':'%s','check':%d,'ready':%b,'failure':'%s'}"
             .formatted(assignment.run(), assignment.check(), failure.isEmpty(), failure));
   }
 
   /** Answers that the change leaves all its properties as they are. */
   public void answerUnaffected(Assignment assignment) {
+    answerReady(assignment, "", "'unaffected':true");
+  }
+
+  /** With further fields of the report, each followed by a comma, and of its result. */
+  public void answerReady(Assignment assignment, String reportFields, String resultFields) {
     write(
         assignment.instance(),
-        "{'run':'%s','check':%d,'ready':true,'unaffected':true}"
-            .formatted(assignment.run(), assignment.check()));
+        reportFields,
+        "{'run':'%s','check':%d,'ready':true,%s}"
+            .formatted(assignment.run(), assignment.check(), resultFields));
   }
 
   public String keyOf(String id) {
     return RolloutKeys.INSTANCES + application + "/" + id;
   }
 
-  private void write(String id, String trial) {
+  private void write(String id, String fields, String trial) {
     String report =
-        "{'format':1,'id':'%s','instance':'pod-%s','labels':{'pod':'%s'},"
+        "{'format':1,'id':'%s','instance':'pod-%s','labels':{'pod':'%s'},%s"
             + "'prefixes':['config/%s/','config/application/'],'rollouts':[%s]}";
-    store.put(keyOf(id), report.formatted(id, id, id, application, trial).replace('\'', '"'));
+    store.put(
+        keyOf(id), report.formatted(id, id, id, fields, application, trial).replace('\'', '"'));
   }
 
   public List<Assignment> assignments() {

@@ -15,7 +15,9 @@ public enum Feature {
   /** Members below the level enforce no approval, and would not continue a rollout as leader. */
   ROLLOUTS(FeatureLevel.SCHEMAS, "drafts and rollouts"),
   /** Members below the level would record nothing, and cannot read the command. */
-  HISTORY(FeatureLevel.HISTORY, FeatureLevel.HISTORY.features());
+  HISTORY(FeatureLevel.HISTORY, FeatureLevel.HISTORY.features()),
+  /** A leader below the level could not continue such a rollout. */
+  ROLLOUT_OPTIONS(FeatureLevel.ROLLOUT_OPTIONS, FeatureLevel.ROLLOUT_OPTIONS.features());
 
   private final FeatureLevel level;
   private final String title;

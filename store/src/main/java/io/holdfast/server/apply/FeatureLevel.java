@@ -24,10 +24,12 @@ public enum FeatureLevel {
   /** Schemas, rollouts and approval rules, and the privileges to override them. */
   SCHEMAS(4, "+4+seal+roles+companions", "schemas and rollouts"),
   /** The undo log of applications, and the time and message of a write in its log entry. */
-  HISTORY(5, "+5+seal+roles+companions", "the history of applications");
+  HISTORY(5, "+5+seal+roles+companions", "the history of applications"),
+  /** Rollouts to starting instances, and rollouts that require every property to be tried. */
+  ROLLOUT_OPTIONS(6, "+6+seal+roles+companions", "rollouts with --restart or --require-tried");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = HISTORY;
+  public static final FeatureLevel LATEST = ROLLOUT_OPTIONS;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");

@@ -8,7 +8,6 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.DraftSource;
@@ -102,10 +101,7 @@ public final class DraftCommand extends Group {
         "list",
         "the drafts",
         connection -> {
-          List<Rollout> all = Administration.of(connection).rollouts().list(target);
-          if (all.isEmpty()) {
-            application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
-          }
+          List<Rollout> all = RolloutCommand.list(store, connection, application, target);
           return RolloutAnswers.list(
               all.stream().filter(one -> one.state() == Rollout.State.DRAFT).toList());
         });

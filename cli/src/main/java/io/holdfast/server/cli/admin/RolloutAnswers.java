@@ -66,7 +66,8 @@ final class RolloutAnswers {
     String instances = run.chosen() + (run.chosen() == 1 ? " instance" : " instances");
     String phase =
         switch (run.phase()) {
-          case NONE, CHOOSING -> "choosing instances";
+          case NONE, CHOOSING ->
+              run.restart() ? "waiting for instances to start" : "choosing instances";
           case DELIVERING -> "delivering to " + instances;
           case BAKING -> "baking for " + time(stage.bake()) + " on " + instances;
           case CONFIRMING -> "checking " + instances;
@@ -240,6 +241,7 @@ final class RolloutAnswers {
                 JsonText.object("user", one.user(), "message", one.message(), "time", one.time()))
         .ifPresent(one -> json.put("rejection", one));
     rollout.run().ifPresent(run -> json.put("run", json(run)));
+    RolloutFindings.addTo(json, rollout.findings());
     return json;
   }
 
@@ -259,6 +261,12 @@ final class RolloutAnswers {
             "baked_millis", run.baked().toMillis(),
             "chosen", run.chosen(),
             "started", run.started());
+    if (run.restart()) {
+      json.put("restart", true);
+    }
+    if (run.requireTried()) {
+      json.put("require_tried", true);
+    }
     run.startedBy().ifPresent(user -> json.put("started_by", user));
     run.ended().ifPresent(at -> json.put("ended", at));
     run.reason().ifPresent(reason -> json.put("reason", reason));

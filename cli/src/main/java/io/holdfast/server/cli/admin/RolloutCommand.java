@@ -1,16 +1,19 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -46,6 +49,7 @@ public final class RolloutCommand extends Group {
         "Examples:",
         "  holdfast rollout start bigger-pool --stages 1,50%%,100%% --bake 5m --wait",
         "  holdfast rollout start bigger-pool --stages zone=a@10m,100%%@30m",
+        "  holdfast rollout start new-port --restart --stages 1,100%%",
         "  holdfast rollout start bigger-pool      # at once",
         "",
         "The rollout continues if this command is interrupted."
@@ -72,6 +76,7 @@ public final class RolloutCommand extends Group {
               defaultValue = "30s",
               description = "How long an instance may take to report (default: ${DEFAULT-VALUE}).")
           String timeout,
+      @Mixin TrialOptions trial,
       @Option(names = "--wait", description = WAIT) boolean wait) {
     if (stages == null ? bake != null : stages.isBlank()) {
       throw CommandFailure.usage(
@@ -79,26 +84,33 @@ public final class RolloutCommand extends Group {
           "Specify --stages 1,50%,100%, or omit --stages and --bake to publish at once.");
     }
     Plan plan =
-        new Plan(
-            stages == null ? "" : stages,
-            time("--bake", bake == null ? "1m" : bake),
-            time("--report-timeout", timeout));
+        trial.addedTo(
+            new Plan(
+                stages == null ? "" : stages,
+                time("--bake", bake == null ? "1m" : bake),
+                time("--report-timeout", timeout)));
     return use(
         store,
         override,
         "start",
         name,
         all -> {
-          Rollout started = all.start(name, plan);
+          Rollout started = trial.start(all, name, plan);
           if (wait) {
             return await(store, all, started);
           }
-          store.print(RolloutAnswers.brief(started));
+          show(store, plan.restart() ? all.get(withId(started)).orElse(started) : started);
           return 0;
         });
   }
 
-  private static Duration time(String option, String text) {
+  /** The summary, and on standard error what it does not say. */
+  private static void show(StoreOptions store, Rollout rollout) {
+    store.print(RolloutAnswers.brief(rollout));
+    store.explain(RolloutFindings.remarks(rollout));
+  }
+
+  static Duration time(String option, String text) {
     try {
       return Quantity.time(text);
     } catch (IllegalArgumentException invalid) {
@@ -110,6 +122,7 @@ public final class RolloutCommand extends Group {
   private static int await(StoreOptions store, Rollouts all, Rollout first) {
     Rollout rollout = first;
     String shown = "";
+    String explained = "";
     long answeredNanos = System.nanoTime();
     while (rollout.state().isActive()) {
       String line = RolloutAnswers.summary(rollout);
@@ -117,6 +130,11 @@ public final class RolloutCommand extends Group {
         store.complain(line);
         shown = line;
       }
+      String progress = RolloutFindings.progress(rollout);
+      if (!progress.isEmpty() && !progress.equals(explained)) {
+        store.explain(progress);
+      }
+      explained = progress;
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       try {
         rollout = all.get(withId(first)).orElseGet(() -> find(all, first.name()));
@@ -135,21 +153,32 @@ public final class RolloutCommand extends Group {
           first.name() + " has not been started, or was replaced",
           "See holdfast rollout list.");
     }
-    store.print(RolloutAnswers.brief(rollout));
+    show(store, rollout);
     return rollout.state() == Rollout.State.COMPLETED ? 0 : ExitCodes.ROLLED_BACK;
   }
 
   @Command(
       name = "status",
-      description = "Show a rollout's stage and its instances.",
+      description = "Show a rollout's stage, its instances and their evidence.",
       footer = {"", "Examples:", "  holdfast rollout status bigger-pool --wait"})
   int status(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    return wait
-        ? use(store, new OverrideOption(), "read", name, all -> await(store, all, find(all, name)))
-        : ask(store, "read", name, all -> RolloutAnswers.status(find(all, name)));
+    return use(
+        store,
+        new OverrideOption(),
+        "read",
+        name,
+        all -> {
+          Rollout rollout = find(all, name);
+          if (wait) {
+            return await(store, all, rollout);
+          }
+          store.print(RolloutAnswers.status(rollout));
+          store.explain(RolloutFindings.table(rollout) + RolloutFindings.remarks(rollout));
+          return 0;
+        });
   }
 
   @Command(
@@ -158,8 +187,20 @@ public final class RolloutCommand extends Group {
       footer = {"", "Examples:", "  holdfast rollout list --application shop"})
   int list(@Mixin StoreOptions store, @Mixin ApplicationOptions application) {
     String target = application.target();
-    return store.askAsAnyUser(
-        "list", "the rollouts", all -> RolloutAnswers.list(all.rollouts().list(target)));
+    return store.useAsAnyUser(
+        "list",
+        "the rollouts",
+        connection -> RolloutAnswers.list(list(store, connection, application, target)));
+  }
+
+  /** Warns if there are none because the application's name is probably misspelled. */
+  static List<Rollout> list(
+      StoreOptions store, Connection connection, ApplicationOptions application, String target) {
+    List<Rollout> all = Administration.of(connection).rollouts().list(target);
+    if (all.isEmpty()) {
+      application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+    }
+    return all;
   }
 
   @Command(
@@ -188,7 +229,15 @@ public final class RolloutCommand extends Group {
       @Mixin StoreOptions store,
       @Mixin OverrideOption override,
       @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return ask(store, override, "promote", name, all -> RolloutAnswers.brief(all.promote(name)));
+    return use(
+        store,
+        override,
+        "promote",
+        name,
+        all -> {
+          show(store, all.promote(name));
+          return 0;
+        });
   }
 
   @Command(
@@ -204,7 +253,21 @@ public final class RolloutCommand extends Group {
               defaultValue = "",
               description = "Recorded with the rollout.")
           String reason) {
-    return ask(store, "abort", name, all -> RolloutAnswers.brief(all.abort(name, reason)));
+    return use(
+        store,
+        new OverrideOption(),
+        "abort",
+        name,
+        all -> {
+          Rollout ended = all.abort(name, reason);
+          store.print(RolloutAnswers.brief(ended));
+          if (ended.run().filter(Rollout.Run::restart).isPresent()) {
+            store.explain(
+                "Instances that started with the change keep what they read at startup;"
+                    + " holdfast rollout status names them.\n");
+          }
+          return 0;
+        });
   }
 
   @Command(

@@ -6,6 +6,8 @@ import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.holdfastpb.ApprovalRulesResponse;
 import io.holdfast.api.holdfastpb.ChangeSet;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
+import io.holdfast.api.holdfastpb.JoinRequest;
+import io.holdfast.api.holdfastpb.JoinResponse;
 import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.KeyDiff;
 import io.holdfast.api.holdfastpb.OverlayResponse;
@@ -13,13 +15,17 @@ import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.TypedValue;
+import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
+import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.Value;
+import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Names;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
@@ -27,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** Converts between the messages of rollouts and the types of their use cases. */
 final class RolloutMessages {
@@ -64,7 +71,41 @@ final class RolloutMessages {
     return RolloutResponse.newBuilder().setHeader(header).setRollout(info(status)).build();
   }
 
-  static RolloutInfo info(Status status) {
+  static RolloutResponse withEvidence(ResponseHeader header, Status status) {
+    RolloutInfo.Builder info = info(status);
+    for (Findings.Finding one : status.rollout().findings().evidence()) {
+      info.addEvidenceBuilder()
+          .setProperty(one.property())
+          .setState(one.state().label())
+          .setDetail(one.detail())
+          .setInstances(names(one.instances()));
+    }
+    return RolloutResponse.newBuilder().setHeader(header).setRollout(info).build();
+  }
+
+  /** A list has up to 1,000 entries, so it only counts the findings. */
+  static RolloutInfo listed(Status status) {
+    return info(status, status.rollout().findings().onlyCounted()).build();
+  }
+
+  private static io.holdfast.api.holdfastpb.Names names(Names some) {
+    return io.holdfast.api.holdfastpb.Names.newBuilder()
+        .setCount(some.count())
+        .addAllNames(some.first())
+        .build();
+  }
+
+  private static void setIfAny(Names some, Consumer<io.holdfast.api.holdfastpb.Names> field) {
+    if (some.count() > 0) {
+      field.accept(names(some));
+    }
+  }
+
+  private static RolloutInfo.Builder info(Status status) {
+    return info(status, status.rollout().findings());
+  }
+
+  private static RolloutInfo.Builder info(Status status, Findings findings) {
     Rollout rollout = status.rollout();
     Draft draft = rollout.draft();
     Run run = rollout.run();
@@ -90,7 +131,13 @@ final class RolloutMessages {
             .setEndedMillis(rollout.hasEnded() ? rollout.updatedMillis() : 0)
             .setReason(rollout.reason())
             .setInstanceCount(status.instances().size())
-            .addAllConflicts(conflicts(status.conflicts()));
+            .addAllConflicts(conflicts(status.conflicts()))
+            .setRestart(run.options().restart())
+            .setRequireTried(run.options().requireTried())
+            .setWaitingFor(status.waitingFor());
+    setIfAny(findings.unread(), info::setUnread);
+    setIfAny(findings.withoutEvidence(), info::setWithoutEvidence);
+    setIfAny(status.stillRunning(), info::setStillRunning);
     if (draft.isRejected()) {
       info.getRejectionBuilder()
           .setUser(draft.rejection().user())
@@ -112,7 +159,7 @@ final class RolloutMessages {
                 .thenComparing(Instance::name))
         .limit(INSTANCES_MAX)
         .forEach(one -> info.addInstances(instance(status, one)));
-    return info.build();
+    return info;
   }
 
   private static RolloutInfo.State state(Rollout rollout) {
@@ -142,7 +189,7 @@ final class RolloutMessages {
     RolloutInstance.State state;
     if (trial.isPresent() && !trial.get().failure().isEmpty()) {
       state = RolloutInstance.State.FAILED;
-    } else if (trial.isPresent()) {
+    } else if (trial.isPresent() && !instance.starting()) {
       state = trial.get().ready() ? RolloutInstance.State.HEALTHY : RolloutInstance.State.NOT_READY;
     } else if (status.chosen().contains(instance.id())) {
       state = RolloutInstance.State.PENDING;
@@ -189,6 +236,29 @@ final class RolloutMessages {
     for (Change change : overlay.changes()) {
       KeyChange.Builder key = response.addChangesBuilder().setKey(string(change.key()));
       change.after().ifPresent(value -> key.setPut(value(value, false)));
+    }
+    return response.build();
+  }
+
+  static Joining joining(JoinRequest request) {
+    return new Joining(
+        request.getApplication(),
+        request.getId(),
+        request.getName(),
+        request.getLabelsList(),
+        request.getPrefixesList(),
+        request.getProfilesList(),
+        request.getLease());
+  }
+
+  static JoinResponse joined(ResponseHeader header, List<Assignment> assignments) {
+    JoinResponse.Builder response = JoinResponse.newBuilder().setHeader(header);
+    for (Assignment one : assignments) {
+      response
+          .addAssignmentsBuilder()
+          .setKey(ByteString.copyFromUtf8(one.key()))
+          .getPutBuilder()
+          .setValue(ByteString.copyFromUtf8(one.value()));
     }
     return response.build();
   }

@@ -11,6 +11,8 @@ import io.holdfast.api.holdfastpb.CreateDraftRequest;
 import io.holdfast.api.holdfastpb.DraftDiffRequest;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
 import io.holdfast.api.holdfastpb.DraftPlanRequest;
+import io.holdfast.api.holdfastpb.JoinRequest;
+import io.holdfast.api.holdfastpb.JoinResponse;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
 import io.holdfast.api.holdfastpb.PlanResponse;
@@ -18,6 +20,7 @@ import io.holdfast.api.holdfastpb.RejectRequest;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutListRequest;
 import io.holdfast.api.holdfastpb.RolloutListResponse;
+import io.holdfast.api.holdfastpb.RolloutOptionsRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
 import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
@@ -33,6 +36,7 @@ import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -134,6 +138,11 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   @Override
   public void start(RolloutStartRequest request, StreamObserver<RolloutResponse> observer) {
+    start(request, Run.Options.NONE, observer);
+  }
+
+  private void start(
+      RolloutStartRequest request, Run.Options options, StreamObserver<RolloutResponse> observer) {
     Answers.send(
         observer,
         () ->
@@ -141,8 +150,27 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
                 requester(),
                 new Name(request.getName(), request.getDraftId()),
                 Stage.parse(request.getStages(), request.getBakeMillis()),
-                request.getReportTimeoutMillis()),
+                request.getReportTimeoutMillis(),
+                options),
         RolloutMessages::response);
+  }
+
+  @Override
+  public void startWithOptions(
+      RolloutOptionsRequest request, StreamObserver<RolloutResponse> observer) {
+    start(
+        request.getStart(),
+        new Run.Options(
+            request.getRestart(), request.getRequireTried(), request.getStartTimeoutMillis()),
+        observer);
+  }
+
+  @Override
+  public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
+    Answers.send(
+        observer,
+        () -> rollouts.join(requester(), RolloutMessages.joining(request)),
+        RolloutMessages::joined);
   }
 
   @Override
@@ -191,7 +219,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   @Override
   public void get(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
     Answers.send(
-        observer, () -> rollouts.get(requester(), name(request)), RolloutMessages::response);
+        observer, () -> rollouts.get(requester(), name(request)), RolloutMessages::withEvidence);
   }
 
   @Override
@@ -202,7 +230,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
         (header, all) ->
             RolloutListResponse.newBuilder()
                 .setHeader(header)
-                .addAllRollouts(all.stream().map(RolloutMessages::info).toList())
+                .addAllRollouts(all.stream().map(RolloutMessages::listed).toList())
                 .build());
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.machine;
 
+import io.holdfast.formats.rollout.Evidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import java.util.Optional;
  * @param id empty if it cannot take part in rollouts
  * @param labels each as {@code name=value}
  * @param prefixes the layers that it reads
+ * @param starting whether it has joined a rollout at its start, and has not been ready yet
+ * @param stopping whether it is shutting down in an orderly way
  * @param trials by the ID of the run
  */
 public record Instance(
@@ -19,6 +22,8 @@ public record Instance(
     long revision,
     List<String> labels,
     List<String> prefixes,
+    boolean starting,
+    boolean stopping,
     Map<String, Trial> trials) {
 
   /**
@@ -27,8 +32,18 @@ public record Instance(
    * @param check the number of the last check that it has run
    * @param failure empty for none
    * @param unaffected whether the change leaves all its properties as they are
+   * @param evidence empty if its library reports none
    */
-  public record Trial(int check, boolean ready, String failure, boolean unaffected) {}
+  public record Trial(
+      int check, boolean ready, String failure, boolean unaffected, Optional<Changed> evidence) {}
+
+  /**
+   * The properties that a draft changes for it, or would change but for an override.
+   *
+   * @param listed by the property's name
+   * @param omitted how many did not fit into the report, for each state that has some
+   */
+  public record Changed(Map<String, Evidence> listed, Map<Evidence.State, Integer> omitted) {}
 
   public boolean isEligible() {
     return !id.isEmpty();

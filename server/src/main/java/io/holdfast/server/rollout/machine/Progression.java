@@ -1,35 +1,52 @@
 package io.holdfast.server.rollout.machine;
 
 import com.google.common.hash.Hashing;
+import io.holdfast.formats.rollout.Evidence.State;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /** Decides the next step of a run. */
 public final class Progression {
   /** How often a long bake is recorded. A new leader repeats what was not. */
   public static final long BAKE_RECORDED_EVERY_MILLIS = 30_000;
 
-  private static final int NAMES_MAX = 3;
+  /** In the reason of a rollback, what follows this names properties. */
+  public static final String UNTRIED = "not every change was tried";
+
+  /**
+   * What this leader has measured on its monotonic clock.
+   *
+   * @param unchangedMillis for how long it has seen the run unchanged
+   * @param assignedMillis for how long it has seen an assignment, by the instance's ID
+   */
+  public record Elapsed(long unchangedMillis, ToLongFunction<String> assignedMillis) {
+    public static final Elapsed NONE = new Elapsed(0, id -> 0);
+  }
 
   private final Run run;
-  private final List<Instance> eligible;
   private final Map<String, String> assigned;
   private final List<Instance> chosen;
-  private final long elapsedMillis;
+
+  /** Those that are not shutting down. */
+  private final List<Instance> staying;
+
+  private final Elapsed elapsed;
 
   private Progression(
-      Run run, List<Instance> eligible, Map<String, String> assigned, long elapsedMillis) {
+      Run run, List<Instance> eligible, Map<String, String> assigned, Elapsed elapsed) {
     this.run = run;
-    this.eligible = eligible;
     this.assigned = assigned;
-    this.chosen = eligible.stream().filter(one -> assigned.containsKey(one.id())).toList();
-    this.elapsedMillis = elapsedMillis;
+    this.chosen = those(eligible, one -> assigned.containsKey(one.id()));
+    this.staying = those(eligible, one -> !one.stopping());
+    this.elapsed = elapsed;
   }
 
   /**
@@ -37,12 +54,29 @@ public final class Progression {
    *
    * @param eligible the instances that can take part and read a changed layer, each once
    * @param assigned the names of the instances that have an assignment, by their IDs
-   * @param elapsedMillis for how long this leader has seen the run unchanged, on its monotonic
-   *     clock
    */
   public static Step next(
-      Run run, List<Instance> eligible, Map<String, String> assigned, long elapsedMillis) {
-    return new Progression(run, eligible, assigned, elapsedMillis).next();
+      Run run, List<Instance> eligible, Map<String, String> assigned, Elapsed elapsed) {
+    return new Progression(run, eligible, assigned, elapsed).next();
+  }
+
+  /**
+   * Says what a run waits for, in words that can follow "waiting for".
+   *
+   * @param named whether to name instances, or only to count them
+   */
+  public static String waitingFor(
+      Run run, List<Instance> eligible, Map<String, String> assigned, boolean named) {
+    return new Progression(run, eligible, assigned, Elapsed.NONE)
+        .waitingFor(some -> named ? Names.ofInstances(some).listed() : instances(some.size()));
+  }
+
+  private static List<Instance> those(List<Instance> all, Predicate<Instance> wanted) {
+    return all.stream().filter(wanted).toList();
+  }
+
+  private static String instances(int count) {
+    return count + (count == 1 ? " instance" : " instances");
   }
 
   private Step next() {
@@ -50,19 +84,29 @@ public final class Progression {
     if (failure.isPresent()) {
       return rollBack(failure.get());
     }
+    List<Instance> stopping = those(chosen, Instance::stopping);
+    if (!stopping.isEmpty()) {
+      return free(
+          stopping,
+          "its instances keep stopping, the last time " + Names.ofInstances(stopping).listed());
+    }
     return switch (run.phase()) {
-      case CHOOSING -> run.paused() ? new Step.Wait() : choose();
-      case DELIVERING -> await(trial -> true).orElseGet(this::endDelivery);
+      case CHOOSING -> run.paused() ? new Step.Wait() : restarts() ? awaitStarts() : choose();
+      case DELIVERING -> awaitReports().orElseGet(this::endDelivery);
       case BAKING -> run.paused() ? new Step.Wait() : bake();
-      case CONFIRMING -> await(trial -> trial.check() == run.check()).orElseGet(this::endStage);
+      case CONFIRMING -> awaitReports().orElseGet(this::endStage);
     };
+  }
+
+  private boolean restarts() {
+    return run.options().restart();
   }
 
   private Optional<String> failure() {
     for (Instance instance : chosen) {
-      String failure = instance.trialOf(run).map(Instance.Trial::failure).orElse("");
-      if (!failure.isEmpty()) {
-        return Optional.of("instance " + instance.name() + ": " + failure);
+      Optional<String> failure = failureOf(instance);
+      if (failure.isPresent()) {
+        return Optional.of("instance " + instance.name() + ": " + failure.get());
       }
     }
     if (assigned.size() < run.chosen()) {
@@ -71,71 +115,60 @@ public final class Progression {
     return assigned.size() == chosen.size() ? Optional.empty() : Optional.of(describeGone());
   }
 
+  private Optional<String> failureOf(Instance instance) {
+    Optional<Instance.Trial> trial = instance.trialOf(run);
+    if (trial.isPresent() && !trial.get().failure().isEmpty()) {
+      return Optional.of(trial.get().failure());
+    }
+    boolean starting = isStarting(instance);
+    if (instance.stopping() && (starting || trial.filter(one -> !one.ready()).isPresent())) {
+      return Optional.of(
+          starting ? "it stopped before it became ready" : "it stopped while it was not ready");
+    }
+    long timeoutMillis = run.options().startTimeoutMillis();
+    return starting && elapsed.assignedMillis().applyAsLong(instance.id()) >= timeoutMillis
+        ? Optional.of("it did not become ready within " + timeoutMillis / 1000 + " s of its start")
+        : Optional.empty();
+  }
+
+  private boolean isStarting(Instance instance) {
+    return restarts() && (instance.starting() || instance.trialOf(run).isEmpty());
+  }
+
   private String describeGone() {
     Map<String, String> gone = new HashMap<>(assigned);
     chosen.forEach(one -> gone.remove(one.id()));
     String text =
         gone.size() + " of " + run.chosen() + " chosen instances stopped or lost their lease";
-    List<String> names = gone.values().stream().filter(name -> !name.isEmpty()).sorted().toList();
-    return names.isEmpty() ? text : text + ": " + listed(names);
+    List<String> names = gone.values().stream().filter(name -> !name.isEmpty()).toList();
+    return names.isEmpty() ? text : text + ": " + Names.of(names).listed();
   }
 
-  private static String listed(List<String> names) {
-    return names.size() <= NAMES_MAX
-        ? String.join(", ", names)
-        : String.join(", ", names.subList(0, NAMES_MAX))
-            + " and "
-            + (names.size() - NAMES_MAX)
-            + " more";
+  /** The stage starts over with the others, so that whoever takes a place bakes in full. */
+  private Step free(List<Instance> leaving, String ifTooOften) {
+    Run next = run.freeing(leaving.size());
+    return next.places().areFreedTooOften()
+        ? rollBack(ifTooOften)
+        : new Step.Proceed(next, List.of(), leaving);
   }
 
   private Step choose() {
-    List<Instance> matching = run.current().matching(eligible);
-    if (matching.isEmpty()) {
+    if (run.current().matching(staying).isEmpty()) {
       return isOverdue() ? rollBack("no instance matches") : new Step.Wait();
     }
-    int room = Math.max(0, run.current().limit(eligible.size()) - chosen.size());
-    return deliverTo(unchosen(matching, room));
+    int room = Math.max(0, run.current().limit(staying.size()) - chosen.size());
+    List<Instance> added = ranked(unchosen()).stream().limit(room).toList();
+    return new Step.Proceed(run.delivering(added.size()), added, List.of());
   }
 
-  private Step deliverTo(List<Instance> added) {
-    return new Step.Proceed(run.delivering(added.size()), added);
+  private List<Instance> unchosen() {
+    return those(run.current().matching(staying), one -> !assigned.containsKey(one.id()));
   }
 
-  private List<Instance> unchosen(List<Instance> matching, int countMax) {
+  private List<Instance> ranked(List<Instance> instances) {
     Map<String, Long> ranks = new HashMap<>();
-    matching.forEach(one -> ranks.put(one.id(), rank(one)));
-    return matching.stream()
-        .filter(one -> !assigned.containsKey(one.id()))
-        .sorted(Comparator.comparing(one -> ranks.get(one.id())))
-        .limit(countMax)
-        .toList();
-  }
-
-  /** An instance that overrides every changed property tries nothing, so another one must. */
-  private Step endDelivery() {
-    if (!affected().isEmpty()) {
-      return proceed(run.baking(0));
-    }
-    List<Instance> another = unchosen(run.current().matching(eligible), 1);
-    if (another.isEmpty()) {
-      boolean noneAtAll =
-          chosen.size() == eligible.size() && trialsOf(chosen).allMatch(Instance.Trial::unaffected);
-      return rollBack(
-          noneAtAll
-              ? "it changes no property of any instance; publish it without stages"
-              : "it changes no property of this stage's instances; select other labels");
-    }
-    return run.paused() ? new Step.Wait() : deliverTo(another);
-  }
-
-  /** The trials of this stage's instances whose properties have changed. */
-  private List<Instance.Trial> affected() {
-    return trialsOf(run.current().matching(chosen)).filter(trial -> !trial.unaffected()).toList();
-  }
-
-  private Stream<Instance.Trial> trialsOf(List<Instance> instances) {
-    return instances.stream().flatMap(one -> one.trialOf(run).stream());
+    instances.forEach(one -> ranks.put(one.id(), rank(one)));
+    return instances.stream().sorted(Comparator.comparing(one -> ranks.get(one.id()))).toList();
   }
 
   /** Salted, so that the same instance does not try every change first. */
@@ -143,49 +176,199 @@ public final class Progression {
     return Hashing.sha256().hashString(run.id() + instance.id(), StandardCharsets.UTF_8).asLong();
   }
 
-  /** Empty once every chosen instance has reported as wanted. */
-  private Optional<Step> await(Predicate<Instance.Trial> wanted) {
-    List<Instance> silent =
-        chosen.stream().filter(one -> one.trialOf(run).filter(wanted).isEmpty()).toList();
+  private Step awaitStarts() {
+    return startsMissing() > 0 || chosen.stream().anyMatch(this::isStarting)
+        ? new Step.Wait()
+        : endDelivery();
+  }
+
+  /** Follows the instances that run now, so that a stage also ends after a scale-down. */
+  private int startsMissing() {
+    int wanted = Math.min(run.places().limit(), run.current().limit(staying.size()));
+    int missing = Math.min(wanted - chosen.size(), unchosen().size());
+    return Math.max(missing, run.current().matching(chosen).isEmpty() ? 1 : 0);
+  }
+
+  /** Empty once every chosen instance has reported as the phase wants. */
+  private Optional<Step> awaitReports() {
+    List<Instance> silent = silent();
     if (silent.isEmpty()) {
       return Optional.empty();
     }
     if (!isOverdue()) {
       return Optional.of(new Step.Wait());
     }
-    String names = listed(silent.stream().map(Instance::name).toList());
+    String names = Names.ofInstances(silent).listed();
     return Optional.of(
         rollBack("no report within " + run.reportTimeoutMillis() / 1000 + " s from " + names));
   }
 
-  private Step bake() {
-    long baked = run.bakedMillis() + elapsedMillis;
-    if (baked >= run.current().bakeMillis()) {
-      return new Step.Proceed(run.confirming(), chosen);
+  private List<Instance> silent() {
+    boolean confirms = run.phase() == Run.Phase.CONFIRMING;
+    return those(chosen, one -> !has(one, trial -> !confirms || trial.check() == run.check()));
+  }
+
+  private boolean has(Instance instance, Predicate<Instance.Trial> wanted) {
+    return instance.trialOf(run).filter(wanted).isPresent();
+  }
+
+  private Step endDelivery() {
+    return unlessTried(run.current().matching(chosen)).orElseGet(() -> proceed(run.baking(0)));
+  }
+
+  /** Empty if each changed property has reached one of these instances, which may yet read it. */
+  private Optional<Step> unlessTried(List<Instance> trying) {
+    List<Instance> affected = those(trying, one -> has(one, trial -> !trial.unaffected()));
+    boolean someWithoutEvidence =
+        affected.stream().anyMatch(one -> has(one, trial -> trial.evidence().isEmpty()));
+    if (someWithoutEvidence && !run.options().requireTried()) {
+      return Optional.empty();
     }
-    return elapsedMillis >= BAKE_RECORDED_EVERY_MILLIS
+    Tally tally = new Tally(run, trying);
+    for (State state : List.of(State.REJECTED, State.BUILD_TIME, State.STARTUP)) {
+      Optional<String> untried = tally.describe(state);
+      if (untried.isPresent()) {
+        boolean restartHelps = state == State.STARTUP && !restarts();
+        return Optional.of(
+            rollBack(untried(untried.get() + (restartHelps ? "; start it with --restart" : ""))));
+      }
+    }
+    Optional<String> overridden = tally.describe(State.OVERRIDDEN);
+    if (overridden.isPresent()) {
+      String remedy = "; remove the override, select other instances, or publish without stages";
+      return Optional.of(replaceOne(trying, tally, untried(overridden.get() + remedy)));
+    }
+    if (affected.stream().anyMatch(one -> has(one, trial -> trial.evidence().isPresent()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        replaceOne(
+            trying,
+            tally,
+            someWithoutEvidence
+                ? "its instances report no evidence; upgrade their ConfigSource, or omit --require-tried"
+                : describeUnaffected()));
+  }
+
+  private static String untried(String properties) {
+    return UNTRIED + ": " + properties;
+  }
+
+  private String describeUnaffected() {
+    return run.current().matching(staying).size() == staying.size()
+        ? "it changes no property of any instance; publish it without stages"
+        : "it changes no property of this stage's instances; select other labels";
+  }
+
+  /** Replaces rather than adds, so that the stage's limit holds. Each instance gets one turn. */
+  private Step replaceOne(List<Instance> trying, Tally tally, String ifNoOther) {
+    Optional<Instance> another =
+        ranked(unchosen()).stream()
+            .filter(one -> rank(one) > run.places().replacedUpTo())
+            .findFirst();
+    List<Instance> unaffected = those(trying, one -> has(one, Instance.Trial::unaffected));
+    // An instance that has started with a part of the change keeps it, and thus its place.
+    if (another.isEmpty() || (restarts() && unaffected.isEmpty())) {
+      return rollBack(ifNoOther);
+    }
+    if (run.paused()) {
+      return new Step.Wait();
+    }
+    if (restarts()) {
+      return free(unaffected, ifNoOther);
+    }
+    Instance leaving =
+        (unaffected.isEmpty() ? trying : unaffected)
+            .stream().min(Comparator.comparingLong(tally::appliedOnlyBy)).orElseThrow();
+    return new Step.Proceed(
+        run.replacing(rank(another.get())), List.of(another.get()), List.of(leaving));
+  }
+
+  private Step bake() {
+    long baked = run.bakedMillis() + elapsed.unchangedMillis();
+    if (baked >= run.current().bakeMillis()) {
+      return new Step.Proceed(run.confirming(), chosen, List.of());
+    }
+    return elapsed.unchangedMillis() >= BAKE_RECORDED_EVERY_MILLIS
         ? proceed(run.baking(baked))
         : new Step.Wait();
   }
 
   /** An instance that was not ready before the change says nothing about it. */
   private Step endStage() {
-    if (affected().stream().noneMatch(Instance.Trial::ready)) {
+    List<Instance> ready =
+        those(run.current().matching(chosen), one -> has(one, Instance.Trial::ready));
+    if (ready.stream().allMatch(one -> has(one, Instance.Trial::unaffected))) {
       return rollBack("no chosen instance is ready, so the change was not tried");
     }
-    return run.stage() == run.stages().size() - 1 ? new Step.Promote() : proceed(run.inNextStage());
+    return unlessTried(ready)
+        .or(() -> unlessRead(ready))
+        .orElseGet(
+            () ->
+                run.stage() == run.stages().size() - 1
+                    ? new Step.Promote(findings())
+                    : proceed(run.inNextStage(staying.size())));
+  }
+
+  private Optional<Step> unlessRead(List<Instance> trying) {
+    String remedy = "; check the name, bake for longer, or omit --require-tried";
+    return run.options().requireTried()
+        ? new Tally(run, trying)
+            .describe(State.UNREAD)
+            .map(unread -> rollBack(untried(unread + remedy)))
+        : Optional.empty();
+  }
+
+  private String waitingFor(Function<List<Instance>, String> naming) {
+    if (run.paused()) {
+      return "someone to resume it";
+    }
+    return switch (run.phase()) {
+      case CHOOSING -> restarts() ? startsAwaited(naming) : "an instance that matches the stage";
+      case DELIVERING ->
+          silent().isEmpty() ? "the leader" : "a report from " + naming.apply(silent());
+      case BAKING -> "the bake time to pass";
+      case CONFIRMING ->
+          silent().isEmpty() ? "the leader" : "a readiness check by " + naming.apply(silent());
+    };
+  }
+
+  private String startsAwaited(Function<List<Instance>, String> naming) {
+    List<String> parts = new ArrayList<>();
+    List<Instance> starting = those(chosen, this::isStarting);
+    if (!starting.isEmpty()) {
+      parts.add(naming.apply(starting) + " to become ready");
+    }
+    int missing = startsMissing();
+    if (missing > 0) {
+      List<Instance> old = unchosen();
+      parts.add(
+          instances(missing)
+              + (run.current().hasLabels() ? " with " + run.current().selector() : "")
+              + " to start"
+              + (old.isEmpty() ? "" : "; running without the change: " + naming.apply(old))
+              + (run.places().freed() == 0
+                  ? ""
+                  : "; " + instances(run.places().freed()) + " stopped or overrode the change"));
+    }
+    return parts.isEmpty() ? "the leader" : String.join(", and for ", parts);
   }
 
   private boolean isOverdue() {
-    return elapsedMillis >= run.reportTimeoutMillis();
+    return elapsed.unchangedMillis() >= run.reportTimeoutMillis();
   }
 
   private static Step proceed(Run next) {
-    return new Step.Proceed(next, List.of());
+    return new Step.Proceed(next, List.of(), List.of());
+  }
+
+  private Findings findings() {
+    return Findings.of(run, chosen, Findings.STORED_MAX);
   }
 
   private Step rollBack(String reason) {
     return new Step.RollBack(
-        "stage " + (run.stage() + 1) + " (" + run.current().selector() + "): " + reason);
+        "stage " + (run.stage() + 1) + " (" + run.current().selector() + "): " + reason,
+        findings());
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.machine;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How far one attempt to roll out a draft has come. It is stored, so that any leader can continue.
@@ -9,23 +10,25 @@ import java.util.List;
  * @param stage from 0
  * @param check the number of the latest readiness check that was asked for
  * @param bakedMillis of this stage, as last recorded
- * @param chosen the number of instances that have been chosen
+ * @param chosen the number of instances that have a place
  */
 public record Run(
     String id,
     List<Stage> stages,
     long reportTimeoutMillis,
+    Options options,
     boolean paused,
     int stage,
     Phase phase,
     int check,
     long bakedMillis,
-    int chosen) {
+    int chosen,
+    Places places) {
   private static final long SPREAD_MILLIS_EACH = 3;
 
   /** What a stage waits for, in this order. */
   public enum Phase {
-    /** An instance that matches. */
+    /** An instance that matches; with a restart, enough instances to start and become ready. */
     CHOOSING,
     /** Every chosen instance to report the change. */
     DELIVERING,
@@ -35,9 +38,44 @@ public record Run(
     CONFIRMING
   }
 
-  /** At the start of the first stage. */
-  public static Run of(String id, List<Stage> stages, long reportTimeoutMillis) {
-    return new Run(id, stages, reportTimeoutMillis, false, 0, Phase.CHOOSING, 0, 0, 0);
+  /**
+   * What a member below feature level 6 would not honor.
+   *
+   * @param restart whether the stages take only instances that start during them
+   * @param requireTried whether a property that no instance of a stage has read rolls it back
+   * @param startTimeoutMillis how long an instance that has joined may take to become ready
+   */
+  public record Options(boolean restart, boolean requireTried, long startTimeoutMillis) {
+    public static final Options NONE = new Options(false, false, 0);
+  }
+
+  /**
+   * The places of the current stage.
+   *
+   * @param limit how many instances may have joined; 0 without a restart
+   * @param instancesAtStart how many reported when the run began
+   * @param peak the most that were taken when one was freed
+   * @param freed how many were given up
+   * @param replacedUpTo the rank of the last instance that replaced an overriding one
+   */
+  public record Places(int limit, int instancesAtStart, int peak, int freed, long replacedUpTo) {
+    public static final Places NONE = new Places(0, 0, 0, 0, Long.MIN_VALUE);
+
+    /** Each instance may be replaced twice, as by two deployments. More is not routine. */
+    boolean areFreedTooOften() {
+      return freed > 2 * peak + 1;
+    }
+  }
+
+  /** Before the first stage. */
+  public static Run of(String id, List<Stage> stages, long reportTimeoutMillis, Options options) {
+    return new Run(
+        id, stages, reportTimeoutMillis, options, false, 0, Phase.CHOOSING, 0, 0, 0, Places.NONE);
+  }
+
+  /** At the start of the first stage, when so many instances report. */
+  public Run begun(int instances) {
+    return entering(0, instances, instances);
   }
 
   public Stage current() {
@@ -55,27 +93,82 @@ public record Run(
   /** A confirmation from before a pause is too old afterwards, so it is asked for again. */
   public Run withPaused(boolean now) {
     Phase next = phase == Phase.CONFIRMING ? Phase.BAKING : phase;
-    return new Run(id, stages, reportTimeoutMillis, now, stage, next, check, bakedMillis, chosen);
+    return new Run(
+        id,
+        stages,
+        reportTimeoutMillis,
+        options,
+        now,
+        stage,
+        next,
+        check,
+        bakedMillis,
+        chosen,
+        places);
+  }
+
+  /** Gives a starting instance a place, and bakes again; empty if the stage has none for it. */
+  public Optional<Run> joinedBy(Instance instance) {
+    return paused || chosen >= places.limit() || current().matching(List.of(instance)).isEmpty()
+        ? Optional.empty()
+        : Optional.of(at(stage, Phase.CHOOSING, check, 0, chosen + 1, places));
   }
 
   Run delivering(int added) {
-    return at(stage, Phase.DELIVERING, check + 1, 0, chosen + added);
+    return at(stage, Phase.DELIVERING, check + 1, 0, chosen + added, places);
+  }
+
+  /** One instance leaves, and the one with this rank takes its place. */
+  Run replacing(long rank) {
+    Places next =
+        new Places(places.limit, places.instancesAtStart, places.peak, places.freed, rank);
+    return at(stage, Phase.DELIVERING, check + 1, 0, chosen, next);
+  }
+
+  Run freeing(int count) {
+    Places next =
+        new Places(
+            places.limit,
+            places.instancesAtStart,
+            Math.max(places.peak, chosen),
+            places.freed + count,
+            Long.MIN_VALUE);
+    return at(stage, Phase.CHOOSING, check, 0, chosen - count, next);
   }
 
   Run baking(long baked) {
-    return at(stage, Phase.BAKING, check, baked, chosen);
+    return at(stage, Phase.BAKING, check, baked, chosen, places);
   }
 
   Run confirming() {
-    return at(stage, Phase.CONFIRMING, check + 1, current().bakeMillis(), chosen);
+    return at(stage, Phase.CONFIRMING, check + 1, current().bakeMillis(), chosen, places);
   }
 
-  Run inNextStage() {
-    return at(stage + 1, Phase.CHOOSING, check, 0, chosen);
+  Run inNextStage(int instances) {
+    return entering(stage + 1, instances, places.instancesAtStart);
   }
 
-  private Run at(int newStage, Phase newPhase, int newCheck, long baked, int newChosen) {
+  /** A rolling restart runs more instances than it keeps, which must not raise a percentage. */
+  private Run entering(int newStage, int instances, int instancesAtStart) {
+    int base = instancesAtStart == 0 ? instances : Math.min(instances, instancesAtStart);
+    int limit = options.restart() ? stages.get(newStage).joinsMax(base) : 0;
+    Places next = new Places(limit, instancesAtStart, 0, 0, Long.MIN_VALUE);
+    return at(newStage, Phase.CHOOSING, check, 0, chosen, next);
+  }
+
+  private Run at(
+      int newStage, Phase newPhase, int newCheck, long baked, int newChosen, Places newPlaces) {
     return new Run(
-        id, stages, reportTimeoutMillis, paused, newStage, newPhase, newCheck, baked, newChosen);
+        id,
+        stages,
+        reportTimeoutMillis,
+        options,
+        paused,
+        newStage,
+        newPhase,
+        newCheck,
+        baked,
+        newChosen,
+        newPlaces);
   }
 }

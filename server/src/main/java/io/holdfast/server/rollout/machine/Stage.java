@@ -99,9 +99,13 @@ public record Stage(String selector, long bakeMillis) {
     return List.of(selector.split("\\+", -1));
   }
 
+  boolean hasLabels() {
+    return !isCount() && !isPercentage();
+  }
+
   /** The instances that this stage may choose from. */
   public List<Instance> matching(List<Instance> instances) {
-    if (isCount() || isPercentage()) {
+    if (!hasLabels()) {
       return instances;
     }
     List<String> wanted = labels();
@@ -114,5 +118,15 @@ public record Stage(String selector, long bakeMillis) {
       return (int) (((long) instances * number() + 99) / 100);
     }
     return isCount() ? number() : instances;
+  }
+
+  /**
+   * The same for starting instances. A stage that is meant for all has no limit, since a new pod
+   * starts before the one that it replaces has stopped.
+   */
+  int joinsMax(int instances) {
+    return hasLabels() || selector.equals("100%")
+        ? Integer.MAX_VALUE
+        : Math.max(1, limit(instances));
   }
 }

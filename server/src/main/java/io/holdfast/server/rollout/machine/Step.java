@@ -7,12 +7,22 @@ public sealed interface Step {
   /** Nothing, until more time has passed or a report changes. */
   record Wait() implements Step {}
 
-  /** Stores the run, and asks these instances to run with the change and to report its check. */
-  record Proceed(Run run, List<Instance> assigned) implements Step {}
+  /**
+   * Stores the run.
+   *
+   * @param assigned are asked to run with the change, and to report the run's check
+   * @param released give up their places
+   */
+  record Proceed(Run run, List<Instance> assigned, List<Instance> released) implements Step {}
 
   /** Writes the changes to their keys. */
-  record Promote() implements Step {}
+  record Promote(Findings findings) implements Step {}
 
   /** Returns the chosen instances to the stored values. */
-  record RollBack(String reason) implements Step {}
+  record RollBack(String reason, Findings findings) implements Step {
+    /** For a reason that has nothing to do with the instances. */
+    public RollBack(String reason) {
+      this(reason, Findings.NONE);
+    }
+  }
 }

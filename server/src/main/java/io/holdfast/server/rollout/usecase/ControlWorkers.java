@@ -40,7 +40,10 @@ final class ControlWorkers {
   /** Aborts and pauses. */
   final Worker calls;
 
-  /** Many instances ask at once, so these are refused while the memory budget is exhausted. */
+  /**
+   * For overlays and joins. Many instances ask at once, so these are refused while the memory
+   * budget is exhausted.
+   */
   final Worker overlays;
 
   private final ReadPath reads;

@@ -12,6 +12,7 @@ import io.holdfast.server.rollout.Signature;
 import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.rollout.machine.Run;
@@ -26,13 +27,24 @@ import java.util.Map;
 /** Starts, pauses, promotes and aborts rollouts. */
 record Controls(StepRunner steps) {
   private static final long DEFAULT_REPORT_TIMEOUT_MILLIS = 30_000;
-  private static final long REPORT_TIMEOUT_MILLIS_MIN = 1_000;
-  private static final long REPORT_TIMEOUT_MILLIS_MAX = 3_600_000;
+  private static final long DEFAULT_START_TIMEOUT_MILLIS = 300_000;
+  private static final long TIMEOUT_MILLIS_MIN = 1_000;
+  private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
   private static final int REASON_CHARS_MAX = 500;
 
   StepRunner.Attempt<Rollout> start(
-      RolloutReader reader, Requester who, Name name, List<Stage> stages, long timeoutMillis) {
-    Run run = Run.of(steps.newId(), stages, reportTimeout(timeoutMillis));
+      RolloutReader reader,
+      Requester who,
+      Name name,
+      List<Stage> stages,
+      long timeoutMillis,
+      Run.Options options) {
+    Run run =
+        Run.of(
+            steps.newId(),
+            stages,
+            timeout("report", timeoutMillis, DEFAULT_REPORT_TIMEOUT_MILLIS),
+            checked(options, stages));
     Permissions permissions = steps.permissions(who.caller());
     Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
     Rollout draft = stored.rollout();
@@ -93,12 +105,14 @@ record Controls(StepRunner steps) {
   private Rollout withFirstInstances(
       RolloutReader reader, Rollout started, Transaction transaction) {
     List<Instance> eligible = eligibleInstances(reader, started);
-    if (Progression.next(started.run(), eligible, Map.of(), 0) instanceof Step.Proceed first) {
+    Run begun = started.run().begun((int) eligible.stream().filter(one -> !one.stopping()).count());
+    if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
+        instanceof Step.Proceed first) {
       Rollout delivering = started.at(first.run(), started.updatedMillis());
       transaction.assign(delivering, first.assigned());
       return delivering;
     }
-    return started;
+    return started.at(begun, started.updatedMillis());
   }
 
   private Permissions withoutApproval(Requester who, Rollout rollout, Approval approval) {
@@ -121,14 +135,31 @@ record Controls(StepRunner steps) {
     return steps.permissions(steps.gate().inEmergency(who.caller(), detail));
   }
 
-  private static long reportTimeout(long millis) {
-    if (millis != 0 && (millis < REPORT_TIMEOUT_MILLIS_MIN || millis > REPORT_TIMEOUT_MILLIS_MAX)) {
-      throw StepRunner.invalid("the report timeout must be between one second and one hour");
+  private static long timeout(String which, long millis, long defaultMillis) {
+    if (millis != 0 && (millis < TIMEOUT_MILLIS_MIN || millis > TIMEOUT_MILLIS_MAX)) {
+      throw StepRunner.invalid("the " + which + " timeout must be between one second and one hour");
     }
-    return millis == 0 ? DEFAULT_REPORT_TIMEOUT_MILLIS : millis;
+    return millis == 0 ? defaultMillis : millis;
   }
 
-  /** Fails unless every stage has an instance. */
+  private static Run.Options checked(Run.Options given, List<Stage> stages) {
+    if (stages.isEmpty() && (given.restart() || given.requireTried())) {
+      throw StepRunner.invalid(
+          "without stages, no instance tries the change; add stages such as 1,100%, or omit "
+              + (given.restart() ? "--restart" : "--require-tried")
+              + " to publish at once");
+    }
+    if (!given.restart() && given.startTimeoutMillis() != 0) {
+      throw StepRunner.invalid("a start timeout applies only with --restart");
+    }
+    long defaultMillis = given.restart() ? DEFAULT_START_TIMEOUT_MILLIS : 0;
+    return new Run.Options(
+        given.restart(),
+        given.requireTried(),
+        timeout("start", given.startTimeoutMillis(), defaultMillis));
+  }
+
+  /** Fails unless every stage has an instance, or waits for instances to start. */
   private List<Instance> eligibleInstances(RolloutReader reader, Rollout rollout) {
     steps
         .active(reader, rollout.target())
@@ -142,6 +173,9 @@ record Controls(StepRunner steps) {
             });
     List<Instance> reporting = reader.instances(rollout);
     List<Instance> eligible = reporting.stream().filter(Instance::isEligible).toList();
+    if (rollout.run().options().restart() && (reporting.isEmpty() || !eligible.isEmpty())) {
+      return eligible;
+    }
     if (eligible.isEmpty()) {
       String remedy =
           reporting.isEmpty()
@@ -212,7 +246,8 @@ record Controls(StepRunner steps) {
         stored,
         changes,
         approval,
-        "promoted" + permissions.by() + " in stage " + (rollout.run().stage() + 1));
+        "promoted" + permissions.by() + " in stage " + (rollout.run().stage() + 1),
+        Participants.of(reader, rollout).findings(rollout, Findings.STORED_MAX));
   }
 
   /**
@@ -254,7 +289,11 @@ record Controls(StepRunner steps) {
               : "no instance runs with it");
     }
     String detail = reason.isBlank() ? "" : ": " + Texts.shortened(reason, REASON_CHARS_MAX);
+    // It keeps no findings, so that it need not wait for the reports to be read.
     return steps.rollBack(
-        reader, permissions.elevated(false), stored, "aborted" + permissions.by() + detail);
+        reader,
+        permissions.elevated(false),
+        stored,
+        new Step.RollBack("aborted" + permissions.by() + detail));
   }
 }

@@ -83,14 +83,7 @@ record Drafts(StepRunner steps) {
             .sorted(Summary.NEWEST_FIRST)
             .toList();
     Retention.expired(rollout, others).forEach(transaction::deleteWhole);
-    Status status =
-        new Status(
-            rollout,
-            !steps.approval(reader, changes).rules().isEmpty(),
-            false,
-            List.of(),
-            Set.of(),
-            List.of());
+    Status status = new Status(rollout, !steps.approval(reader, changes).rules().isEmpty(), false);
     StepRunner.Attempt<Status> step =
         steps.write(permissions.elevated(who, false), transaction, status);
     return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
@@ -328,8 +321,7 @@ record Drafts(StepRunner steps) {
     return steps.write(
         permissions.elevated(false),
         new Transaction(reader).store(reviewed, stored.modRevision()),
-        new Status(
-            permissions.shown(reviewed), rejected, rejected, List.of(), Set.of(), List.of()));
+        new Status(permissions.shown(reviewed), rejected, rejected));
   }
 
   StepRunner.Attempt<Status> delete(RolloutReader reader, Requester who, Name name) {

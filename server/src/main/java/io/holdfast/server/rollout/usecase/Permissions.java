@@ -18,6 +18,7 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Target;
+import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import java.util.List;
@@ -75,8 +76,35 @@ record Permissions(AuthState auth, Caller caller) {
             .anyMatch(keys -> auth.allowsSome(caller, keys, AccessKind.WRITE));
   }
 
-  /** A schema's findings can depend on any value that the starter may read. */
+  /** The record without what this caller may not know. */
   Rollout shown(Rollout rollout) {
+    return withoutSchemaFindings(maySeeFindings(rollout) ? rollout : withoutNames(rollout));
+  }
+
+  /** Through an expression, a change can reach a property of any layer that an instance reads. */
+  private boolean maySeeFindings(Rollout rollout) {
+    return mayReadAll(rollout.draft().layers())
+        && (mayReadAll(List.of(RolloutKeys.INSTANCES + rollout.place().readers()))
+            || mayReadAll(rollout.findings().layers()));
+  }
+
+  private boolean mayReadAll(List<String> prefixes) {
+    return prefixes.stream().allMatch(one -> may(KeyRange.prefix(one), AccessKind.READ));
+  }
+
+  private static Rollout withoutNames(Rollout rollout) {
+    int untried = rollout.reason().indexOf(Progression.UNTRIED);
+    String reason =
+        untried < 0
+            ? rollout.reason()
+            : rollout.reason().substring(0, untried) + Progression.UNTRIED;
+    return rollout
+        .ended(rollout.state(), reason, rollout.updatedMillis())
+        .with(rollout.findings().onlyCounted());
+  }
+
+  /** A schema's findings can depend on any value that the starter may read. */
+  private Rollout withoutSchemaFindings(Rollout rollout) {
     String violation = EtcdError.SCHEMA_VIOLATION.text();
     boolean starter =
         user().equals(rollout.start().user()) && rollout.start().signature().authRevision() > 0;

@@ -21,6 +21,8 @@ import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Names;
+import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Diff;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.KeyDiff;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -34,12 +36,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What one caller may see of drafts and rollouts. */
 record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) {
   private static final int LISTED_MAX = 1_000;
+  private static final int EVIDENCE_MAX = 100;
+  private static final int STILL_RUNNING_MAX = 100;
 
   Status get(Name name) {
     Rollout rollout = steps.lookup(reader, permissions).find(name, any -> true).rollout();
@@ -47,18 +50,33 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     List<Key> conflicts =
         reader.conflicts(changes.stream().filter(one -> permissions.mayRead(one.key())).toList());
     boolean manages = permissions.mayWriteLayers(rollout);
+    List<Instance> reporting = reader.instances(rollout);
     List<Instance> instances =
-        reader.instances(rollout).stream().filter(one -> manages || mayReadReport(one)).toList();
-    Set<String> chosen =
-        reader.assignments(rollout).stream().map(Assignment::instance).collect(Collectors.toSet());
-    Status review = review(rollout, changes);
+        reporting.stream().filter(one -> manages || mayReadReport(one)).toList();
+    Participants all = Participants.of(reporting, reader.assignments(rollout));
+    boolean active = rollout.isActive();
+    boolean named = instances.size() == reporting.size();
+    Status review =
+        review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, changes);
     return new Status(
         review.rollout(),
         review.needsApproval(),
         review.mayApprove(),
         instances,
-        chosen,
-        conflicts);
+        all.assigned().keySet(),
+        conflicts,
+        active ? Progression.waitingFor(rollout.run(), all.eligible(), all.assigned(), named) : "",
+        Names.of(stillRunning(rollout, all), named ? STILL_RUNNING_MAX : 0));
+  }
+
+  /** Those that started with the changes in a run that was rolled back. */
+  private List<String> stillRunning(Rollout rollout, Participants all) {
+    Set<String> started = reader.startedWith(rollout.draft());
+    return all.eligible().stream()
+        .filter(one -> started.contains(one.id()) && !all.assigned().containsKey(one.id()))
+        .filter(one -> !one.stopping())
+        .map(Instance::name)
+        .toList();
   }
 
   /** {@code changes} is empty unless it can start. */
@@ -70,10 +88,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         draft.isRejected() || approval.isMissing(permissions.auth(), draft, changes),
         rollout.canStart()
             && permissions.mayChange(changes)
-            && approval.objection(permissions, draft).isEmpty(),
-        List.of(),
-        Set.of(),
-        List.of());
+            && approval.objection(permissions, draft).isEmpty());
   }
 
   private boolean mayReadReport(Instance instance) {

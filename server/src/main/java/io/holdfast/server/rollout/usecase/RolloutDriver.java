@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Maps;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
@@ -20,7 +21,6 @@ import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
@@ -87,7 +87,10 @@ final class RolloutDriver {
     long changesNotBeforeNanos;
 
     /** What the last look found; until something changes, only time can make a step due. */
-    Optional<Inputs> inputs = Optional.empty();
+    Optional<Participants> inputs = Optional.empty();
+
+    /** When a look first found each assignment, by the instance's ID. Replaced as a whole. */
+    Map<String, Long> assignedNanos = Map.of();
 
     Tracked(Target target, long nowNanos) {
       reports =
@@ -98,20 +101,12 @@ final class RolloutDriver {
       conflictCheckNanos = nowNanos;
       changesNotBeforeNanos = nowNanos;
     }
-  }
 
-  private record Inputs(List<Instance> eligible, Map<String, String> chosen) {
-    static Inputs of(RolloutReader reader, Rollout rollout) {
-      return new Inputs(
-          reader.instances(rollout).stream().filter(Instance::isEligible).toList(),
-          reader.assignments(rollout).stream()
-              .collect(
-                  Collectors.toMap(
-                      Assignment::instance, Assignment::instanceName, (one, other) -> one)));
-    }
-
-    Step next(Rollout rollout, long elapsedMillis) {
-      return Progression.next(rollout.run(), eligible, chosen, elapsedMillis);
+    Progression.Elapsed elapsed(long nowNanos) {
+      Map<String, Long> since = assignedNanos;
+      return new Progression.Elapsed(
+          TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos),
+          id -> TimeUnit.NANOSECONDS.toMillis(nowNanos - since.getOrDefault(id, nowNanos)));
     }
   }
 
@@ -233,10 +228,10 @@ final class RolloutDriver {
     }
     long changes = one.reports.changes().get();
     Stored stored = one.stored;
-    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - one.sinceNanos);
-    Optional<Step> due = one.inputs.map(inputs -> inputs.next(stored.rollout(), elapsedMillis));
+    Progression.Elapsed elapsed = one.elapsed(nowNanos);
+    Optional<Step> due = one.inputs.map(inputs -> next(stored, inputs, elapsed));
     boolean promotes = due.filter(Step.Promote.class::isInstance).isPresent();
-    readChangesIfDue(one, promotes, elapsedMillis, nowNanos);
+    readChangesIfDue(one, promotes, elapsed, nowNanos);
     boolean changed = changes != one.seenChanges && nowNanos - one.rereadNanos >= 0;
     if (!changed && (promotes || due.filter(Step.Wait.class::isInstance).isPresent())) {
       return;
@@ -245,7 +240,7 @@ final class RolloutDriver {
     step(
             workers.leader,
             stored,
-            reader -> attemptOf(reader, stored, look(reader, one, stored, elapsedMillis)))
+            reader -> attemptOf(reader, stored, look(reader, one, stored, elapsed)))
         .whenComplete(
             (done, failure) -> {
               synchronized (this) {
@@ -255,21 +250,31 @@ final class RolloutDriver {
                   return;
                 }
                 one.seenChanges = changes;
-                int reports = one.inputs.map(inputs -> inputs.eligible.size()).orElse(0);
+                int reports = one.inputs.map(inputs -> inputs.eligible().size()).orElse(0);
                 one.rereadNanos = member.nanoTime() + pauseNanos(reports);
               }
             });
   }
 
-  private Step look(RolloutReader reader, Tracked one, Stored stored, long elapsedMillis) {
-    Inputs inputs = Inputs.of(reader, stored.rollout());
+  private Step look(RolloutReader reader, Tracked one, Stored stored, Progression.Elapsed elapsed) {
+    Participants inputs = Participants.of(reader, stored.rollout());
     synchronized (this) {
+      if (stored.rollout().run().options().restart()) {
+        long now = member.nanoTime();
+        one.assignedNanos =
+            Maps.toMap(inputs.assigned().keySet(), id -> one.assignedNanos.getOrDefault(id, now));
+      }
       one.inputs = Optional.of(inputs).filter(known -> one.stored.equals(stored));
     }
-    return inputs.next(stored.rollout(), elapsedMillis);
+    return next(stored, inputs, elapsed);
   }
 
-  private void readChangesIfDue(Tracked one, boolean promotes, long elapsedMillis, long nowNanos) {
+  private static Step next(Stored stored, Participants inputs, Progression.Elapsed elapsed) {
+    return Progression.next(stored.rollout().run(), inputs.eligible(), inputs.assigned(), elapsed);
+  }
+
+  private void readChangesIfDue(
+      Tracked one, boolean promotes, Progression.Elapsed elapsed, long nowNanos) {
     long targets = one.keys.changes().get();
     boolean conflicts = targets != one.seenTargets && nowNanos - one.conflictCheckNanos >= 0;
     if (one.busyWithChanges
@@ -285,7 +290,7 @@ final class RolloutDriver {
                 compare(
                     reader,
                     stored,
-                    promotes && look(reader, one, stored, elapsedMillis) instanceof Step.Promote))
+                    promotes ? look(reader, one, stored, elapsed) : new Step.Wait()))
         .whenComplete(
             (done, failure) -> {
               synchronized (this) {
@@ -313,8 +318,7 @@ final class RolloutDriver {
   }
 
   /** Rolls back if a key of the draft has changed; otherwise writes the changes, if that is due. */
-  private StepRunner.Attempt<Rollout> compare(
-      RolloutReader reader, Stored stored, boolean promotes) {
+  private StepRunner.Attempt<Rollout> compare(RolloutReader reader, Stored stored, Step due) {
     Rollout rollout = stored.rollout();
     List<Change> changes = reader.changes(rollout.draft());
     List<Key> conflicts = reader.conflicts(changes);
@@ -322,7 +326,7 @@ final class RolloutDriver {
       return attemptOf(
           reader, stored, new Step.RollBack(Texts.keys(conflicts) + " changed during the rollout"));
     }
-    if (!promotes) {
+    if (!(due instanceof Step.Promote promote)) {
       return steps.nothing(reader, rollout);
     }
     Approval approval = steps.approval(reader, changes);
@@ -331,7 +335,14 @@ final class RolloutDriver {
           reader, stored, new Step.RollBack("its keys now require an approval, which it lacks"));
     }
     return logged(
-        steps.complete(reader, starter(rollout, "Complete"), stored, changes, approval, ""),
+        steps.complete(
+            reader,
+            starter(rollout, "Complete"),
+            stored,
+            changes,
+            approval,
+            "",
+            promote.findings()),
         System.Logger.Level.INFO,
         "rollout " + rollout.name() + " has completed");
   }
@@ -376,12 +387,13 @@ final class RolloutDriver {
       return steps.write(
           starter(rollout, "Advance"),
           new Transaction(reader)
+              .release(next, proceed.released())
               .assign(next, proceed.assigned())
               .store(next, stored.modRevision()),
           next);
     } else if (step instanceof Step.RollBack back) {
       return logged(
-          steps.rollBack(reader, starter(rollout, "RollBack"), stored, back.reason()),
+          steps.rollBack(reader, starter(rollout, "RollBack"), stored, back),
           System.Logger.Level.WARNING,
           "rollout " + rollout.name() + " was rolled back: " + back.reason());
     }

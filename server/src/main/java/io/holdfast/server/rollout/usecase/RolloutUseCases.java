@@ -2,6 +2,7 @@ package io.holdfast.server.rollout.usecase;
 
 import io.grpc.Status;
 import io.holdfast.api.holdfastpb.ChangeSet;
+import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
@@ -15,6 +16,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -22,6 +24,8 @@ import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Names;
+import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Extensions;
@@ -52,6 +56,8 @@ public final class RolloutUseCases {
    * A rollout with what surrounds it.
    *
    * @param chosen the IDs of the instances that have an assignment
+   * @param waitingFor empty unless it is in progress
+   * @param stillRunning the instances that started with the changes before a rollback
    */
   public record Status(
       Rollout rollout,
@@ -59,9 +65,15 @@ public final class RolloutUseCases {
       boolean mayApprove,
       List<Instance> instances,
       Set<String> chosen,
-      List<Key> conflicts) {
+      List<Key> conflicts,
+      String waitingFor,
+      Names stillRunning) {
+    Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
+      this(rollout, needsApproval, mayApprove, List.of(), Set.of(), List.of(), "", Names.NONE);
+    }
+
     public static Status of(Rollout rollout) {
-      return new Status(rollout, false, false, List.of(), Set.of(), List.of());
+      return new Status(rollout, false, false);
     }
   }
 
@@ -82,6 +94,7 @@ public final class RolloutUseCases {
   private final Controls controls;
   private final Controls urgent;
   private final ControlWorkers workers;
+  private final Joins joins;
   private final RolloutDriver driver;
   private final OtherMembers others;
   private final Extensions extensions;
@@ -104,6 +117,7 @@ public final class RolloutUseCases {
     this.drafts = new Drafts(steps);
     this.controls = new Controls(steps);
     this.urgent = new Controls(steps.urgent());
+    this.joins = new Joins(steps, workers.overlays, replica.lessor());
     this.others = context.useCases().others();
     this.extensions = context.useCases().extensions();
     ChangeNotifier signals = new ChangeNotifier();
@@ -155,24 +169,42 @@ public final class RolloutUseCases {
 
   public CompletionStage<Response<Status>> start(
       Requester who, Name name, List<Stage> stages, long reportTimeoutMillis) {
-    return control(
-        steps.workerOf(who),
-        reader -> controls.start(reader, who, name, stages, reportTimeoutMillis));
+    return start(who, name, stages, reportTimeoutMillis, Run.Options.NONE);
+  }
+
+  public CompletionStage<Response<Status>> start(
+      Requester who, Name name, List<Stage> stages, long reportTimeoutMillis, Run.Options options) {
+    return steps
+        .commands()
+        .require(options.equals(Run.Options.NONE) ? Feature.ROLLOUTS : Feature.ROLLOUT_OPTIONS)
+        .thenCompose(
+            supported ->
+                control(
+                    who,
+                    steps.workerOf(who),
+                    reader ->
+                        controls.start(reader, who, name, stages, reportTimeoutMillis, options)));
+  }
+
+  /** Returns the assignments with which an instance is to start. */
+  public CompletionStage<Response<List<Assignment>>> join(Requester who, Joining instance) {
+    return joins.join(who, instance);
   }
 
   public CompletionStage<Response<Status>> setPaused(Requester who, Name name, boolean paused) {
-    return control(workers.calls, reader -> urgent.setPaused(reader, who, name, paused));
+    return control(who, workers.calls, reader -> urgent.setPaused(reader, who, name, paused));
   }
 
   public CompletionStage<Response<Status>> promote(Requester who, Name name) {
-    return control(steps.workerOf(who), reader -> controls.promote(reader, who, name));
+    return control(who, steps.workerOf(who), reader -> controls.promote(reader, who, name));
   }
 
   private CompletionStage<Response<Status>> control(
-      Worker worker, Function<RolloutReader, StepRunner.Attempt<Rollout>> decision) {
+      Requester who, Worker worker, Function<RolloutReader, StepRunner.Attempt<Rollout>> decision) {
     return steps
         .take(worker, decision)
-        .thenApply(done -> new Response<>(done.header(), Status.of(done.body())));
+        .thenApply(
+            done -> done.map(rollout -> Status.of(steps.permissions(who.caller()).shown(rollout))));
   }
 
   /**

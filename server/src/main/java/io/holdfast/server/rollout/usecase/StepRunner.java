@@ -19,6 +19,8 @@ import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.machine.Findings;
+import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
@@ -139,12 +141,14 @@ record StepRunner(
   /** Fails with UPGRADE_ALL_MEMBERS while a member would neither enforce nor continue it. */
   <T> CompletionStage<Response<T>> take(
       Worker worker, Function<RolloutReader, Attempt<T>> decision) {
-    return commands.require(Feature.ROLLOUTS).thenCompose(supported -> take(worker, decision, 1));
+    return commands
+        .require(Feature.ROLLOUTS)
+        .thenCompose(supported -> take(worker, decision, ATTEMPTS_MAX));
   }
 
-  private <T> CompletionStage<Response<T>> take(
-      Worker worker, Function<RolloutReader, Attempt<T>> decision, int attempt) {
-    if (attempt > ATTEMPTS_MAX) {
+  <T> CompletionStage<Response<T>> take(
+      Worker worker, Function<RolloutReader, Attempt<T>> decision, int attemptsLeft) {
+    if (attemptsLeft == 0) {
       return CompletableFuture.failedStage(
           new StoreException(EtcdError.ROLLOUT_STATE, "others keep changing its keys; retry"));
     }
@@ -153,7 +157,7 @@ record StepRunner(
         .thenCompose(
             done ->
                 done.map(CompletableFuture::completedStage)
-                    .orElseGet(() -> take(worker, decision, attempt + 1)));
+                    .orElseGet(() -> take(worker, decision, attemptsLeft - 1)));
   }
 
   <T> Attempt<T> write(Requester elevated, Transaction transaction, T result) {
@@ -183,9 +187,10 @@ record StepRunner(
       Stored stored,
       List<Change> changes,
       Approval approval,
-      String why) {
+      String why,
+      Findings findings) {
     Rollout active = stored.rollout();
-    Rollout completed = active.ended(Rollout.State.COMPLETED, why, nowMillis());
+    Rollout completed = active.ended(Rollout.State.COMPLETED, why, nowMillis()).with(findings);
     Transaction transaction =
         new Transaction(reader)
             .underRulesOf(approval.rulesRevision())
@@ -222,9 +227,11 @@ record StepRunner(
   }
 
   /** A full store still takes deletes, so the instances are released even then. */
-  Attempt<Rollout> rollBack(RolloutReader reader, Requester elevated, Stored stored, String why) {
+  Attempt<Rollout> rollBack(
+      RolloutReader reader, Requester elevated, Stored stored, Step.RollBack step) {
     Rollout active = stored.rollout();
-    Rollout ended = active.ended(Rollout.State.ROLLED_BACK, why, nowMillis());
+    Rollout ended =
+        active.ended(Rollout.State.ROLLED_BACK, step.reason(), nowMillis()).with(step.findings());
     Attempt<Rollout> whole =
         write(
             elevated,

@@ -26,7 +26,19 @@ class RolloutSimulationTest {
     }
     for (String kind :
         List.of(
-            "promoted", ": down", "lost their lease", "no report", "no chosen", "no instance")) {
+            "promoted",
+            ": down",
+            "lost their lease",
+            "no report",
+            "no chosen",
+            "no instance",
+            "with restarts",
+            "with a replacement",
+            "with an unread",
+            "was not read",
+            "is overridden",
+            "keep stopping",
+            "did not become ready")) {
       long count = outcomes.stream().filter(outcome -> outcome.contains(kind)).count();
       System.out.println(count + " of " + SEEDS + " seeds: " + kind);
       assertTrue(count >= (kind.equals("promoted") ? SEEDS / 3 : 3), kind + " is too rare");
@@ -35,7 +47,7 @@ class RolloutSimulationTest {
 
   private static String outcome(long seed) {
     try {
-      return new SimulatedRollout(seed).runToEnd().orElse("promoted");
+      return new SimulatedRollout(seed).runToEnd();
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
     }

@@ -1,0 +1,120 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.Table;
+import io.holdfast.server.cli.TerminalText;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The evidence of a rollout, and what it waits for, as text for standard error and as JSON. */
+final class RolloutFindings {
+  private static final int PROGRESS_LINES_MAX = 10;
+
+  private RolloutFindings() {}
+
+  /** Empty without evidence. */
+  static String table(Rollout rollout) {
+    List<List<String>> rows =
+        rollout.findings().evidence().stream()
+            .map(
+                one ->
+                    Stream.of(one.property(), one.state(), listed(one.instances()), one.detail())
+                        .map(TerminalText::line)
+                        .toList())
+            .toList();
+    return rows.isEmpty()
+        ? ""
+        : "\n" + new Table(List.of("PROPERTY", "EVIDENCE", "INSTANCES", "DETAIL"), rows).columns();
+  }
+
+  /** For a command that waits. It leaves out what changes with each report of a large stage. */
+  static String progress(Rollout rollout) {
+    Rollout.Run run = rollout.run().orElseThrow();
+    if (run.phase() == Rollout.Phase.CHOOSING) {
+      return run.restart() ? waiting(rollout) : "";
+    }
+    if (run.phase() != Rollout.Phase.BAKING) {
+      return "";
+    }
+    return rollout.findings().evidence().stream()
+        .limit(PROGRESS_LINES_MAX)
+        .map(
+            one ->
+                "  "
+                    + line(
+                        one.property()
+                            + ": "
+                            + one.state()
+                            + (one.detail().isEmpty() ? "" : " (" + one.detail() + ")")
+                            + " on "
+                            + listed(one.instances())))
+        .collect(Collectors.joining());
+  }
+
+  private static String waiting(Rollout rollout) {
+    return rollout
+        .findings()
+        .waitingFor()
+        .map(text -> line("Waiting for " + text + "."))
+        .orElse("");
+  }
+
+  /** What it waits for, and what its state does not say about the change. */
+  static String remarks(Rollout rollout) {
+    Rollout.Findings found = rollout.findings();
+    return waiting(rollout)
+        + remark(
+            rollout.state().isActive()
+                ? "Properties that no instance has read so far"
+                : "Properties that no instance has read, and that were not tried",
+            found.unread())
+        + remark(
+            "Instances without evidence, because their ConfigSource is of an earlier release",
+            found.withoutEvidence())
+        + remark(
+            "Restart these instances, which still run with what they read from the draft at startup",
+            found.stillRunning());
+  }
+
+  private static String remark(String label, Rollout.Names some) {
+    return some.count() == 0 ? "" : line(label + ": " + listed(some));
+  }
+
+  private static String line(String text) {
+    return TerminalText.line(text) + "\n";
+  }
+
+  private static String listed(Rollout.Names some) {
+    int more = some.count() - some.names().size();
+    return some.names().isEmpty()
+        ? some.count() + " (not named)"
+        : String.join(", ", some.names()) + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  /** Adds the fields that are not empty. */
+  static void addTo(Map<String, Object> json, Rollout.Findings found) {
+    found.waitingFor().ifPresent(text -> json.put("waiting_for", text));
+    if (!found.evidence().isEmpty()) {
+      json.put("evidence", found.evidence().stream().map(RolloutFindings::json).toList());
+    }
+    addTo(json, "unread", found.unread());
+    addTo(json, "without_evidence", found.withoutEvidence());
+    addTo(json, "still_running", found.stillRunning());
+  }
+
+  private static void addTo(Map<String, Object> json, String field, Rollout.Names some) {
+    if (some.count() > 0) {
+      json.put(field, JsonText.object("count", some.count(), "names", some.names()));
+    }
+  }
+
+  private static Map<String, Object> json(Rollout.Evidence one) {
+    Map<String, Object> json =
+        JsonText.object("property", one.property(), "state", one.state(), "detail", one.detail());
+    addTo(json, "instances", one.instances());
+    return json;
+  }
+}

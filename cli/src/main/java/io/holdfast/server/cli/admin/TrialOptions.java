@@ -1,0 +1,65 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** The options of {@code rollout start} that say what counts as having tried a change. */
+final class TrialOptions {
+  @Option(
+      names = "--restart",
+      description =
+          "Give the change only to instances that start during a stage, for properties that are"
+              + " read at startup. You restart them.")
+  private boolean restart;
+
+  @Option(
+      names = "--start-timeout",
+      paramLabel = "duration",
+      description = "With --restart, how long an instance may take to become ready (default: 5m).")
+  private String startTimeout;
+
+  @Option(
+      names = "--require-tried",
+      description = "Roll back if no instance of a stage has read a changed property.")
+  private boolean requireTried;
+
+  Plan addedTo(Plan plan) {
+    if (startTimeout != null && !restart) {
+      throw CommandFailure.usage("--start-timeout requires --restart", "");
+    }
+    if ((restart || requireTried) && plan.stages().isEmpty()) {
+      throw CommandFailure.usage(
+          option() + " requires --stages: without stages, no instance tries the change",
+          "Add --stages 1,100%, or omit " + option() + " to publish at once.");
+    }
+    Duration timeout =
+        startTimeout == null ? Duration.ZERO : RolloutCommand.time("--start-timeout", startTimeout);
+    return new Plan(
+        plan.stages(), plan.bake(), plan.reportTimeout(), restart, requireTried, timeout);
+  }
+
+  private String option() {
+    return restart ? "--restart" : "--require-tried";
+  }
+
+  Rollout start(Rollouts all, String name, Plan plan) {
+    try {
+      return all.start(name, plan);
+    } catch (HoldfastException failed) {
+      if ((restart || requireTried) && failed.errorState() == ErrorState.NOT_SUPPORTED) {
+        throw new CommandFailure(
+            ExitCodes.FAILED,
+            "nothing was started: this store does not support " + option(),
+            "Upgrade all members to this release of Holdfast.");
+      }
+      throw failed;
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.holdfast.server.rollout;
+
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import java.util.List;
+
+/**
+ * An instance that asks for a place before it reads its configuration.
+ *
+ * @param labels each as {@code name=value}
+ * @param prefixes the layers that it reads
+ * @param lease that of its report
+ */
+public record Joining(
+    String application,
+    String id,
+    String name,
+    List<String> labels,
+    List<String> prefixes,
+    List<String> profiles,
+    long lease) {
+  /** Throws INVALID_ROLLOUT. */
+  public Joining {
+    if (application.isEmpty()
+        || !Assignment.ID.matcher(id).matches()
+        || lease == 0
+        || !labels.stream().allMatch(label -> label.contains("="))) {
+      throw new StoreException(
+          EtcdError.INVALID_ROLLOUT,
+          "expected an application, an ID of up to 32 hexadecimal digits, a lease, and labels as"
+              + " name=value");
+    }
+  }
+}

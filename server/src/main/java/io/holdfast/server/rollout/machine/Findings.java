@@ -1,0 +1,34 @@
+package io.holdfast.server.rollout.machine;
+
+import io.holdfast.formats.rollout.Evidence;
+import java.util.List;
+
+/**
+ * What the chosen instances have made of the changed properties. It is bounded, because the record
+ * of an ended rollout keeps it.
+ *
+ * @param evidence the applied ones last
+ * @param unread the properties that no instance has read
+ * @param withoutEvidence the instances whose library reports none
+ * @param layers those that the instances read, and thus where the names can come from
+ */
+public record Findings(
+    List<Finding> evidence, Names unread, Names withoutEvidence, List<String> layers) {
+  public static final Findings NONE = new Findings(List.of(), Names.NONE, Names.NONE, List.of());
+
+  /** How many entries of evidence a record keeps. */
+  public static final int STORED_MAX = 20;
+
+  /** The instances that report one state for a property, with the detail of the first. */
+  public record Finding(String property, Evidence.State state, String detail, Names instances) {}
+
+  /** Those of a run's chosen instances. */
+  public static Findings of(Run run, List<Instance> chosen, int entriesMax) {
+    return new Tally(run, chosen).findings(entriesMax);
+  }
+
+  /** For a caller who may not see the names. */
+  public Findings onlyCounted() {
+    return new Findings(List.of(), unread.onlyCounted(), withoutEvidence.onlyCounted(), layers);
+  }
+}

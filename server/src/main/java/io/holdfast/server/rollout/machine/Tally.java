@@ -1,0 +1,158 @@
+package io.holdfast.server.rollout.machine;
+
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Adds up the evidence of some instances, by property. */
+final class Tally {
+  /** A property has the first of these states that an instance reports for it. */
+  private static final List<State> PRECEDENCE =
+      List.of(
+          State.APPLIED,
+          State.REJECTED,
+          State.BUILD_TIME,
+          State.STARTUP,
+          State.UNREAD,
+          State.OVERRIDDEN);
+
+  private static final int LAYERS_MAX = 32;
+
+  private final Run run;
+  private final Map<String, Map<State, List<Instance>>> byProperty = new TreeMap<>();
+  private final List<Instance> withoutEvidence = new ArrayList<>();
+
+  /** The affected instances. Those that read the same layers have the same changed properties. */
+  private final Map<List<String>, List<Instance.Changed>> byLayers = new HashMap<>();
+
+  private final List<Instance> instances;
+
+  Tally(Run run, List<Instance> instances) {
+    this.run = run;
+    this.instances = instances;
+    instances.forEach(one -> one.trialOf(run).ifPresent(trial -> add(one, trial)));
+  }
+
+  private void add(Instance instance, Instance.Trial trial) {
+    if (trial.evidence().isEmpty()) {
+      withoutEvidence.add(instance);
+      return;
+    }
+    Instance.Changed changed = trial.evidence().get();
+    if (!trial.unaffected()) {
+      byLayers.computeIfAbsent(instance.prefixes(), any -> new ArrayList<>()).add(changed);
+    }
+    for (Evidence one : changed.listed().values()) {
+      byProperty
+          .computeIfAbsent(one.property(), any -> new EnumMap<>(State.class))
+          .computeIfAbsent(one.state(), any -> new ArrayList<>())
+          .add(instance);
+    }
+  }
+
+  private State stateOf(String property) {
+    Map<State, List<Instance>> reported = byProperty.get(property);
+    State first = PRECEDENCE.stream().filter(reported::containsKey).findFirst().orElseThrow();
+    return first == State.APPLIED || isOmittedAsApplied(property, reported.get(first).get(0))
+        ? State.APPLIED
+        : first;
+  }
+
+  /** A large report leaves out the applied properties first. */
+  private boolean isOmittedAsApplied(String property, Instance knowing) {
+    Set<State> applied = Set.of(State.APPLIED);
+    return byLayers.getOrDefault(knowing.prefixes(), List.of()).stream()
+        .anyMatch(
+            one -> one.omitted().keySet().equals(applied) && !one.listed().containsKey(property));
+  }
+
+  private List<String> propertiesIn(State state) {
+    return byProperty.keySet().stream().filter(one -> stateOf(one) == state).toList();
+  }
+
+  /** How many properties in a state no report names, as far as the counts show. */
+  private int unnamed(State state) {
+    return byLayers.values().stream()
+        .mapToInt(
+            alike ->
+                alike.stream()
+                    .mapToInt(one -> one.omitted().getOrDefault(state, 0))
+                    .min()
+                    .orElse(0))
+        .max()
+        .orElse(0);
+  }
+
+  /** Describes the properties in a state, for the reason of a rollback; empty if there are none. */
+  Optional<String> describe(State state) {
+    List<String> properties = propertiesIn(state);
+    int count = properties.size() + unnamed(state);
+    if (properties.isEmpty()) {
+      return Optional.of("the state of " + count + " properties is " + state.label())
+          .filter(any -> count > 0);
+    }
+    Findings.Finding first = finding(properties.get(0), state);
+    String verb =
+        switch (state) {
+          case APPLIED -> " is applied";
+          case STARTUP -> " is read only at startup";
+          case BUILD_TIME -> " is fixed at build time";
+          case OVERRIDDEN -> " is overridden";
+          case REJECTED -> " is rejected";
+          case UNREAD -> " was not read";
+        };
+    return Optional.of(
+        first.property()
+            + verb
+            + (first.detail().isEmpty() ? "" : " (" + first.detail() + ")")
+            + " on "
+            + first.instances().listed()
+            + (count > 1 ? ", like " + (count - 1) + " more" : ""));
+  }
+
+  /** How many properties only this instance has applied. */
+  long appliedOnlyBy(Instance instance) {
+    return instance.trialOf(run).flatMap(Instance.Trial::evidence).stream()
+        .flatMap(changed -> changed.listed().values().stream())
+        .filter(one -> one.state() == State.APPLIED)
+        .filter(one -> byProperty.get(one.property()).get(State.APPLIED).size() == 1)
+        .count();
+  }
+
+  private Findings.Finding finding(String property, State state) {
+    List<Instance> reporting = byProperty.get(property).get(state);
+    Instance.Changed first =
+        reporting.get(0).trialOf(run).flatMap(Instance.Trial::evidence).orElseThrow();
+    return new Findings.Finding(
+        property, state, first.listed().get(property).detail(), Names.ofInstances(reporting));
+  }
+
+  Findings findings(int entriesMax) {
+    List<Findings.Finding> evidence =
+        byProperty.entrySet().stream()
+            .flatMap(
+                one ->
+                    one.getValue().keySet().stream().map(state -> Map.entry(one.getKey(), state)))
+            .sorted(Comparator.comparing(one -> one.getValue() == State.APPLIED))
+            .limit(entriesMax)
+            .map(one -> finding(one.getKey(), one.getValue()))
+            .toList();
+    Names named = Names.of(propertiesIn(State.UNREAD), Findings.STORED_MAX);
+    List<String> layers =
+        instances.stream().flatMap(one -> one.prefixes().stream()).distinct().toList();
+    // The empty prefix stands for all keys.
+    return new Findings(
+        evidence,
+        new Names(named.count() + unnamed(State.UNREAD), named.first()),
+        Names.ofInstances(withoutEvidence),
+        layers.size() <= LAYERS_MAX ? layers : List.of(""));
+  }
+}

@@ -1,0 +1,152 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.PermissionGate;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.lease.Lessor;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Joining;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutJson;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Summary;
+import io.holdfast.server.rollout.Target;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Run;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Gives starting instances the free places of rollouts. The record has the limit and the count, so
+ * a join reads no report, and is conditional on the record like any step. Thread-safe.
+ */
+final class Joins {
+  /** A lost attempt means that another member has given a place away. */
+  private static final int ATTEMPTS_MAX = 1_000;
+
+  private final StepRunner steps;
+  private final Worker worker;
+  private final Lessor lessor;
+
+  /** By application: the last of the joins that take turns here, so that they do not conflict. */
+  private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
+
+  Joins(StepRunner steps, Worker worker, Lessor lessor) {
+    this.steps = steps;
+    this.worker = worker;
+    this.lessor = lessor;
+  }
+
+  /** Every reporting instance calls this at its start, and mostly finds nothing in the index. */
+  CompletionStage<Response<List<Assignment>>> join(Requester who, Joining joining) {
+    return steps
+        .read(
+            worker,
+            reader -> {
+              reportKey(steps.permissions(who.caller()), joining);
+              return restarting(reader, joining).isEmpty();
+            })
+        .thenCompose(
+            none ->
+                none.body()
+                    ? CompletableFuture.completedStage(new Response<>(none.header(), List.of()))
+                    : inTurn(who, joining));
+  }
+
+  private CompletionStage<Response<List<Assignment>>> inTurn(Requester who, Joining joining) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    return Optional.ofNullable(last.put(joining.application(), done))
+        .orElseGet(() -> CompletableFuture.completedFuture(null))
+        .thenCompose(
+            free -> steps.take(worker, reader -> decide(reader, who, joining), ATTEMPTS_MAX))
+        .whenComplete(
+            (joined, failure) -> {
+              last.remove(joining.application(), done);
+              done.complete(null);
+            });
+  }
+
+  private List<Summary> restarting(RolloutReader reader, Joining joining) {
+    String folder = joining.application() + "/";
+    return steps.index().active(reader).stream()
+        .filter(one -> one.restart() && folder.startsWith(new Target(one.target()).readers()))
+        .toList();
+  }
+
+  /** The key under which its library will report; fails without the permissions of an instance. */
+  private static Key reportKey(Permissions permissions, Joining joining) {
+    String application = joining.application();
+    String lease = Long.toHexString(joining.lease());
+    Key plain = Key.of(ReportKey.prefixOf(application) + lease);
+    Key key =
+        permissions.may(KeyRange.single(plain), AccessKind.WRITE)
+            ? plain
+            : Key.of(ReportKey.prefixOf(application, joining.profiles()) + lease);
+    KeyRange assignments = KeyRange.prefix(Assignment.prefixOf(application, joining.id()));
+    if (!permissions.may(KeyRange.single(key), AccessKind.WRITE)
+        || !permissions.may(assignments, AccessKind.READ)) {
+      throw permissions.denied();
+    }
+    return key;
+  }
+
+  /**
+   * The first report is written with the place. It goes with the lease, so an instance that dies
+   * before it reports is noticed like any other.
+   */
+  private StepRunner.Attempt<List<Assignment>> decide(
+      RolloutReader reader, Requester who, Joining joining) {
+    Permissions permissions = steps.permissions(who.caller());
+    Key key = reportKey(permissions, joining);
+    byte[] json = RolloutJson.firstReport(joining, reader.revision(), steps.nowMillis());
+    Instance instance =
+        RolloutJson.report(key, json)
+            .orElseThrow(() -> StepRunner.invalid("the instance's name and labels are too large"));
+    List<Assignment> held = new ArrayList<>(reader.assignments(instance));
+    int heldBefore = held.size();
+    Transaction transaction = new Transaction(reader);
+    for (Stored stored : open(reader, permissions, joining, instance)) {
+      Rollout rollout = stored.rollout();
+      Optional<Run> next = rollout.run().joinedBy(instance);
+      if (next.isPresent() && held.stream().noneMatch(one -> one.run().equals(next.get().id()))) {
+        Rollout joined = rollout.at(next.get(), steps.nowMillis());
+        transaction.join(joined, instance).store(joined, stored.modRevision());
+        held.add(joined.assignment(instance, 0));
+      }
+    }
+    if (held.size() == heldBefore) {
+      return steps.nothing(reader, held);
+    }
+    Command.Put report = new Command.Put(key, json, joining.lease(), false, false, false);
+    PermissionGate.check(permissions.auth(), who.caller(), report, lessor::unsortedKeys);
+    return steps.write(permissions.elevated(who, false), transaction.put(report), held);
+  }
+
+  /** Two teams can have an application of one name, under different prefixes. */
+  private List<Stored> open(
+      RolloutReader reader, Permissions permissions, Joining joining, Instance instance) {
+    return restarting(reader, joining).stream()
+        .flatMap(one -> reader.find(one.name()).stream())
+        .filter(one -> one.rollout().isActive())
+        .filter(
+            one ->
+                one.rollout().draft().layers().stream()
+                    .anyMatch(
+                        layer ->
+                            instance.prefixes().contains(layer)
+                                && permissions.may(KeyRange.prefix(layer), AccessKind.READ)))
+        .toList();
+  }
+}

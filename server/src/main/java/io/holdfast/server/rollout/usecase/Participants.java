@@ -1,0 +1,37 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.machine.Findings;
+import io.holdfast.server.rollout.machine.Instance;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The instances that can take part in a rollout, at one revision.
+ *
+ * @param assigned the names of those that have an assignment, by their IDs
+ */
+record Participants(List<Instance> eligible, Map<String, String> assigned) {
+  static Participants of(RolloutReader reader, Rollout rollout) {
+    return of(reader.instances(rollout), reader.assignments(rollout));
+  }
+
+  static Participants of(List<Instance> reporting, List<Assignment> assignments) {
+    return new Participants(
+        reporting.stream().filter(Instance::isEligible).toList(),
+        assignments.stream()
+            .collect(
+                Collectors.toMap(
+                    Assignment::instance, Assignment::instanceName, (one, other) -> one)));
+  }
+
+  Findings findings(Rollout rollout, int entriesMax) {
+    return Findings.of(
+        rollout.run(),
+        eligible.stream().filter(one -> assigned.containsKey(one.id())).toList(),
+        entriesMax);
+  }
+}

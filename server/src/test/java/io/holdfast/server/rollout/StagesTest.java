@@ -1,0 +1,322 @@
+package io.holdfast.server.rollout;
+
+import static io.holdfast.server.rollout.Teams.assertRefused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.Lease;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.admin.Permission;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollout.Names;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.rollout.Assignment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Evidence, starting instances and scale-downs on a real member, with an application per test. */
+@Tag("unit")
+@Tag("slow")
+@Timeout(180)
+class StagesTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final String APPLIED = "'evidence':[{'property':'size','state':'applied'}]";
+  private static final String UNREAD =
+      "'evidence':[{'property':'size','state':'applied'},{'property':'szie','state':'unread'}]";
+  private static final String OVERRIDDEN =
+      "'evidence':[{'property':'max','state':'applied'},"
+          + "{'property':'size','state':'overridden','detail':'EnvConfigSource'}]";
+
+  @TempDir static Path directory;
+  private static Teams teams;
+  private static Connection store;
+  private static Rollouts rollouts;
+
+  private final Map<String, Lease> leases = new HashMap<>();
+  private String name;
+  private Reports reports;
+
+  @BeforeAll
+  static void start() throws Exception {
+    teams = new Teams(directory);
+    store = teams.as("root");
+    rollouts = teams.root().rollouts();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    teams.close();
+  }
+
+  @BeforeEach
+  void createDraft(TestInfo test) {
+    name = test.getTestMethod().orElseThrow().getName();
+    reports = new Reports(store, name);
+    rollouts.create(Teams.draft(name, "config/" + name + "/size", "20"));
+  }
+
+  private static Plan plan(String stages) {
+    return new Plan(stages, Duration.ZERO, HOUR);
+  }
+
+  private static Plan restart(String stages) {
+    return plan(stages).withRestart(Duration.ZERO);
+  }
+
+  /** Meanwhile, the chosen instances report that they are ready, with these fields. */
+  private Rollout await(Function<String, String> fields, Predicate<Rollout> wanted) {
+    return reports.await(
+        name,
+        false,
+        now -> {
+          if (wanted.test(now)) {
+            return true;
+          }
+          reports
+              .assignments()
+              .forEach(one -> reports.answerReady(one, "", fields.apply(one.instance())));
+          return false;
+        });
+  }
+
+  private Rollout end(Function<String, String> fields) {
+    return await(fields, one -> !one.state().isActive());
+  }
+
+  private void bake() {
+    await(any -> APPLIED, one -> one.run().orElseThrow().phase() == Rollout.Phase.BAKING);
+  }
+
+  private Rollout endInSilence() {
+    return reports.await(name, false, one -> !one.state().isActive());
+  }
+
+  private static String reason(Rollout ended) {
+    return ended.run().orElseThrow().reason().orElse("completed");
+  }
+
+  private List<String> chosen() {
+    return reports.assignments().stream().map(Assignment::instance).toList();
+  }
+
+  private String waitingFor() {
+    return rollouts.get(name).orElseThrow().findings().waitingFor().orElseThrow();
+  }
+
+  /** Returns once its place is free, or the rollout has ended. */
+  private void stopInOrder(Assignment canary) {
+    reports.answerReady(canary, "'stopping':true,", APPLIED);
+    reports.await(name, false, any -> !chosen().contains(canary.instance()));
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf(canary.instance()))));
+    Optional.ofNullable(leases.remove(canary.instance())).ifPresent(Lease::close);
+  }
+
+  private Rollouts.Joining joining(String id, String profile) {
+    Lease lease = leases.computeIfAbsent(id, any -> store.lease(HOUR, (why, deadline) -> {}));
+    List<String> layers = List.of("config/" + name + "/", "config/" + name + "," + profile + "/");
+    return new Rollouts.Joining(
+        name, id, "pod-" + id, Map.of("pod", id), layers, List.of(profile), lease.id());
+  }
+
+  private boolean join(String id) {
+    return !rollouts.join(joining(id, "prod")).assignments().isEmpty();
+  }
+
+  @Test
+  void aCanaryThatOverridesOnePropertyIsReplaced() {
+    List.of("a", "b", "c").forEach(reports::announce);
+    rollouts.start(name, plan("1@1h"));
+    String first = chosen().get(0);
+    Rollout baking =
+        await(
+            id -> id.equals(first) ? OVERRIDDEN : APPLIED,
+            one -> one.run().orElseThrow().phase() == Rollout.Phase.BAKING);
+    assertEquals(1, chosen().size());
+    assertNotEquals(first, chosen().get(0));
+    Names canary = new Names(1, List.of("pod-" + chosen().get(0)));
+    assertEquals(
+        List.of(new Rollout.Evidence("size", "applied", "", canary)), baking.findings().evidence());
+  }
+
+  @Test
+  void anOverrideEverywhereIsNamedToThoseWhoMayReadTheLayers() {
+    List.of("a", "b").forEach(reports::announce);
+    rollouts.start(name, plan("1,100%"));
+    Rollout ended = end(any -> OVERRIDDEN);
+    assertTrue(
+        reason(ended).contains("size is overridden (EnvConfigSource) on pod-"), reason(ended));
+    assertEquals("overridden", ended.findings().evidence().get(0).state());
+
+    // The instances also read the shared layer, whose properties can refer to the changed ones.
+    Rollout hidden = teams.add("narrow", "config/" + name + "/").get(name).orElseThrow();
+    assertEquals("stage 1 (1): not every change was tried", reason(hidden));
+    assertEquals(List.of(), hidden.findings().evidence());
+    Rollouts wide = teams.add("wide", "config/" + name + "/", "config/application/");
+    assertEquals(ended.findings(), wide.get(name).orElseThrow().findings());
+  }
+
+  @Test
+  void whatALargeReportOmitsAsAppliedCounts() {
+    List.of("a", "b").forEach(reports::announce);
+    rollouts.start(name, plan("2"));
+    assertEquals(
+        "completed",
+        reason(end(id -> id.equals("a") ? OVERRIDDEN : "'evidence':[],'omitted':{'applied':2}")));
+  }
+
+  @Test
+  void anUnreadPropertyIsNamedOrFailsOnRequest() {
+    reports.announce("a");
+    rollouts.start(name, plan("1").requiringTried());
+    assertTrue(reason(end(any -> UNREAD)).contains("szie was not read on pod-a"));
+    rollouts.start(name, plan("1").requiringTried());
+    assertTrue(reason(end(any -> APPLIED + ",'omitted':{'unread':3}")).contains("3 properties"));
+    rollouts.start(name, plan("1"));
+    Rollout ended = end(any -> UNREAD);
+    assertEquals("completed", reason(ended));
+    assertEquals(new Names(1, List.of("szie")), ended.findings().unread());
+  }
+
+  @Test
+  void anEarlierLibraryCountsUnlessEvidenceIsRequired() {
+    reports.announce("a");
+    rollouts.start(name, plan("1").requiringTried());
+    assertTrue(reason(end(any -> "'unaffected':false")).contains("report no evidence"));
+    rollouts.start(name, plan("1"));
+    Rollout ended = end(any -> "'unaffected':false");
+    assertEquals("completed", reason(ended));
+    assertEquals(new Names(1, List.of("pod-a")), ended.findings().withoutEvidence());
+  }
+
+  @Test
+  void aCanaryThatStopsInOrderIsReplacedButNotForever() {
+    List.of("a", "b", "c", "d", "e").forEach(reports::announce);
+    rollouts.start(name, plan("1@1h"));
+    for (int stops = 0; stops < 3; stops++) {
+      bake();
+      stopInOrder(reports.assignments().get(0));
+      Rollout next =
+          reports.await(name, false, one -> !one.state().isActive() || !chosen().isEmpty());
+      assertEquals(Rollout.State.RUNNING, next.state(), reason(next));
+      assertEquals(Duration.ZERO, next.run().orElseThrow().baked());
+    }
+    bake();
+    stopInOrder(reports.assignments().get(0));
+    assertTrue(reason(endInSilence()).contains("its instances keep stopping"));
+  }
+
+  @Test
+  void aRollingRestartTakesThePlacesOfEachStage() {
+    List.of("a", "b").forEach(reports::announce);
+    rollouts.start(name, restart("1,100%"));
+    assertEquals("1 instance to start; running without the change: pod-a, pod-b", waitingFor());
+    rollouts.pause(name);
+    assertEquals(false, join("c"));
+    rollouts.resume(name);
+    assertEquals(List.of(true, true, false), List.of(join("c"), join("c"), join("d")));
+    assertEquals("pod-c to become ready", waitingFor());
+    await(any -> APPLIED, one -> one.run().orElseThrow().stage() == 1);
+
+    // Surge pods join before the old ones stop, and the canary is replaced too.
+    assertEquals(List.of(true, true, true), List.of(join("d"), join("e"), join("f")));
+    stopInOrder(reports.assignments().get(0));
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("a"))));
+    await(any -> APPLIED, any -> waitingFor().startsWith("1 instance to start"));
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("b"))));
+    assertEquals("completed", reason(end(any -> APPLIED)));
+    assertEquals(false, join("1"));
+  }
+
+  @Test
+  void anInstanceThatFailsToStartRollsBack() {
+    rollouts.start(name, restart("pod=a"));
+    assertEquals("1 instance with pod=a to start", waitingFor());
+    assertEquals(List.of(false, true), List.of(join("b"), join("a")));
+    leases.remove("a").close();
+    assertTrue(reason(endInSilence()).endsWith("lost their lease: pod-a"));
+
+    rollouts.start(name, plan("1").withRestart(Duration.ofSeconds(1)));
+    assertTrue(join("b"));
+    Rollout ended = endInSilence();
+    assertTrue(reason(ended).endsWith("pod-b: it did not become ready within 1 s of its start"));
+    assertEquals(new Names(1, List.of("pod-b")), ended.findings().stillRunning());
+
+    rollouts.start(name, restart("1"));
+    assertTrue(join("c"));
+    reports.answerReady(reports.assignments().get(0), "'starting':true,'stopping':true,", APPLIED);
+    assertTrue(reason(endInSilence()).endsWith("pod-c: it stopped before it became ready"));
+  }
+
+  @Test
+  void aJoinedInstanceThatOverridesEverythingGivesUpItsPlace() {
+    reports.announce("a");
+    rollouts.start(name, restart("1"));
+    assertTrue(join("b"));
+    await(any -> "'unaffected':true,'evidence':[]", one -> one.run().orElseThrow().chosen() == 0);
+    assertTrue(join("c"));
+    Rollout ended = end(any -> OVERRIDDEN);
+    assertTrue(reason(ended).contains("size is overridden (EnvConfigSource) on pod-c"));
+    assertEquals(new Names(1, List.of("pod-c")), ended.findings().stillRunning());
+  }
+
+  @Test
+  void optionsThatCannotHaveAnEffectAreRefused() {
+    assertRefused("add stages", () -> rollouts.start(name, restart("")));
+    assertRefused("add stages", () -> rollouts.start(name, Plan.AT_ONCE.requiringTried()));
+    assertRefused("one hour", () -> rollouts.start(name, plan("1").withRestart(HOUR.plus(HOUR))));
+    assertRefused("hexadecimal", () -> join("a/b"));
+  }
+
+  @Test
+  void onlyInstancesOfTheEnvironmentTakeItsPlaces() {
+    String layer = "config/" + name + ",prod/";
+    String folder = RolloutKeys.INSTANCES + name + "/";
+    rollouts.create(Teams.draft("prod", layer + "size", "30"));
+    long before = rollouts.join(joining("a", "prod")).revision();
+    assertEquals(before, rollouts.join(joining("a", "prod")).revision());
+    rollouts.start("prod", restart("1"));
+
+    Rollouts staging = instance("staging", folder + "@staging@", "config/" + name + ",staging/");
+    assertRefused("permission denied", () -> staging.join(joining("a", "prod")));
+    assertEquals(Map.of(), staging.join(joining("a", "staging")).assignments());
+    Rollouts namesake = instance("namesake", folder, "other/" + name + "/");
+    assertEquals(Map.of(), namesake.join(joining("a", "prod")).assignments());
+
+    Rollouts prod = instance("prod", folder + "@prod@", layer);
+    store.put(PutRequest.of("foreign", "").withLease(joining("b", "prod").lease()));
+    assertRefused("permission denied", () -> prod.join(joining("b", "prod")));
+    assertEquals(1, prod.join(joining("a", "prod")).assignments().size());
+    assertEquals(
+        Optional.of(leases.get("a").id()),
+        store
+            .get(folder + "@prod@" + Long.toHexString(leases.get("a").id()))
+            .map(report -> report.leaseId()));
+  }
+
+  private Rollouts instance(String user, String reportPrefix, String layer) {
+    Rollouts own = teams.add(user, reportPrefix);
+    for (String prefix : List.of(layer, Assignment.PREFIX + name + "/")) {
+      teams.root().roles().grantPermission(user, Permission.read(KeyRange.prefix(prefix)));
+    }
+    return own;
+  }
+}
