@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -60,25 +61,50 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
   }
 
   private static List<ConfigSource> open(ClassLoader loader, Supplier<SettingSources> sources) {
-    Settings settings = settings(loader, sources);
-    List<ConfigSource> opened = new ArrayList<>();
-    settings.stores().forEach(store -> opened.add(source(loader, store)));
-    settings.schemaFile().ifPresent(opened::add);
-    return List.copyOf(opened);
+    Set<String> unset = new TreeSet<>();
+    try {
+      Settings settings = settings(loader, sources, unset);
+      List<ConfigSource> opened = new ArrayList<>();
+      settings.stores().forEach(store -> opened.add(source(loader, store)));
+      settings.schemaFile().ifPresent(opened::add);
+      return List.copyOf(opened);
+    } catch (IllegalArgumentException invalid) {
+      throw unset.isEmpty() ? invalid : new IllegalArgumentException(with(invalid, unset), invalid);
+    } catch (IllegalStateException absent) {
+      throw unset.isEmpty() ? absent : new IllegalStateException(with(absent, unset), absent);
+    }
+  }
+
+  /** An unset variable is the likely cause, and a failed start may never print the log. */
+  private static String with(RuntimeException failure, Set<String> unset) {
+    return failure.getMessage() + ". Note that " + String.join("; ", unset);
   }
 
   private record Settings(List<SourceSettings> stores, Optional<SchemaFile> schemaFile) {}
 
-  private static Settings settings(ClassLoader loader, Supplier<SettingSources> sources) {
+  /**
+   * @param unset receives a sentence for each unset variable
+   */
+  private static Settings settings(
+      ClassLoader loader, Supplier<SettingSources> sources, Set<String> unset) {
     READING.set(true);
     try {
       SettingSources others = sources.get();
-      SettingReader reader = new SettingReader(others::value);
-      List<SourceSettings> settings = NamedSources.readAll(reader, others.profiles());
+      SettingReader reader = new SettingExpressions(others, unset).reader();
+      Settings settings =
+          new Settings(
+              NamedSources.readAll(reader, others.profiles()),
+              SourceSettings.schemaFile(reader, others.profiles()));
       if (!RuntimeKind.isStaticInit()) {
-        explain(loader, others, reader, settings.isEmpty());
+        boolean off = settings.stores().isEmpty();
+        explain(loader, others, reader, off);
+        if (!off || !reader.isOff(ConfigSetting.ENABLED)) {
+          unset.stream()
+              .filter(line -> isFirstTime(loader, line))
+              .forEach(line -> LOG.log(System.Logger.Level.WARNING, line));
+        }
       }
-      return new Settings(settings, SourceSettings.schemaFile(reader, others.profiles()));
+      return settings;
     } finally {
       READING.remove();
     }

@@ -12,7 +12,6 @@ import io.holdfast.config.internal.schema.SchemaPublisher;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.WatchBatch;
@@ -262,12 +261,13 @@ final class LiveStore implements AutoCloseable {
     contact.missingAtStart();
     LOG.log(
         System.Logger.Level.WARNING,
-        "the configuration store at {0} is unreachable; starting with the saved values of"
+        "the configuration store at {0} {4}; starting with the saved values of"
             + " revision {1}, written at {2}: {3}",
         endpoints,
         Long.toString(snapshot.revision()),
         saved.get().at(),
-        lastFailure.map(Throwable::getMessage).orElse("timed out"));
+        lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(""),
+        StatusTracker.describe(lastFailure));
     return true;
   }
 
@@ -282,7 +282,7 @@ final class LiveStore implements AutoCloseable {
       close();
       throw new IllegalStateException(
           reason
-              + grantAdvice().orElse(". Start the store, correct " + ConfigSetting.URL.key())
+              + advice().orElse(". Start the store, correct " + ConfigSetting.URL.key())
               + ", or set "
               + ConfigSetting.ON_ABSENT.key()
               + "=start-empty to start without it",
@@ -290,22 +290,18 @@ final class LiveStore implements AutoCloseable {
     }
     LOG.log(
         System.Logger.Level.WARNING,
-        "{0}; starting without them, they will be loaded when the store is available",
-        reason);
+        "{0}; starting without them, they will be loaded when the store is available{1}",
+        reason,
+        advice().orElse(""));
   }
 
   private void watch() {
     connection.watchAll(settings.layers().ranges(), new SnapshotKeeper());
   }
 
-  /** The remedy, if the last failure was a denied layer. */
-  private Optional<String> grantAdvice() {
-    return lastFailure
-        .filter(
-            failure ->
-                failure instanceof HoldfastException known
-                    && known.errorState() == ErrorState.PERMISSION_DENIED)
-        .map(denied -> ". " + settings.layers().grantAdvice());
+  /** The remedy, if the store has refused the credentials or denied a layer. */
+  private Optional<String> advice() {
+    return lastFailure.flatMap(failure -> StatusTracker.advice(failure, settings.layers()));
   }
 
   /** Has a source told of changes, on the watch's thread, for as long as somebody uses it. */
@@ -598,7 +594,7 @@ final class LiveStore implements AutoCloseable {
           "the configuration store rejected the watch; retrying every "
               + REOPEN_SECONDS
               + " s"
-              + grantAdvice().orElse(""),
+              + advice().orElse(""),
           cause.get());
       loadedOrRefused.countDown();
       CompletableFuture.delayedExecutor(REOPEN_SECONDS, TimeUnit.SECONDS)

@@ -33,10 +33,14 @@ final class NamedSources {
 
   private static SettingReader of(String name, int position, SettingReader first) {
     return new SettingReader(
-        key ->
-            key.startsWith(START)
-                ? first.givenOrEmpty(key(name, key)).or(() -> inherited(key, name, position, first))
-                : first.givenOrEmpty(key));
+        key -> find(key, name, position, first),
+        key -> find(key, name, position, first.literally()));
+  }
+
+  private static Optional<String> find(String key, String name, int position, SettingReader first) {
+    return key.startsWith(START)
+        ? first.givenOrEmpty(key(name, key)).or(() -> inherited(key, name, position, first))
+        : first.givenOrEmpty(key);
   }
 
   /** Two sources need two ranks and two files. */

@@ -107,15 +107,16 @@ final class OtherSources implements SettingSources {
 
   /** Within one source {@code %prod.key} wins over {@code key}. */
   @Override
-  public Optional<Found> find(String key) {
+  public Optional<Found> find(String key, boolean expanded) {
     List<String> names = new ArrayList<>();
     profiles.forEach(profile -> names.add("%" + profile + "." + key));
     names.add(key);
     for (ConfigSource source : config.getConfigSources()) {
       for (String name : names) {
-        if (source.getValue(name) != null) {
+        String written = source.getValue(name);
+        if (written != null) {
           // MicroProfile Config itself does not tell an empty value from a missing key.
-          String text = config.getOptionalValue(name, String.class).orElse("");
+          String text = expanded ? config.getOptionalValue(name, String.class).orElse("") : written;
           return Optional.of(new Found(text, source.getOrdinal()));
         }
       }

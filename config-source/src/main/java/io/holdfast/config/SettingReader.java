@@ -22,14 +22,31 @@ import java.util.stream.Stream;
  *
  * @param lookup answers the value of a key in the other sources, if they have one; empty text for a
  *     key that is there without a value
+ * @param literals the same for a secret, without the expansion of expressions
  */
-record SettingReader(Function<String, Optional<String>> lookup) {
+record SettingReader(
+    Function<String, Optional<String>> lookup, Function<String, Optional<String>> literals) {
   private static final Pattern LABEL = Pattern.compile("(?U)([^+=@\\s]+)=([^+=@\\s]+)");
 
   /** The words that MicroProfile Config takes for true, and their opposites. */
   private static final List<String> YES = List.of("true", "yes", "y", "on", "1");
 
   private static final List<String> NO = List.of("false", "no", "n", "off", "0");
+
+  /** For sources without expressions. */
+  SettingReader(Function<String, Optional<String>> lookup) {
+    this(lookup, lookup);
+  }
+
+  /** Reads secrets without the expansion of expressions. */
+  SettingReader literally() {
+    return new SettingReader(literals);
+  }
+
+  /** Whether a flag is explicitly false. */
+  boolean isOff(ConfigSetting setting) {
+    return NO.contains(word(setting));
+  }
 
   /** What stands under a key; empty if there is nothing but blanks. */
   Optional<String> given(String key) {

@@ -19,7 +19,8 @@ interface SettingSources {
     }
   }
 
-  Optional<Found> find(String key);
+  /** The value of a key, with its expressions expanded or as it is written. */
+  Optional<Found> find(String key, boolean expanded);
 
   /** The names of all properties; those of environment variables as they are. */
   Iterable<String> names();
@@ -28,6 +29,10 @@ interface SettingSources {
   List<String> profiles();
 
   default Optional<String> value(String key) {
-    return find(key).map(Found::text);
+    return find(key, true).map(Found::text);
+  }
+
+  default Optional<String> written(String key) {
+    return find(key, false).map(Found::text);
   }
 }

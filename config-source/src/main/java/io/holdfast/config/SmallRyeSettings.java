@@ -4,6 +4,7 @@ import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
 import io.smallrye.config.ConfigValue;
+import io.smallrye.config.Expressions;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.util.ArrayList;
@@ -58,7 +59,13 @@ final class SmallRyeSettings implements SettingSources {
   }
 
   @Override
-  public Optional<Found> find(String key) {
+  public Optional<Found> find(String key, boolean expanded) {
+    return Found.stronger(
+        expanded ? findInRuntime(key) : Expressions.withoutExpansion(() -> findInRuntime(key)),
+        defaults.flatMap(files -> files.find(key, expanded)));
+  }
+
+  private Optional<Found> findInRuntime(String key) {
     Optional<Found> ofRuntime =
         key.equals(SourceSettings.QUARKUS_APPLICATION) && RuntimeKind.isQuarkus()
             ? configuredName(key)
@@ -67,8 +74,7 @@ final class SmallRyeSettings implements SettingSources {
         locations
             .flatMap(files -> found(files.getConfigValue(key)))
             .filter(value -> value.ordinal() > Integer.MIN_VALUE);
-    return Found.stronger(
-        Found.stronger(ofRuntime, ofLocation), defaults.flatMap(files -> files.find(key)));
+    return Found.stronger(ofRuntime, ofLocation);
   }
 
   /**

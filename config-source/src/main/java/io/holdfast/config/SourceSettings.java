@@ -5,6 +5,7 @@ import io.holdfast.config.internal.keys.Layers;
 import io.holdfast.config.internal.schema.SchemaFile;
 import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +77,9 @@ record SourceSettings(
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
             settings.path(ConfigSetting.SAVED_VALUES),
-            settings.given(ConfigSetting.SAVED_VALUES_KEY.key()),
+            settings
+                .given(ConfigSetting.SAVED_VALUES_KEY.key())
+                .or(() -> settings.literally().given(ConfigSetting.SAVED_VALUES_KEY.key())),
             settings.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE),
             settings.number(ConfigSetting.KEYS_MAX, 1),
             reportedNames(settings),
@@ -168,6 +171,14 @@ record SourceSettings(
       settings
           .given(ConfigSetting.driverKey(property))
           .ifPresent(text -> properties.put(property.propertyName(), text));
+      if (property.kind() == DriverProperty.Kind.SECRET) {
+        settings
+            .literally()
+            .given(ConfigSetting.driverKey(property))
+            .filter(text -> text.contains("$"))
+            .ifPresent(
+                text -> properties.put(property.propertyName() + LiteralSecrets.SUFFIX, text));
+      }
     }
     return properties;
   }

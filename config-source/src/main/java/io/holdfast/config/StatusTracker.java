@@ -2,9 +2,14 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.keys.Layers;
+import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** How an application stands to its store: each turn is logged once, and can be asked for. */
 final class StatusTracker {
@@ -88,8 +93,8 @@ final class StatusTracker {
       away = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "the configuration store is unreachable; serving the last known values of"
-              + " revision {0}: {1}",
+          "the configuration store {0}; serving the last known values of revision {1}: {2}",
+          describe(Optional.of(cause)),
           Long.toString(snapshot.revision()),
           cause.getMessage());
     } else if (missingAtStart) {
@@ -99,6 +104,39 @@ final class StatusTracker {
           cause.getMessage());
     }
     turn(false);
+  }
+
+  /** What the store does, for a sentence that starts with it. */
+  static String describe(Optional<Throwable> failure) {
+    if (failure.filter(one -> is(one, ErrorState.INVALID_AUTHORISATION)).isPresent()) {
+      return "refuses the credentials";
+    }
+    return failure.filter(one -> is(one, ErrorState.PERMISSION_DENIED)).isPresent()
+        ? "denies access"
+        : "is unreachable";
+  }
+
+  /** A sentence to append, if the store has refused the credentials or denied a layer. */
+  static Optional<String> advice(Throwable failure, Layers layers) {
+    if (is(failure, ErrorState.INVALID_AUTHORISATION)) {
+      return Optional.of(
+          ". Check the user name and the password ("
+              + ConfigSetting.driverKey(DriverProperty.USER)
+              + " or the URL; "
+              + ConfigSetting.driverKey(DriverProperty.PASSWORD)
+              + " or "
+              + DriverProperty.PASSWORD_FILE.propertyName()
+              + ")");
+    }
+    return is(failure, ErrorState.PERMISSION_DENIED)
+        ? Optional.of(". " + layers.grantAdvice())
+        : Optional.empty();
+  }
+
+  /** The driver reports a failed sign-in as the cause of a watch that cannot connect. */
+  private static boolean is(Throwable failure, ErrorState state) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(one -> one instanceof HoldfastException known && known.errorState() == state);
   }
 
   private void turn(boolean nowThere) {

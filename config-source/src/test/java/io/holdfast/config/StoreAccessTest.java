@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -185,8 +186,79 @@ class StoreAccessTest extends ApplicationWithStore {
     // The driver goes on trying, so all of this time is spent.
     set("holdfast.config.startup-timeout", "5s");
     IllegalStateException failed = assertThrows(IllegalStateException.class, this::config);
-    assertTrue(failed.getMessage().contains("password"), failed.getMessage());
+    assertTrue(
+        failed.getMessage().contains("Check the user name and the password"), failed.getMessage());
+    assertFalse(failed.getMessage().contains("Start the store"), failed.getMessage());
     assertSecretIsKept(trace(failed));
+  }
+
+  @Test
+  void aPasswordWithDollarSignsSignsIn() throws Exception {
+    connection.put("config/demo/greeting", "hello");
+    switchUsersOn();
+    set("holdfast.config.driver.user", "root");
+    // Each password, followed by the ways to write it that already worked.
+    List<List<String>> passwords =
+        List.of(
+            List.of("s3cret$$", "s3cret$$$$"),
+            List.of("a${s3cret}", "a\\${s3cret}"),
+            List.of("${s3cret"),
+            List.of("${s3cret::b}"),
+            List.of("a${java.version}s3cret"));
+    Properties admin = new Properties();
+    admin.setProperty("user", "root");
+    admin.setProperty("password", PASSWORD);
+    for (List<String> spellings : passwords) {
+      try (Connection root = Drivers.connect(store.url(), admin)) {
+        Administration.of(root).users().changePassword("root", spellings.get(0).toCharArray());
+      }
+      admin.setProperty("password", spellings.get(0));
+      for (String spelling : spellings) {
+        set("store.secret", spelling);
+        for (String value : List.of(spelling, "${store.secret}")) {
+          set("holdfast.config.driver.password", value);
+          SmallRyeConfig config = config();
+          assertEquals("hello", config.getValue("greeting", String.class), spelling);
+          source(config).orElseThrow().close();
+        }
+      }
+    }
+    assertSecretIsKept("");
+  }
+
+  @Test
+  void anUnsetVariableIsNamed() {
+    set("holdfast.config.labels", "zone=${UNSET_ZONE}");
+    set("holdfast.config.prefix", "${indirect}");
+    set("indirect", "teams/${UNSET_TEAM}");
+    set("holdfast.config.instance", "${UNSET_NAME:}");
+    set("holdfast.config.more", "team");
+    set("holdfast.config.more.team.saved-values-key", "${UNSET_KEY}");
+    config();
+    assertEquals(
+        List.of("UNSET_ZONE", "UNSET_KEY", "UNSET_TEAM"),
+        logged(Level.WARNING).stream()
+            .map(line -> line.replaceFirst(".* refers to (\\w+), which is not set.*", "$1"))
+            .toList());
+
+    set("holdfast.config.driver.user", "demo");
+    set("holdfast.config.driver.password", "${UNSET_PASSWORD}");
+    String message = assertThrows(IllegalArgumentException.class, this::config).getMessage();
+    assertTrue(message.contains("driver.password has no value"), message);
+    assertTrue(message.contains("UNSET_PASSWORD"), message);
+
+    log.clear();
+    System.clearProperty("holdfast.config.more");
+    System.clearProperty("holdfast.config.more.team.saved-values-key");
+    set("holdfast.config.url", "${UNSET_URL:}");
+    assertTrue(source(config()).isEmpty());
+    set("holdfast.config.url", "${UNSET_URL}");
+    set("holdfast.config.enabled", "false");
+    assertTrue(source(config()).isEmpty());
+    assertEquals(List.of(), logged(Level.WARNING));
+    set("holdfast.config.enabled", "true");
+    assertTrue(source(config()).isEmpty());
+    assertTrue(logged(Level.WARNING).toString().contains("refers to UNSET_URL"), log::toString);
   }
 
   /** The driver speaks of URLs and properties; the application's settings are named here. */

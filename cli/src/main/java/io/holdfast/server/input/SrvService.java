@@ -14,9 +14,6 @@ import java.util.Optional;
  * @param suffix distinguishes the clusters of one domain; may be empty
  */
 public record SrvService(String role, String domain, String suffix) {
-  /** The system property with a DNS server to ask in place of the system's: {@code host:port}. */
-  public static final String SERVER_PROPERTY = "holdfast.dns.server";
-
   private static final String LABEL = "[\\w-]{1,63}";
 
   /**
@@ -51,17 +48,15 @@ public record SrvService(String role, String domain, String suffix) {
    * @throws IOException when the lookup fails or a record is unusable
    */
   public List<MemberUrl> find(boolean tls, boolean onlyInDomain) throws IOException {
-    String server = System.getProperty(SERVER_PROPERTY, "");
-    return new SrvLookup(server.isEmpty() ? SrvLookup.SYSTEM : "dns://" + server)
-        .find(name(tls), onlyInDomain ? Optional.of(domain) : Optional.empty()).stream()
-            .map(SrvRecord::address)
-            .map(
-                target ->
-                    new MemberUrl(
-                        tls ? "https" : "http",
-                        target.host().toLowerCase(Locale.ROOT),
-                        target.port()))
-            .distinct()
-            .toList();
+    return SrvLookup.configured()
+        .find(name(tls), onlyInDomain ? Optional.of(domain) : Optional.empty())
+        .stream()
+        .map(SrvRecord::address)
+        .map(
+            target ->
+                new MemberUrl(
+                    tls ? "https" : "http", target.host().toLowerCase(Locale.ROOT), target.port()))
+        .distinct()
+        .toList();
   }
 }

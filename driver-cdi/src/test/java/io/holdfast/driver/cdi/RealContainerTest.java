@@ -63,6 +63,7 @@ class RealContainerTest {
     ConfigProviderResolver.instance()
         .registerConfig(
             new SmallRyeConfigBuilder()
+                .addDefaultInterceptors()
                 .withSources(new PropertiesConfigSource(properties, "test", 100))
                 .build(),
             Thread.currentThread().getContextClassLoader());
@@ -128,6 +129,26 @@ class RealContainerTest {
 
     void close(@Disposes Connection own) {
       own.close();
+    }
+  }
+
+  @Test
+  void aPasswordNeedNotBeAValidExpression() {
+    for (String password : List.of("pa${ss", "pa${s::s}", "${secret}")) {
+      Map<String, String> settings =
+          Map.of(
+              "holdfast.url",
+              store.url(),
+              "holdfast.user",
+              "ann",
+              "holdfast.password",
+              password,
+              "secret",
+              "pa${ss}");
+      try (SeContainer application = start(settings, Greeter.class)) {
+        assertEquals("hello", application.select(Greeter.class).get().greet());
+      }
+      forgetConfig();
     }
   }
 

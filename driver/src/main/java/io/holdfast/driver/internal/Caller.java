@@ -145,7 +145,7 @@ final class Caller {
                     .thenCompose(Function.identity()));
   }
 
-  /** A password may have been changed in the moment between reading it and signing in. */
+  /** A password may have a second reading, or have been changed since it was read. */
   private CompletableFuture<Optional<String>> again(
       String refusedPassword, Optional<String> token, Throwable refused) {
     if (refused == null) {
@@ -155,11 +155,11 @@ final class Caller {
     boolean wrongPassword =
         cause instanceof HoldfastException known
             && known.errorState() == ErrorState.INVALID_AUTHORISATION;
-    if (!wrongPassword || !passwords.mayChange()) {
+    if (!wrongPassword) {
       return CompletableFuture.failedFuture(refused);
     }
     return passwords
-        .password()
+        .after(refusedPassword)
         .thenCompose(
             second ->
                 second.equals(refusedPassword)

@@ -11,6 +11,7 @@ import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ final class PasswordSource {
   private final Settings settings;
   private final DriverThreads threads;
 
+  /** The reading of the property that is in use. */
+  private volatile Optional<String> given;
+
   // Null unless the application gives the password.
   private final CredentialsProvider provider;
   private Thread asking;
@@ -35,6 +39,7 @@ final class PasswordSource {
   PasswordSource(Settings settings, DriverThreads threads) {
     this.settings = settings;
     this.threads = threads;
+    this.given = settings.passwords().stream().findFirst();
     this.provider = settings.credentialsProvider().map(PasswordSource::provider).orElse(null);
   }
 
@@ -72,15 +77,19 @@ final class PasswordSource {
         .get();
   }
 
-  /** Whether asking again may give another password. */
-  boolean mayChange() {
-    return settings.password().isEmpty();
+  /** What to try after a password was refused; the same one if there is no other. */
+  CompletableFuture<String> after(String refused) {
+    settings.passwords().stream()
+        .filter(other -> !other.equals(refused))
+        .findFirst()
+        .ifPresent(other -> given = Optional.of(other));
+    return password();
   }
 
   /** The password as it is now. */
   CompletableFuture<String> password() {
-    if (!mayChange()) {
-      return CompletableFuture.completedFuture(settings.password().orElseThrow());
+    if (given.isPresent()) {
+      return CompletableFuture.completedFuture(given.get());
     }
     CompletableFuture<String> answer = new CompletableFuture<>();
     Thread thread = new Thread(() -> ask(answer), "holdfast-credentials");

@@ -61,7 +61,7 @@ public final class StoreConnection implements Connection {
   private final CountDownLatch released = new CountDownLatch(1);
 
   StoreConnection(Settings settings, ChannelFactory channels) {
-    this(settings, channels, new SrvLookup(SrvLookup.SYSTEM));
+    this(settings, channels, SrvLookup.configured());
   }
 
   /** With a name service of the caller's choice. */

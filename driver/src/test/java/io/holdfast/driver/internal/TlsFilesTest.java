@@ -11,6 +11,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.credential.CertificateFile;
 import io.holdfast.driver.internal.credential.KeyStoreFile;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
 import io.holdfast.driver.testing.TestKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,6 +69,10 @@ class TlsFilesTest {
   private static Connection connect(FakeMember to, String password, String files) {
     Properties properties = new Properties();
     properties.setProperty("keyPassword", password);
+    return connect(to, properties, files);
+  }
+
+  private static Connection connect(FakeMember to, Properties properties, String files) {
     properties.setProperty("requestTimeout", "2s");
     String named = files.replaceAll("=(?=[a-z]+[.])", "=" + directory + "/");
     return Drivers.connect("etcd://" + to.endpoint() + "?tls=verify-full&" + named, properties);
@@ -84,6 +89,17 @@ class TlsFilesTest {
   void readsEveryForm(String files) {
     try (Connection connection =
         connect(member, TestKeys.PASSWORD, files + "&requestTimeout=20s")) {
+      assertTrue(connection.get("a").isEmpty());
+    }
+  }
+
+  @Test
+  void usesTheReadingOfThePasswordThatOpensTheKey() {
+    Properties properties = new Properties();
+    properties.setProperty("keyPassword", "expanded");
+    properties.setProperty("keyPassword" + LiteralSecrets.SUFFIX, TestKeys.PASSWORD);
+    try (Connection connection =
+        connect(member, properties, "rootcert=server.p12&cert=client.p12&requestTimeout=20s")) {
       assertTrue(connection.get("a").isEmpty());
     }
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.testing.FakeNames;
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ class QuarkusStartIT {
   void aBuildForStagingReadsNothingOfProduction() throws IOException {
     try (RunningApplication application =
         RunningApplication.start(QuarkusBuild.STAGING, directory, options())) {
-      assertRunsWith("staging", application);
+      assertRunsWith(store.endpoint(), "staging", application);
       // A filter is created during static initialization, and remembers what it had then.
       assertEquals("start", application.header("First-Zone"));
       assertEquals("absent", application.read("lookups", "value zone"));
@@ -67,31 +68,39 @@ class QuarkusStartIT {
     try (RunningApplication application =
         RunningApplication.start(
             QuarkusBuild.FAST_JAR, directory, options("-Dquarkus.profile=staging"))) {
-      assertRunsWith("staging", application);
+      assertRunsWith(store.endpoint(), "staging", application);
       assertEquals("start", application.header("First-Zone"));
     }
   }
 
+  /** Quarkus disables JNDI, through which the JDK's DNS client is usually reached. */
   @Test
-  void anUberJarReadsItsProfileAndFollows() throws IOException {
-    try (RunningApplication application =
-        RunningApplication.start(QuarkusBuild.UBER_JAR, directory, options())) {
-      assertRunsWith("prod", application);
-      assertEquals("production", application.header("Zone"));
-      connection.put("config/ways,prod/motto", "new");
-      application.await("fields", "motto", "new");
+  void anUberJarFindsItsStoreInDnsReadsItsProfileAndFollows() throws IOException {
+    String service = "_etcd-client._tcp.store.test";
+    try (FakeNames dns = new FakeNames()) {
+      dns.records.put(
+          service, List.of("0 0 " + store.endpoint().replaceFirst(".*:", "") + " localhost"));
+      List<String> options =
+          List.of("-Dways.store=etcd+srv://store.test", "-Dholdfast.dns.server=" + dns.address());
+      try (RunningApplication application =
+          RunningApplication.start(QuarkusBuild.UBER_JAR, directory, options)) {
+        assertRunsWith(service, "prod", application);
+        assertEquals("production", application.header("Zone"));
+        connection.put("config/ways,prod/motto", "new");
+        application.await("fields", "motto", "new");
+      }
     }
   }
 
-  private static void assertRunsWith(String profile, RunningApplication application) {
+  private static void assertRunsWith(
+      String endpoint, String profile, RunningApplication application) {
     String layer = "config/ways," + profile + "/";
     assertEquals(layer, application.ways().get("field"));
     assertEquals(layer, application.header("Region"));
     List<String> lines = application.logLines("Holdfast config source");
     assertEquals(1, lines.size(), application::log);
     String expected =
-        "store %s, profiles [%s], layers %s > config/ways/"
-            .formatted(store.endpoint(), profile, layer);
+        "store %s, profiles [%s], layers %s > config/ways/".formatted(endpoint, profile, layer);
     assertTrue(lines.get(0).contains(expected), lines::toString);
   }
 

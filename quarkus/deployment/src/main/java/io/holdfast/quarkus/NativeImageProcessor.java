@@ -78,7 +78,6 @@ final class NativeImageProcessor {
   /** Looked up by name, and used only if the application has them. */
   private static final List<String> OPTIONAL =
       List.of(
-          "com.sun.jndi.dns.DnsContextFactory",
           "io.micrometer.core.instrument.Metrics",
           "io.opentelemetry.api.GlobalOpenTelemetry",
           "io.smallrye.config.validator.BeanValidationConfigValidator",
@@ -110,6 +109,13 @@ final class NativeImageProcessor {
   @SuppressWarnings("deprecation") // Discouraged, but it has no replacement.
   NativeImageAllowIncompleteClasspathBuildItem optionalLibraries() {
     return new NativeImageAllowIncompleteClasspathBuildItem(HoldfastProcessor.FEATURE);
+  }
+
+  /** For {@code etcd+srv} URLs. */
+  @BuildStep
+  ServiceProviderBuildItem dnsClient() {
+    return new ServiceProviderBuildItem(
+        "javax.naming.spi.InitialContextFactory", "com.sun.jndi.dns.DnsContextFactory");
   }
 
   @BuildStep

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.testing.FakeNames;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.input.SrvService;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -36,12 +36,12 @@ class DnsDiscoveryTest {
   @BeforeEach
   void start() throws IOException {
     dns = new FakeNames();
-    System.setProperty(SrvService.SERVER_PROPERTY, dns.address());
+    System.setProperty(SrvLookup.SERVER_PROPERTY, dns.address());
   }
 
   @AfterEach
   void stop() {
-    System.clearProperty(SrvService.SERVER_PROPERTY);
+    System.clearProperty(SrvLookup.SERVER_PROPERTY);
     dns.close();
   }
 

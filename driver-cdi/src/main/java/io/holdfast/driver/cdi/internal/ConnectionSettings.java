@@ -5,10 +5,14 @@ import io.holdfast.driver.Driver;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -54,12 +58,38 @@ record ConnectionSettings(Config config, String name) {
     for (Driver driver : Drivers.installed()) {
       if (driver.acceptsUrl(url)) {
         for (DriverProperty property : driver.properties()) {
-          text(property.propertyName())
-              .ifPresent(value -> properties.setProperty(property.propertyName(), value));
+          read(property, properties);
         }
       }
     }
     return Drivers.connect(url, properties);
+  }
+
+  private void read(DriverProperty property, Properties into) {
+    String setting = property.propertyName();
+    if (property.kind() == DriverProperty.Kind.SECRET) {
+      LiteralSecrets.of(key(setting), this::written)
+          .filter(literal -> literal.contains("$"))
+          .ifPresent(literal -> into.setProperty(setting + LiteralSecrets.SUFFIX, literal));
+    }
+    try {
+      text(setting).ifPresent(value -> into.setProperty(setting, value));
+    } catch (IllegalArgumentException | NoSuchElementException notAnExpression) {
+      if (!into.containsKey(setting + LiteralSecrets.SUFFIX)) {
+        throw notAnExpression;
+      }
+    }
+  }
+
+  /** The value before expansion. */
+  private Optional<String> written(String key) {
+    try {
+      return Optional.ofNullable(config.getConfigValue(key).getRawValue());
+    } catch (IllegalArgumentException | NoSuchElementException notAnExpression) {
+      return StreamSupport.stream(config.getConfigSources().spliterator(), false)
+          .flatMap(source -> Stream.ofNullable(source.getValue(key)))
+          .findFirst();
+    }
   }
 
   /** Names that were meant to be properties of the driver, and are none: misspelled ones. */

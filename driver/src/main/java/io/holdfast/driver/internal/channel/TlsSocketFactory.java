@@ -47,7 +47,7 @@ final class TlsSocketFactory extends SSLSocketFactory {
   /** What all files said at one time. Not a record: those would show the password. */
   private static final class Files {
     private final Map<DriverProperty, CertificateFile> named = new EnumMap<>(DriverProperty.class);
-    private final String password;
+    private final List<String> passwords;
 
     Files(Settings settings) throws IOException {
       for (DriverProperty property : FILES) {
@@ -56,11 +56,11 @@ final class TlsSocketFactory extends SSLSocketFactory {
           named.put(property, CertificateFile.read(file.get()));
         }
       }
-      password = settings.keyPassword();
+      passwords = settings.keyPasswords();
     }
 
     boolean sayTheSameAs(Files others) {
-      return named.equals(others.named) && password.equals(others.password);
+      return named.equals(others.named) && passwords.equals(others.passwords);
     }
   }
 
@@ -98,19 +98,31 @@ final class TlsSocketFactory extends SSLSocketFactory {
 
   private static SSLSocketFactory factory(Files files)
       throws GeneralSecurityException, IOException {
+    try {
+      return factory(files, files.passwords.get(0));
+    } catch (GeneralSecurityException | IOException unusable) {
+      if (files.passwords.size() == 1) {
+        throw unusable;
+      }
+      return factory(files, files.passwords.get(1));
+    }
+  }
+
+  private static SSLSocketFactory factory(Files files, String password)
+      throws GeneralSecurityException, IOException {
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keyManagers(files), trustManagers(files), null);
+    context.init(keyManagers(files, password), trustManagers(files, password), null);
     return context.getSocketFactory();
   }
 
-  private static TrustManager[] trustManagers(Files files)
+  private static TrustManager[] trustManagers(Files files, String password)
       throws GeneralSecurityException, IOException {
     CertificateFile rootcert = files.named.get(DriverProperty.ROOT_CERT);
     KeyStore authorities = null;
     if (rootcert != null) {
       authorities = emptyStore();
       int number = 0;
-      for (Certificate authority : rootcert.authorities(files.password)) {
+      for (Certificate authority : rootcert.authorities(password)) {
         authorities.setCertificateEntry("authority" + number++, authority);
       }
     }
@@ -129,15 +141,15 @@ final class TlsSocketFactory extends SSLSocketFactory {
   }
 
   /** Null for none, as {@link SSLContext#init} wants it. */
-  private static KeyManager[] keyManagers(Files files)
+  private static KeyManager[] keyManagers(Files files, String password)
       throws GeneralSecurityException, IOException {
     CertificateFile cert = files.named.get(DriverProperty.CERT);
     CertificateFile key = files.named.getOrDefault(DriverProperty.KEY, cert);
     if (key == null) {
       return null;
     }
-    List<Certificate> chain = (cert == null ? key : cert).chain(files.password);
-    PrivateKey privateKey = key.privateKey(files.password);
+    List<Certificate> chain = (cert == null ? key : cert).chain(password);
+    PrivateKey privateKey = key.privateKey(password);
     if (!PemFile.belongTogether(privateKey, chain.get(0).getPublicKey())) {
       throw new IOException(
           "the private key in " + key + " does not match the certificate in " + cert);

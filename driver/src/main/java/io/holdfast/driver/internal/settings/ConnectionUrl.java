@@ -2,12 +2,14 @@ package io.holdfast.driver.internal.settings;
 
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
 /**
@@ -48,8 +50,14 @@ public final class ConnectionUrl {
           null);
     }
     Map<DriverProperty, String> values = new EnumMap<>(DriverProperty.class);
+    Map<DriverProperty, String> literals = new EnumMap<>(DriverProperty.class);
     for (String name : properties.stringPropertyNames()) {
-      values.put(PropertyValues.named(name), properties.getProperty(name));
+      if (name.endsWith(LiteralSecrets.SUFFIX)) {
+        String secret = name.substring(0, name.length() - LiteralSecrets.SUFFIX.length());
+        literals.put(PropertyValues.named(secret), properties.getProperty(name));
+      } else {
+        values.put(PropertyValues.named(name), properties.getProperty(name));
+      }
     }
     checkText(properties);
     String rest = url.substring(url.indexOf("://") + 3);
@@ -74,8 +82,8 @@ public final class ConnectionUrl {
     }
     values.putAll(inUrl);
     return hasScheme(url, SRV_SCHEME)
-        ? new Settings(readDomain(rest), values)
-        : new Settings(readEndpoints(rest), values);
+        ? new Settings(List.of(), Optional.of(readDomain(rest)), values, literals)
+        : new Settings(readEndpoints(rest), Optional.empty(), values, literals);
   }
 
   /** {@code Properties} take any object, and then pass over those that are no text. */

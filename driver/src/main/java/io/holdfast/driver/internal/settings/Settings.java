@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a connection was asked to be: the endpoints and the value of every property, checked.
@@ -27,23 +28,22 @@ public final class Settings {
   private final List<HostAndPort> endpoints;
   private final Optional<String> domain;
   private final Map<DriverProperty, String> values;
+  private final Map<DriverProperty, String> literals;
 
   // Looked up for every request, so they are not read from text each time.
   private final Map<DriverProperty, Duration> durations = new EnumMap<>(DriverProperty.class);
   private final Map<DriverProperty, Integer> numbers = new EnumMap<>(DriverProperty.class);
 
-  /** For endpoints that the URL names. */
-  Settings(List<HostAndPort> endpoints, Map<DriverProperty, String> given) {
-    this(endpoints, Optional.empty(), given);
-  }
-
-  /** For endpoints that the name service has under this domain. */
-  Settings(String domain, Map<DriverProperty, String> given) {
-    this(List.of(), Optional.of(domain), given);
-  }
-
-  private Settings(
-      List<HostAndPort> endpoints, Optional<String> domain, Map<DriverProperty, String> given) {
+  /**
+   * @param endpoints those that the URL names, if it has no domain for the name service
+   * @param literals second readings of the secrets; see {@code LiteralSecrets}
+   */
+  Settings(
+      List<HostAndPort> endpoints,
+      Optional<String> domain,
+      Map<DriverProperty, String> given,
+      Map<DriverProperty, String> literals) {
+    this.literals = literals;
     this.endpoints = List.copyOf(endpoints);
     this.domain = domain;
     this.values = new EnumMap<>(DriverProperty.class);
@@ -71,7 +71,7 @@ public final class Settings {
       throw PropertyValues.unusable(DriverProperty.BACKOFF_MAX, "must not be less than backoffMin");
     }
     boolean signsIn =
-        password().isPresent()
+        !passwords().isEmpty()
             || file(DriverProperty.PASSWORD_FILE).isPresent()
             || credentialsProvider().isPresent();
     if (user().isPresent() != signsIn) {
@@ -167,8 +167,22 @@ public final class Settings {
     return text(DriverProperty.USER);
   }
 
-  public Optional<String> password() {
-    return text(DriverProperty.PASSWORD);
+  /** The readings of the property {@code password}: none, one or two. */
+  public List<String> passwords() {
+    boolean needed =
+        user().isPresent()
+            && text(DriverProperty.PASSWORD_FILE).isEmpty()
+            && credentialsProvider().isEmpty();
+    return needed
+        ? readings(DriverProperty.PASSWORD)
+        : text(DriverProperty.PASSWORD).stream().toList();
+  }
+
+  private List<String> readings(DriverProperty secret) {
+    return Stream.of(values.get(secret), literals.getOrDefault(secret, "").strip())
+        .filter(reading -> !reading.isEmpty())
+        .distinct()
+        .toList();
   }
 
   /** The name of a class. */
@@ -288,10 +302,14 @@ public final class Settings {
     return "verify-full".equals(values.get(DriverProperty.TLS));
   }
 
-  /** The password of keys and their stores as it is now; empty for none. */
-  public String keyPassword() throws IOException {
+  /** The readings of the present password of keys and their stores; empty text for none. */
+  public List<String> keyPasswords() throws IOException {
     Optional<Path> file = file(DriverProperty.KEY_PASSWORD_FILE);
-    return file.isPresent() ? SecretFile.read(file.get()) : values.get(DriverProperty.KEY_PASSWORD);
+    if (file.isPresent()) {
+      return List.of(SecretFile.read(file.get()));
+    }
+    List<String> readings = readings(DriverProperty.KEY_PASSWORD);
+    return readings.isEmpty() ? List.of("") : readings;
   }
 
   public Optional<Path> file(DriverProperty property) {

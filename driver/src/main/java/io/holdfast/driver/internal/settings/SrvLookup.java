@@ -10,19 +10,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.ServiceLoader;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
-import javax.naming.directory.InitialDirContext;
+import javax.naming.spi.InitialContextFactory;
 
 /** Asks the name service where a store is, with what the Java runtime has for it. */
 public final class SrvLookup {
-  /** Those that the system is set up to ask. */
-  public static final String SYSTEM = "dns:";
+  /** The system property with a DNS server to ask in place of the system's: {@code host:port}. */
+  public static final String SERVER_PROPERTY = "holdfast.dns.server";
 
+  private static final String PROVIDER = "com.sun.jndi.dns.DnsContextFactory";
   private static final String TYPE = "SRV";
   private static final int FIELDS = 4;
 
@@ -38,13 +40,19 @@ public final class SrvLookup {
     }
   }
 
+  /** Asks the server of {@link #SERVER_PROPERTY}, or else those of the system. */
+  public static SrvLookup configured() {
+    String server = System.getProperty(SERVER_PROPERTY, "");
+    return server.isEmpty()
+        ? new SrvLookup("dns:", Optional.of(Path.of("/etc/resolv.conf")))
+        : new SrvLookup("dns://" + server);
+  }
+
   /**
-   * @param server {@link #SYSTEM}, or one as {@code dns://host:port}
+   * @param server as {@code dns://host:port}
    */
   public SrvLookup(String server) {
-    this(
-        server,
-        server.equals(SYSTEM) ? Optional.of(Path.of("/etc/resolv.conf")) : Optional.empty());
+    this(server, Optional.empty());
   }
 
   SrvLookup(String server, Optional<Path> resolvConf) {
@@ -151,17 +159,27 @@ public final class SrvLookup {
     return ("." + host.toLowerCase(Locale.ROOT)).endsWith("." + domain.toLowerCase(Locale.ROOT));
   }
 
+  /** The JDK's DNS client. An InitialContext would not reach it: Quarkus disables those. */
+  private static InitialContextFactory provider() throws IOException {
+    return ServiceLoader.load(InitialContextFactory.class, ClassLoader.getPlatformClassLoader())
+        .stream()
+        .filter(provider -> provider.type().getName().equals(PROVIDER))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException("SRV lookups need the module jdk.naming.dns in the Java runtime"))
+        .get();
+  }
+
   // Of names that can hold no URL the name service's own provider is asked, which makes text only.
   @SuppressWarnings("BanJNDI")
   private List<String> ask(String service) throws IOException {
     Properties environment = new Properties();
-    environment.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     environment.setProperty(Context.PROVIDER_URL, server);
     environment.setProperty("com.sun.jndi.dns.timeout.initial", "1000");
     environment.setProperty("com.sun.jndi.dns.timeout.retries", "2");
     List<String> found = new ArrayList<>();
     try {
-      DirContext names = new InitialDirContext(environment);
+      DirContext names = (DirContext) provider().getInitialContext(environment);
       try {
         Attribute records = names.getAttributes(service, new String[] {TYPE}).get(TYPE);
         if (records != null) {

@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The initial cluster that {@code --discovery-srv} finds. It has to be read before Quarkus boots,
- * which disables JNDI.
+ * The initial cluster that {@code --discovery-srv} finds.
  *
  * @param advertised this member's peer URLs, as DNS spells them
  * @param members this one under its name, the others under their URLs

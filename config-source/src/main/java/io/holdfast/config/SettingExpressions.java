@@ -1,0 +1,103 @@
+package io.holdfast.config;
+
+import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Looks up settings, and notes the unset variables in their expressions: runtimes make an empty
+ * value of such a setting without a message. Not thread-safe.
+ */
+final class SettingExpressions {
+  /** The second group is a colon if the reference has a default. */
+  private static final Pattern REFERENCE = Pattern.compile("(?<![\\\\$])\\$\\{([^${}:]+)([:}])");
+
+  /** How the names of secret settings end, also those of additional sources. */
+  private static final List<String> SECRETS =
+      Stream.concat(
+              Stream.of(DriverProperty.values())
+                  .filter(property -> property.kind() == DriverProperty.Kind.SECRET)
+                  .map(ConfigSetting::driverKey),
+              Stream.of(ConfigSetting.SAVED_VALUES_KEY.key()))
+          .map(key -> key.substring(key.lastIndexOf('.')))
+          .toList();
+
+  private final SettingSources sources;
+  private final Set<String> warnings;
+
+  /**
+   * @param warnings receives a sentence for each unset variable in the settings that are read
+   */
+  SettingExpressions(SettingSources sources, Set<String> warnings) {
+    this.warnings = warnings;
+    this.sources = sources;
+  }
+
+  SettingReader reader() {
+    return new SettingReader(this::value, this::literal);
+  }
+
+  private Optional<String> value(String key) {
+    if (SECRETS.stream().anyMatch(key::endsWith)) {
+      return secret(key);
+    }
+    Optional<String> value = sources.value(key);
+    if (value.filter(text -> text.isEmpty() || text.contains("${")).isPresent()) {
+      findUnset(key, key, new HashSet<>());
+    }
+    return value;
+  }
+
+  /** Names a variable only if it is the whole value: otherwise it may be part of the secret. */
+  private Optional<String> secret(String key) {
+    Optional<String> value;
+    try {
+      value = sources.value(key);
+    } catch (IllegalArgumentException | NoSuchElementException notAnExpression) {
+      value = Optional.of("");
+    }
+    if (value.filter(String::isEmpty).isPresent()) {
+      String holder = LiteralSecrets.holder(key, sources::written);
+      if (sources.written(holder).isEmpty() && !hasDefault(key)) {
+        warn(key, holder);
+      }
+    }
+    return value;
+  }
+
+  private boolean hasDefault(String key) {
+    return sources.written(key).orElse("").contains(":");
+  }
+
+  /** Empty text, not nothing, for a key that is set: nothing would inherit another's secret. */
+  private Optional<String> literal(String key) {
+    return sources.written(key).map(set -> LiteralSecrets.of(key, sources::written).orElse(""));
+  }
+
+  private void findUnset(String setting, String name, Set<String> visited) {
+    Matcher reference = REFERENCE.matcher(sources.written(name).orElse(""));
+    while (reference.find()) {
+      String variable = reference.group(1);
+      if (sources.written(variable).isEmpty() && reference.group(2).equals("}")) {
+        warn(setting, variable);
+      } else if (visited.add(variable)) {
+        findUnset(setting, variable, visited);
+      }
+    }
+  }
+
+  private void warn(String setting, String variable) {
+    warnings.add(
+        String.format(
+            "the setting %1$s has no value, because it refers to %2$s, which is not set;"
+                + " set %2$s, or write ${%2$s:} if it is optional",
+            setting, variable));
+  }
+}

@@ -1,0 +1,46 @@
+package io.holdfast.driver.shared.internal;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Passwords from MicroProfile Config, which expands expressions in every value. Nothing tells
+ * whether {@code pa$$word} is a password or the escaped form of {@code pa$word}, so the driver gets
+ * both readings and uses the one that is accepted.
+ */
+public final class LiteralSecrets {
+  /** Appended to the name of a secret connection property, it passes the unexpanded reading. */
+  public static final String SUFFIX = ".literal";
+
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)(?::[^:].*|:)?}");
+
+  private LiteralSecrets() {}
+
+  /**
+   * The secret without expansion. A value that is nothing but a reference, such as {@code
+   * ${PASSWORD}}, stands for the value that it refers to.
+   *
+   * @param written looks up a value as it is written
+   * @return empty if the key, or the one that it refers to, is not set
+   */
+  public static Optional<String> of(String key, Function<String, Optional<String>> written) {
+    return written.apply(holder(key, written));
+  }
+
+  /** The name at which the references end that start at this key. */
+  public static String holder(String key, Function<String, Optional<String>> written) {
+    Set<String> visited = new HashSet<>();
+    String name = key;
+    while (visited.add(name)) {
+      Matcher reference = REFERENCE.matcher(written.apply(name).orElse("").strip());
+      if (reference.matches()) {
+        name = reference.group(1);
+      }
+    }
+    return name;
+  }
+}
