@@ -19,6 +19,7 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.rollout.Evidence;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
@@ -514,6 +515,15 @@ final class LiveStore implements AutoCloseable {
       return sources().anyMatch(HoldfastConfigSource::hasRefused)
           ? outcome.with(Map.of("the change", "the follower of its ConfigWatch cannot use it"))
           : outcome;
+    }
+
+    @Override
+    public List<Evidence> evidence(String run) {
+      ConfigSnapshot present = snapshot;
+      return outcome.restartRequired().stream()
+          .filter(name -> present.differsIn(name, present.stored()))
+          .map(name -> new Evidence(name, Evidence.State.STARTUP, ""))
+          .toList();
     }
   }
 

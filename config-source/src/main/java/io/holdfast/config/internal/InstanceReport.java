@@ -10,15 +10,20 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -32,6 +37,10 @@ public final class InstanceReport implements AutoCloseable {
 
   private static final int ENTRIES_MAX = 20;
   private static final int TEXT_MAX = 500;
+  private static final int EVIDENCE_BYTES_MAX = 8192;
+  private static final Comparator<Evidence> MOST_IMPORTANT_FIRST =
+      Comparator.comparing((Evidence one) -> one.state() == Evidence.State.APPLIED)
+          .thenComparing(Evidence::state);
 
   /** What the application and this instance of it are called. */
   public record Names(String application, Optional<String> instance, Map<String, String> labels) {}
@@ -43,7 +52,17 @@ public final class InstanceReport implements AutoCloseable {
    * @param unaffected whether no property has changed, as when a stronger layer overrides them all
    */
   public record RunResult(
-      String run, int check, boolean ready, Optional<String> failure, boolean unaffected) {}
+      String run,
+      int check,
+      boolean ready,
+      Optional<String> failure,
+      boolean unaffected,
+      List<Evidence> evidence) {
+    /** This result with other evidence. */
+    public RunResult with(List<Evidence> other) {
+      return new RunResult(run, check, ready, failure, unaffected, other);
+    }
+  }
 
   private record Participation(Optional<String> id, List<RunResult> results) {}
 
@@ -230,12 +249,39 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   private static Object result(RunResult result) {
-    return JsonText.object(
-        "run", result.run(),
-        "check", result.check(),
-        "ready", result.ready(),
-        "unaffected", result.unaffected() ? true : null,
-        "failure", result.failure().map(InstanceReport::shortened).orElse(null));
+    Map<String, Object> json =
+        JsonText.object(
+            "run", result.run(),
+            "check", result.check(),
+            "ready", result.ready(),
+            "unaffected", result.unaffected() ? true : null,
+            "failure", result.failure().map(InstanceReport::shortened).orElse(null));
+    putEvidence(json, result.evidence());
+    return json;
+  }
+
+  /** Adds as much as fits, and counts the rest. What was applied is left out first. */
+  private static void putEvidence(Map<String, Object> json, List<Evidence> all) {
+    List<Object> entries = new ArrayList<>();
+    Map<String, Integer> omitted = new TreeMap<>();
+    long bytes = 0;
+    for (Evidence one : all.stream().sorted(MOST_IMPORTANT_FIRST).toList()) {
+      Object entry =
+          JsonText.object(
+              "property", shortened(one.property()),
+              "state", one.state().label(),
+              "detail", one.detail().isEmpty() ? null : shortened(one.detail()));
+      bytes += JsonText.of(entry).getBytes(StandardCharsets.UTF_8).length + 1;
+      if (bytes <= EVIDENCE_BYTES_MAX) {
+        entries.add(entry);
+      } else {
+        omitted.merge(one.state().label(), 1, Integer::sum);
+      }
+    }
+    json.put("evidence", entries);
+    if (!omitted.isEmpty()) {
+      json.put("omitted", omitted);
+    }
   }
 
   /** Adds a bounded array, unless it is empty. */

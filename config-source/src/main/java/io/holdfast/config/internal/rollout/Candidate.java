@@ -3,6 +3,7 @@ package io.holdfast.config.internal.rollout;
 import io.holdfast.config.internal.Outcome;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.rollout.Evidence;
 import java.util.List;
 import java.util.Set;
 
@@ -29,4 +30,11 @@ public interface Candidate {
 
   /** What the application has made of the last change that it processed. */
   Outcome outcome();
+
+  /**
+   * What has become of each property that the overlay of a run changes, or would change but for an
+   * override. If the overlay was in place before the first lookup, what the application has read at
+   * its start counts as applied.
+   */
+  List<Evidence> evidence(String run);
 }

@@ -7,6 +7,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.Evidence;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.function.Function;
 final class Trial {
   private static final System.Logger LOG = System.getLogger(Trial.class.getName());
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long EVIDENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 2000;
   private static final long QUIET_POLL_MILLIS = 5;
@@ -77,6 +79,7 @@ final class Trial {
   // The thread's own.
   private boolean overlaid;
   private boolean warned;
+  private long publishedNanos;
 
   /**
    * @param earlier ended trials: the baseline must not be taken with their values
@@ -230,11 +233,18 @@ final class Trial {
         verdict.fail("the change is not applied: the application has too many keys");
       }
       verdict.checked(problems);
+      List<Evidence> evidence = candidate.evidence(assignment.run());
+      verdict.examined(evidence);
       long earlyNanos = verdict.failure().isPresent() ? 0 : wanted.reportNanos - System.nanoTime();
       if (earlyNanos <= 0) {
         publish(
             new RunResult(
-                assignment.run(), wanted.number, verdict.ready(), verdict.failure(), unaffected));
+                assignment.run(),
+                wanted.number,
+                verdict.ready(),
+                verdict.failure(),
+                unaffected || isAllOverridden(evidence),
+                evidence));
       }
       long pauseNanos = earlyNanos > 0 ? Math.min(earlyNanos, ROUND_NANOS) : ROUND_NANOS;
       if (asked.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
@@ -243,8 +253,15 @@ final class Trial {
     }
   }
 
+  private static boolean isAllOverridden(List<Evidence> evidence) {
+    return !evidence.isEmpty()
+        && evidence.stream().allMatch(one -> one.state() == Evidence.State.OVERRIDDEN);
+  }
+
   private void refuse(String reason) {
-    publish(new RunResult(assignment.run(), check.number, false, Optional.of(reason), false));
+    publish(
+        new RunResult(
+            assignment.run(), check.number, false, Optional.of(reason), false, List.of()));
   }
 
   private void publish(RunResult next) {
@@ -255,10 +272,20 @@ final class Trial {
           assignment.name(),
           next.failure().get());
     }
-    if (!result.equals(Optional.of(next))) {
+    if (result.map(last -> isNews(next, last)).orElse(true)) {
       result = Optional.of(next);
+      publishedNanos = System.nanoTime();
       context.onResult().run();
     }
+  }
+
+  /** Evidence changes as requests read properties; that alone must not cause a write each round. */
+  private boolean isNews(RunResult next, RunResult last) {
+    long pauseNanos =
+        Math.max(EVIDENCE_NANOS, TimeUnit.MILLISECONDS.toNanos(assignment.spreadMillis()));
+    return !next.equals(last)
+        && (!next.with(last.evidence()).equals(last)
+            || System.nanoTime() - publishedNanos >= pauseNanos);
   }
 
   private boolean hasFailed() {

@@ -1,6 +1,7 @@
 package io.holdfast.config.internal.rollout;
 
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.formats.rollout.Evidence;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Set;
 final class Verdict {
   private static final int NAMES_MAX = 5;
 
-  private final Set<String> changed;
   private final Map<String, String> rejectedBefore;
   private final Set<ReadinessCheck> wereUp = new HashSet<>();
   private boolean ready;
@@ -27,7 +27,6 @@ final class Verdict {
    * @param changed the keys of the overlay, and the properties that it has changed
    */
   Verdict(Outcome before, Map<ReadinessCheck, Optional<String>> baseline, Set<String> changed) {
-    this.changed = changed;
     this.rejectedBefore = new HashMap<>(before.rejected());
     // A target starts with its key or property. A new value may be rejected for the old reason.
     rejectedBefore
@@ -43,13 +42,31 @@ final class Verdict {
         .filter(rejection -> !rejectedBefore.containsKey(rejection.getKey()))
         .findFirst()
         .ifPresent(one -> fail("the application rejected " + one.getKey() + ": " + one.getValue()));
-    List<String> untried =
-        outcome.restartRequired().stream().filter(changed::contains).limit(NAMES_MAX).toList();
-    if (!untried.isEmpty()) {
-      fail(
-          "a restart is required for "
-              + String.join(", ", untried)
-              + ", so a running instance cannot try the change; publish it at once, without stages");
+  }
+
+  /** Takes what has become of each changed property. */
+  void examined(List<Evidence> evidence) {
+    failFor(evidence, Evidence.State.REJECTED, "the application rejected %s");
+    failFor(
+        evidence,
+        Evidence.State.BUILD_TIME,
+        "fixed at build time: %s; build the application with the new value");
+    failFor(
+        evidence,
+        Evidence.State.STARTUP,
+        "a restart is required for %s, so a running instance cannot try the change; start the"
+            + " rollout with --restart");
+  }
+
+  private void failFor(List<Evidence> evidence, Evidence.State state, String reason) {
+    List<String> names =
+        evidence.stream()
+            .filter(one -> one.state() == state)
+            .limit(NAMES_MAX)
+            .map(Evidence::property)
+            .toList();
+    if (!names.isEmpty()) {
+      fail(reason.formatted(String.join(", ", names)));
     }
   }
 

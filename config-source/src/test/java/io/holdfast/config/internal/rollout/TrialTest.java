@@ -12,6 +12,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts.Overlay;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ class TrialTest {
   private volatile boolean overlaid;
   private volatile Outcome before = Outcome.APPLIED;
   private volatile Outcome after = Outcome.APPLIED;
+  private volatile List<Evidence> evidence = List.of();
   private volatile Overlay draft =
       new Overlay(
           List.of(KeyChange.put("config/shop/size", "2"), KeyChange.put("config/shop,eu/a", "2")),
@@ -85,6 +87,11 @@ class TrialTest {
         @Override
         public Outcome outcome() {
           return overlaid ? after : before;
+        }
+
+        @Override
+        public List<Evidence> evidence(String run) {
+          return evidence;
         }
       };
 
@@ -150,7 +157,7 @@ class TrialTest {
   void aPromotedOverlayStaysUntilItsRevisionThoughReadsFail() throws Exception {
     failingReads.set(1);
     start();
-    assertEquals(new RunResult("2", 0, true, Optional.empty(), false), answerTo(0));
+    assertEquals(new RunResult("2", 0, true, Optional.empty(), false, List.of()), answerTo(0));
     draft = COMPLETED;
     failingReads.set(1);
     end();
@@ -179,9 +186,9 @@ class TrialTest {
     check("pool", () -> !overlaid || recovered.get());
     start();
     Optional<String> failure = Optional.of("the readiness check pool is down");
-    assertEquals(new RunResult("2", 0, false, failure, false), answerTo(0));
+    assertEquals(new RunResult("2", 0, false, failure, false, List.of()), answerTo(0));
     recovered.set(true);
-    assertEquals(new RunResult("2", 1, true, failure, false), answerTo(1));
+    assertEquals(new RunResult("2", 1, true, failure, false, List.of()), answerTo(1));
     failingReads.set(Integer.MAX_VALUE);
     end();
     assertEquals("remove at 0", calls.get(1));
@@ -192,9 +199,9 @@ class TrialTest {
     AtomicBoolean up = new AtomicBoolean();
     check("pool", up::get);
     start();
-    assertEquals(new RunResult("2", 0, false, Optional.empty(), false), answerTo(0));
+    assertEquals(new RunResult("2", 0, false, Optional.empty(), false, List.of()), answerTo(0));
     up.set(true);
-    assertEquals(new RunResult("2", 1, true, Optional.empty(), false), answerTo(1));
+    assertEquals(new RunResult("2", 1, true, Optional.empty(), false, List.of()), answerTo(1));
     up.set(false);
     // Unasked, by the periodic checks.
     result(result -> result.failure().isPresent());
@@ -213,7 +220,8 @@ class TrialTest {
   void aSuccessIsReportedWhenItsTurnHasCome() throws Exception {
     spreadMillis = 100;
     start();
-    assertEquals(new RunResult("2", 0, true, Optional.empty(), false), result(any -> true));
+    assertEquals(
+        new RunResult("2", 0, true, Optional.empty(), false, List.of()), result(any -> true));
   }
 
   @Test
@@ -235,7 +243,7 @@ class TrialTest {
     trial.ask(assignment(1, 0));
     proceed.release(Integer.MAX_VALUE);
     assertFalse(answerTo(1).ready());
-    assertEquals(new RunResult("2", 0, true, Optional.empty(), false), results.get(0));
+    assertEquals(new RunResult("2", 0, true, Optional.empty(), false, List.of()), results.get(0));
   }
 
   @Test
@@ -293,9 +301,21 @@ class TrialTest {
 
   @Test
   void aChangeThatNeedsARestartWasNotTried() throws Exception {
-    before = new Outcome(Map.of(), Set.of("size"), true, true);
-    after = before;
+    evidence = List.of(new Evidence("size", Evidence.State.STARTUP, ""));
     start();
-    assertTrue(answerTo(0).failure().orElseThrow().contains("restart is required for size"));
+
+    String failure = answerTo(0).failure().orElseThrow();
+    assertTrue(failure.matches("a restart is required for size, .* --restart"), failure);
+  }
+
+  @Test
+  void anInstanceThatOverridesEverythingIsUnaffected() throws Exception {
+    Evidence overridden = new Evidence("size", Evidence.State.OVERRIDDEN, "EnvConfigSource");
+    evidence = List.of(overridden);
+    start();
+    assertEquals(new RunResult("2", 0, true, Optional.empty(), true, evidence), answerTo(0));
+
+    evidence = List.of(overridden, new Evidence("mode", Evidence.State.UNREAD, ""));
+    assertEquals(new RunResult("2", 1, true, Optional.empty(), false, evidence), answerTo(1));
   }
 }
