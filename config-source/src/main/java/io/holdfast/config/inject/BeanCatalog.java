@@ -182,6 +182,11 @@ final class BeanCatalog {
         usages.add(new Usage.Group(group.type(), group.prefix(), reader.validates(group), restart));
       }
     }
+    container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
+        .map(Bean::getBeanClass)
+        .distinct()
+        .filter(BeanCatalog::isOwn)
+        .forEach(type -> usages.add(new Usage.Bean(type)));
     return usages;
   }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param runtimeProfiles those that select names such as {@code %prod.greeting}; they differ from
  *     {@code profiles}, which select layers and documents, only if the application names those
  *     itself
+ * @param unchecked the checks that cannot be made, each with its reason
  */
 public record ApplicationSchema(
     String application,
@@ -32,7 +33,11 @@ public record ApplicationSchema(
     List<String> mappings,
     List<String> overridden,
     Optional<List<String>> provided,
-    List<String> runtimeProfiles) {
+    List<String> runtimeProfiles,
+    RuntimeSchema runtime,
+    List<String> unchecked) {
+  public static final int BYTES_MAX = 512 << 10;
+
   private static final int VERSION_CHARS_MAX = 80;
   private static final int HASH_BYTES = 4;
 
@@ -46,9 +51,10 @@ public record ApplicationSchema(
     overridden = List.copyOf(overridden);
     provided = provided.map(List::copyOf);
     runtimeProfiles = List.copyOf(runtimeProfiles);
+    unchecked = List.copyOf(unchecked);
   }
 
-  /** For an application whose layers follow the profiles of its runtime. */
+  /** For an application whose layers follow the profiles of its runtime, without its settings. */
   public ApplicationSchema(
       String application,
       String version,
@@ -67,7 +73,24 @@ public record ApplicationSchema(
         mappings,
         overridden,
         provided,
-        profiles);
+        profiles,
+        RuntimeSchema.NONE,
+        List.of());
+  }
+
+  public ApplicationSchema withRuntime(RuntimeSchema other) {
+    return new ApplicationSchema(
+        application,
+        version,
+        profiles,
+        documents,
+        properties,
+        mappings,
+        overridden,
+        provided,
+        runtimeProfiles,
+        other,
+        unchecked);
   }
 
   /** The version and a hash of the content, such as {@code 1.4.0-9f86d081}. */

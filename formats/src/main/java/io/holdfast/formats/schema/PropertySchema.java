@@ -38,7 +38,9 @@ public record PropertySchema(
     /** An empty value is accepted. Otherwise it is not, even if there is a default. */
     MAY_BE_EMPTY("mayBeEmpty"),
     SECRET("secret"),
-    RESTART_REQUIRED("restartRequired");
+    RESTART_REQUIRED("restartRequired"),
+    /** The build has fixed it: a stored value has no effect. */
+    BUILD_TIME("buildTime");
 
     private final String label;
 
@@ -61,6 +63,11 @@ public record PropertySchema(
     values = List.copyOf(values);
     constraints = List.copyOf(constraints);
     defaultValue = traits.contains(Trait.SECRET) ? Optional.empty() : defaultValue;
+  }
+
+  public PropertySchema withDefault(String value) {
+    return new PropertySchema(
+        name, type, javaType, traits, Optional.of(value), group, values, constraints);
   }
 
   public boolean is(Trait trait) {

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -23,6 +25,9 @@ import java.util.stream.Collectors;
 public final class SchemaJson {
   /** The field that tells this form from a JSON Schema, and has its version. */
   public static final String FORMAT_FIELD = "holdfastSchema";
+
+  /** The settings of the runtime. Another syntax needs another field, which this release skips. */
+  private static final String RUNTIME_FIELD = "runtimeV1";
 
   private SchemaJson() {}
 
@@ -43,6 +48,14 @@ public final class SchemaJson {
     json.add("mappings", array(schema.mappings()));
     json.add("overridden", array(schema.overridden()));
     schema.provided().ifPresent(names -> json.add("provided", array(names)));
+    if (!schema.unchecked().isEmpty()) {
+      json.add("unchecked", array(schema.unchecked()));
+    }
+    if (!schema.runtime().sections().isEmpty()) {
+      JsonObject sections = new JsonObject();
+      schema.runtime().sections().forEach(sections::addProperty);
+      json.add(RUNTIME_FIELD, sections);
+    }
     return new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create().toJson(json) + "\n";
   }
 
@@ -108,7 +121,22 @@ public final class SchemaJson {
         texts(json, "mappings"),
         texts(json, "overridden"),
         json.get("provided").map(present -> texts(json, "provided")),
-        texts(json, json.get("runtimeProfiles").isPresent() ? "runtimeProfiles" : "profiles"));
+        texts(json, json.get("runtimeProfiles").isPresent() ? "runtimeProfiles" : "profiles"),
+        json.get(RUNTIME_FIELD).map(SchemaJson::runtime).orElse(RuntimeSchema.NONE),
+        texts(json, "unchecked"));
+  }
+
+  private static RuntimeSchema runtime(Tree json) {
+    if (!(json instanceof Tree.Mapping object)) {
+      throw new InvalidFileException(json.position(), RUNTIME_FIELD + " must be an object");
+    }
+    SortedMap<String, String> sections = new TreeMap<>();
+    for (Tree.Member section : object.members()) {
+      if (section.value() instanceof Tree.Scalar tree) {
+        sections.put(section.name(), tree.value().toString());
+      }
+    }
+    return new RuntimeSchema(sections);
   }
 
   private static PropertySchema property(Tree.Mapping json) {

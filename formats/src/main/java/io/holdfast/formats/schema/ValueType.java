@@ -34,6 +34,22 @@ public enum ValueType {
   LOCAL_DATE_TIME,
   URI,
   UUID,
+  /** This and the next eight by Quarkus's converters. */
+  LOG_LEVEL,
+  /** Also {@code inherit}. */
+  CATEGORY_LOG_LEVEL,
+  CHARSET,
+  LOCALE,
+  REGEX,
+  ZONE_ID,
+  INET_ADDRESS,
+  SOCKET_ADDRESS,
+  CIDR,
+  /** This and the next three by Quarkus's scheduler, which also accepts {@code off}. */
+  INTERVAL,
+  QUARTZ_CRON,
+  UNIX_CRON,
+  SPRING_CRON,
   /** Only the application can convert it. */
   UNCHECKED;
 

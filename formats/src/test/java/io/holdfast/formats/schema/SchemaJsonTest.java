@@ -11,8 +11,10 @@ import io.holdfast.formats.schema.SchemaKey.Kind;
 import io.holdfast.formats.text.InvalidFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +66,9 @@ class SchemaJsonTest {
                 List.of("servers"),
                 List.of("PATH"),
                 Optional.of(List.of()),
-                List.of()))) {
+                List.of(),
+                new RuntimeSchema(new TreeMap<>(Map.of("quarkus.http", "{port=int}"))),
+                List.of("any value: a reason")))) {
       assertEquals(Optional.of(schema), SchemaJson.read(SchemaJson.write(schema)));
     }
   }

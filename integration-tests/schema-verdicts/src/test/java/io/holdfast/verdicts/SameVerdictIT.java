@@ -117,9 +117,11 @@ class SameVerdictIT {
   @Test
   void atTheBordersOfEveryTypeAndConstraint() throws IOException {
     start("borders", false);
+    // The later types exist only on Quarkus, whose own application compares them.
+    Set<ValueType> ofSmallRye = EnumSet.range(ValueType.STRING, ValueType.UUID);
+    ofSmallRye.remove(ValueType.QUARKUS_DURATION);
     assertEquals(
-        EnumSet.complementOf(EnumSet.of(ValueType.UNCHECKED, ValueType.QUARKUS_DURATION)),
-        properties.stream().map(PropertySchema::type).collect(Collectors.toSet()));
+        ofSmallRye, properties.stream().map(PropertySchema::type).collect(Collectors.toSet()));
     assertEquals(
         EnumSet.allOf(Constraint.Rule.class),
         properties.stream()

@@ -37,7 +37,7 @@ final class Values {
           case LOCAL_DATE_TIME -> "2024-01-01T10:15|2024-01-01 10:15|2024-01-01T10:15Z";
           case URI -> "http://shop/a|shop| http://shop |a b|http://[|%";
           case UUID -> "123e4567-e89b-12d3-a456-426614174000|1-1-1-1-1|123e4567|x-x-x-x-x";
-          case UNCHECKED -> throw new IllegalArgumentException("the store does not check " + type);
+          default -> throw new IllegalArgumentException("the shop has no " + type);
         };
     return Stream.concat(Stream.of(texts.split("\\|", -1)), Stream.of("", " ")).toList();
   }

@@ -1,6 +1,7 @@
 package io.holdfast.server.schema;
 
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
@@ -9,44 +10,56 @@ import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.json.JsonSchemaRule;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A schema, ready to check values. Thread-safe.
  *
- * @param heapBytes an estimate
+ * @param heapBytes an estimate, without the sections of {@link #runtime}
  */
 record ParsedSchema(
     StoredSchema stored,
     Optional<Declarations> declarations,
     Optional<JsonSchemaRule> json,
     long heapBytes) {
-  private static final int BYTES_MAX = 512 << 10;
   private static final int PROFILES_MAX = 100;
 
   /** The validator builds several objects for each node of a JSON Schema. */
   private static final int VALIDATOR_FACTOR = 3;
 
   static ParsedSchema of(SchemaKey name, byte[] value, long modRevision) {
-    return WorkMeter.part(() -> parse(name, value, modRevision));
+    return of(name, value, modRevision, UnaryOperator.identity());
   }
 
-  private static ParsedSchema parse(SchemaKey name, byte[] value, long modRevision) {
+  static ParsedSchema of(
+      SchemaKey name, byte[] value, long modRevision, UnaryOperator<RuntimeSchema> deduplicate) {
+    return WorkMeter.part(() -> parse(name, value, modRevision, deduplicate));
+  }
+
+  RuntimeSchema runtime() {
+    return declarations.map(one -> one.schema().runtime()).orElse(RuntimeSchema.NONE);
+  }
+
+  private static ParsedSchema parse(
+      SchemaKey name, byte[] value, long modRevision, UnaryOperator<RuntimeSchema> deduplicate) {
     long before = WorkMeter.heldBytes();
     Optional<StoredSchema.About> about = Optional.empty();
     Optional<Declarations> declarations = Optional.empty();
     Optional<JsonSchemaRule> json = Optional.empty();
     Optional<String> problem = Optional.empty();
     try {
-      if (value.length > BYTES_MAX) {
+      if (value.length > ApplicationSchema.BYTES_MAX) {
         throw new IllegalArgumentException("it is larger than 512 KiB");
       }
-      String text = FileText.detect(value, false).text();
       if (name.kind() == SchemaKey.Kind.JSON) {
+        String text = FileText.detect(value, false).text();
         json = Optional.of(new JsonSchemaRule(name.target(), text));
         WorkMeter.hold((VALIDATOR_FACTOR - 1) * (WorkMeter.heldBytes() - before));
       } else {
+        // The text and its tree are garbage afterwards.
         ApplicationSchema schema =
-            SchemaJson.read(text)
+            WorkMeter.part(() -> SchemaJson.read(FileText.detect(value, false).text()))
+                .map(one -> one.withRuntime(deduplicate.apply(one.runtime())))
                 .orElseThrow(
                     () -> new IllegalArgumentException("it is not an application's schema"));
         StoredSchema.About whose = about(name, schema);

@@ -16,16 +16,22 @@ import java.util.Optional;
 public final class SchemaCache {
   private static final long ENTRY_BYTES = 300;
 
-  private record Cached<T>(T value, long revision, long heapBytes) {}
+  private record Cached<T>(T value, long revision, long heapBytes, Runnable release) {
+    Cached(T value, long revision, long heapBytes) {
+      this(value, revision, heapBytes, () -> {});
+    }
+  }
 
   private final SchemaIndex index = new SchemaIndex();
   private final Cache<String, Cached<Catalog>> catalogs;
   private final Cache<String, Cached<ParsedSchema>> schemas;
   private final Cache<String, Cached<Dependencies>> layers;
+  private final SharedSections sections;
 
   public SchemaCache(long bytesMax) {
     catalogs = cache(bytesMax / 4);
-    schemas = cache(bytesMax / 8 * 5);
+    sections = new SharedSections(bytesMax / 16);
+    schemas = cache(bytesMax / 16 * 9);
     layers = cache(bytesMax / 8);
   }
 
@@ -35,6 +41,7 @@ public final class SchemaCache {
         .maximumWeight(bytesMax)
         .<String, Cached<T>>weigher(
             (key, one) -> Ints.saturatedCast(ENTRY_BYTES + key.length() + one.heapBytes))
+        .<String, Cached<T>>removalListener(removed -> removed.getValue().release.run())
         .build();
   }
 
@@ -69,7 +76,7 @@ public final class SchemaCache {
   /** The work holds its memory, because it may be evicted while in use. */
   ParsedSchema parsed(StoreView store, StoredSchema schema) {
     ParsedSchema parsed = parsed(store, schema.name(), schema.modRevision());
-    WorkMeter.hold(parsed.heapBytes());
+    WorkMeter.hold(parsed.heapBytes() + SharedSections.heapBytes(parsed.runtime()));
     return parsed;
   }
 
@@ -79,8 +86,12 @@ public final class SchemaCache {
             () -> {
               ParsedSchema parsed =
                   WorkMeter.part(
-                      () -> ParsedSchema.of(name, Catalog.valueOf(store, name), revision));
-              schemas.put(name.key(), new Cached<>(parsed, revision, parsed.heapBytes()));
+                      () ->
+                          ParsedSchema.of(
+                              name, Catalog.valueOf(store, name), revision, sections::deduplicate));
+              SharedSections.Retained retained = sections.retain(parsed.runtime());
+              long bytes = parsed.heapBytes() + retained.ownBytes();
+              schemas.put(name.key(), new Cached<>(parsed, revision, bytes, retained.release()));
               return parsed;
             });
   }

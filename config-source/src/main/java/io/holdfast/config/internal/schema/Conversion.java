@@ -29,17 +29,39 @@ import org.eclipse.microprofile.config.spi.Converter;
  *
  * @param acceptsEmpty whether the converter gives a result for an empty or missing value
  * @param constants those of an enum
+ * @param whyUnchecked present if the type is unchecked
  */
-record Conversion(ValueType type, boolean list, boolean acceptsEmpty, List<String> constants) {
+record Conversion(
+    ValueType type,
+    boolean list,
+    boolean acceptsEmpty,
+    List<String> constants,
+    Optional<String> whyUnchecked) {
   private static final Pattern OF_SMALLRYE =
       Pattern.compile(
           "io\\.smallrye\\.config\\.[\\w$]*\\$"
               + "(BuiltIn|StaticMethod|Constructor|HyphenateEnum|Array)Converter");
 
+  private static final String NO_CONVERTER = "only the application has the converter";
+  private static final String QUARKUS = "io.quarkus.runtime.";
+
+  /** What a path may contain depends on the operating system, so it counts as any text. */
   private static final Map<String, ValueType> OF_QUARKUS =
-      Map.of(
-          "io.quarkus.runtime.configuration.DurationConverter", ValueType.QUARKUS_DURATION,
-          "io.quarkus.runtime.configuration.MemorySizeConverter", ValueType.MEMORY_SIZE);
+      Map.ofEntries(
+          Map.entry(QUARKUS + "configuration.DurationConverter", ValueType.QUARKUS_DURATION),
+          Map.entry(QUARKUS + "configuration.MemorySizeConverter", ValueType.MEMORY_SIZE),
+          Map.entry(QUARKUS + "configuration.CharsetConverter", ValueType.CHARSET),
+          Map.entry(QUARKUS + "configuration.LocaleConverter", ValueType.LOCALE),
+          Map.entry(QUARKUS + "configuration.RegexConverter", ValueType.REGEX),
+          Map.entry(QUARKUS + "configuration.ZoneIdConverter", ValueType.ZONE_ID),
+          Map.entry(QUARKUS + "configuration.InetAddressConverter", ValueType.INET_ADDRESS),
+          Map.entry(QUARKUS + "configuration.InetSocketAddressConverter", ValueType.SOCKET_ADDRESS),
+          Map.entry(QUARKUS + "configuration.CidrAddressConverter", ValueType.CIDR),
+          Map.entry(QUARKUS + "configuration.PathConverter", ValueType.STRING),
+          Map.entry(QUARKUS + "configuration.TrimmedStringConverter", ValueType.STRING),
+          Map.entry(QUARKUS + "configuration.NormalizeRootHttpPathConverter", ValueType.STRING),
+          Map.entry(QUARKUS + "logging.LevelConverter", ValueType.LOG_LEVEL),
+          Map.entry(QUARKUS + "logging.InheritableLevelConverter", ValueType.CATEGORY_LOG_LEVEL));
 
   private static final Map<Class<?>, ValueType> TYPES =
       Map.ofEntries(
@@ -67,8 +89,9 @@ record Conversion(ValueType type, boolean list, boolean acceptsEmpty, List<Strin
           Map.entry(UUID.class, ValueType.UUID));
 
   /** For a runtime or a declaration whose rules the store does not know. */
-  static Conversion unknown(Declaration declared) {
-    return new Conversion(ValueType.UNCHECKED, declared.is(Flag.LIST), true, List.of());
+  static Conversion unknown(Declaration declared, String reason) {
+    return new Conversion(
+        ValueType.UNCHECKED, declared.is(Flag.LIST), true, List.of(), Optional.of(reason));
   }
 
   /** For SmallRye Config. */
@@ -76,37 +99,38 @@ record Conversion(ValueType type, boolean list, boolean acceptsEmpty, List<Strin
     Class<?> element = declared.element();
     boolean list = declared.is(Flag.LIST);
     if (declared.is(Flag.UNCHECKED)) {
-      return unknown(declared);
+      return unknown(declared, "the declaration does not show whether or how it is converted");
     }
+    Optional<Conversion> known;
     if (declared.converter().isPresent()) {
-      return create(declared.converter().get())
-          .map(own -> new Conversion(ValueType.UNCHECKED, list, acceptsEmpty(own), List.of()))
-          .orElseGet(() -> unknown(declared));
+      known = create(declared.converter().get()).map(own -> of(Object.class, list, own));
+    } else if (!element.isArray()) {
+      known = of(element, list, config);
+    } else if (!list && config.getConverter(element).filter(Conversion::isOfSmallRye).isPresent()) {
+      known = of(element.getComponentType(), true, config);
+    } else {
+      known = Optional.empty();
     }
-    if (element.isArray()) {
-      if (list || config.getConverter(element).filter(Conversion::isOfSmallRye).isEmpty()) {
-        return unknown(declared);
-      }
-      return of(element.getComponentType(), true, config).orElseGet(() -> unknown(declared));
-    }
-    return of(element, list, config).orElseGet(() -> unknown(declared));
+    return known.orElseGet(() -> unknown(declared, NO_CONVERTER));
   }
 
   private static Optional<Conversion> of(Class<?> element, boolean list, Config config) {
     Class<?> boxed = MethodType.methodType(element).wrap().returnType();
-    return config
-        .getConverter(boxed)
-        .map(
-            converter -> {
-              ValueType type = typeOf(boxed, converter);
-              List<String> constants =
-                  type == ValueType.ENUM
-                      ? Stream.of(boxed.getEnumConstants())
-                          .map(constant -> ((Enum<?>) constant).name())
-                          .toList()
-                      : List.of();
-              return new Conversion(type, list, acceptsEmpty(converter), constants);
-            });
+    return config.getConverter(boxed).map(converter -> of(boxed, list, converter));
+  }
+
+  private static Conversion of(Class<?> element, boolean list, Converter<?> converter) {
+    ValueType type = typeOf(element, converter);
+    List<String> constants =
+        type == ValueType.ENUM
+            ? Stream.of(element.getEnumConstants()).map(one -> ((Enum<?>) one).name()).toList()
+            : List.of();
+    return new Conversion(
+        type,
+        list,
+        acceptsEmpty(converter),
+        constants,
+        Optional.of(NO_CONVERTER).filter(reason -> type == ValueType.UNCHECKED));
   }
 
   private static ValueType typeOf(Class<?> type, Converter<?> converter) {

@@ -28,6 +28,11 @@ record Declaration(
     return place.is(flag);
   }
 
+  /** Whether the value may be missing or empty, whatever its converter does. */
+  boolean isOptional() {
+    return is(PropertyPath.Flag.OPTIONAL) || element.getName().startsWith("java.util.Optional");
+  }
+
   /** The declared type without packages and enclosing classes. */
   String javaType() {
     return declared.getTypeName().replaceAll("[\\w.$]*[.$]", "");

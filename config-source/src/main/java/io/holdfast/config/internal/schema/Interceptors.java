@@ -9,8 +9,11 @@ import io.smallrye.config.ExpressionConfigSourceInterceptor;
 import io.smallrye.config.SmallRyeConfig;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
 
@@ -28,14 +31,12 @@ final class Interceptors {
   /** Why a value may reach the application changed, or under another name; empty if it cannot. */
   static Optional<String> deviation(Config config) {
     try {
-      Object sources = field(config.unwrap(SmallRyeConfig.class), "configSources");
       boolean expands = false;
-      for (Object link = field(sources, "interceptorChain");
-          link instanceof ConfigSourceInterceptorContext;
-          link = field(link, "next")) {
-        ConfigSourceInterceptor interceptor = (ConfigSourceInterceptor) field(link, "interceptor");
+      for (ConfigSourceInterceptor interceptor : chain(config)) {
         if (!isStandard(interceptor)) {
-          return Optional.of("it has the config interceptor " + interceptor.getClass().getName());
+          // The name of a lambda's class differs between JVMs.
+          String name = interceptor.getClass().getName().replaceFirst("\\$\\$Lambda.*", "");
+          return Optional.of("the application has the config interceptor " + name);
         }
         expands |=
             interceptor instanceof ExpressionConfigSourceInterceptor
@@ -45,6 +46,31 @@ final class Interceptors {
     } catch (ReflectiveOperationException | InaccessibleObjectException otherRelease) {
       return Optional.of("this release of SmallRye Config does not show its interceptors");
     }
+  }
+
+  /** The functions that give the other name of a property, for relocations and fallbacks. */
+  @SuppressWarnings("unchecked") // The field is declared so.
+  static List<Function<String, String>> renamings(Config config)
+      throws ReflectiveOperationException {
+    List<Function<String, String>> renamings = new ArrayList<>();
+    for (ConfigSourceInterceptor interceptor : chain(config)) {
+      if (interceptor instanceof AbstractMappingConfigSourceInterceptor) {
+        renamings.add((Function<String, String>) field(interceptor, "mapping"));
+      }
+    }
+    return renamings;
+  }
+
+  private static List<ConfigSourceInterceptor> chain(Config config)
+      throws ReflectiveOperationException {
+    List<ConfigSourceInterceptor> chain = new ArrayList<>();
+    Object sources = field(config.unwrap(SmallRyeConfig.class), "configSources");
+    for (Object link = field(sources, "interceptorChain");
+        link instanceof ConfigSourceInterceptorContext;
+        link = field(link, "next")) {
+      chain.add((ConfigSourceInterceptor) field(link, "interceptor"));
+    }
+    return chain;
   }
 
   private static boolean isStandard(ConfigSourceInterceptor interceptor)

@@ -44,6 +44,20 @@ final class Limits {
           ValueType.BIG_INTEGER,
           ValueType.BIG_DECIMAL);
 
+  private static final Set<Class<?>> SUPPORTED =
+      Set.of(
+          Min.class,
+          Max.class,
+          DecimalMin.class,
+          DecimalMax.class,
+          Positive.class,
+          PositiveOrZero.class,
+          Negative.class,
+          NegativeOrZero.class,
+          Size.class,
+          NotBlank.class,
+          Pattern.class);
+
   private final List<Constraint> found = new ArrayList<>();
 
   private Limits() {}
@@ -72,6 +86,24 @@ final class Limits {
           .forEach(pattern -> limits.add(Rule.PATTERN, pattern.regexp()));
     }
     return Declarations.rawType(inner.getType()).isArray() ? List.of() : limits.found;
+  }
+
+  /** The names of the constraints on a member that {@link #of} never returns. */
+  static List<String> unsupported(AnnotatedType member) {
+    List<String> names = new ArrayList<>();
+    for (Annotation annotation : member.getAnnotations()) {
+      Class<? extends Annotation> kind = annotation.annotationType();
+      if (kind.isAnnotationPresent(jakarta.validation.Constraint.class)
+          && (!SUPPORTED.contains(kind)
+              || (annotation instanceof Pattern pattern && pattern.flags().length > 0))) {
+        names.add("@" + kind.getSimpleName());
+      }
+    }
+    if (member instanceof AnnotatedParameterizedType container) {
+      Stream.of(container.getAnnotatedActualTypeArguments())
+          .forEach(argument -> names.addAll(unsupported(argument)));
+    }
+    return names;
   }
 
   private void addBounds(AnnotatedType type) {

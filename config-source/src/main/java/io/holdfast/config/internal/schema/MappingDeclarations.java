@@ -27,16 +27,27 @@ final class MappingDeclarations {
   private final List<Declaration> found = new ArrayList<>();
   private boolean allPublic = true;
 
-  private MappingDeclarations() {}
+  /** Whether the store matches the names as those of a runtime, which prefers declared segments. */
+  private final boolean ofRuntime;
 
-  static List<Declaration> of(Usage.Group mapping) {
-    MappingDeclarations all = walk(mapping, mapping.validated());
-    // The validator gives up at an interface that is not public.
-    return all.allPublic ? all.found : walk(mapping, false).found;
+  private MappingDeclarations(boolean ofRuntime) {
+    this.ofRuntime = ofRuntime;
   }
 
-  private static MappingDeclarations walk(Usage.Group mapping, boolean validated) {
-    MappingDeclarations all = new MappingDeclarations();
+  /** Also follows the unnamed keys of maps, and the keys that a provider lists. */
+  static List<Declaration> ofRuntime(Usage.Group mapping) {
+    return walk(mapping, false, true).found;
+  }
+
+  static List<Declaration> of(Usage.Group mapping) {
+    MappingDeclarations all = walk(mapping, mapping.validated(), false);
+    // The validator gives up at an interface that is not public.
+    return all.allPublic ? all.found : walk(mapping, false, false).found;
+  }
+
+  private static MappingDeclarations walk(
+      Usage.Group mapping, boolean validated, boolean ofRuntime) {
+    MappingDeclarations all = new MappingDeclarations(ofRuntime);
     all.addMembers(
         ConfigMappingInterface.getConfigurationInterface(mapping.type()),
         PropertyPath.of(mapping.prefix(), mapping).with(Flag.VALIDATED, validated),
@@ -126,16 +137,33 @@ final class MappingDeclarations {
     // The validator does not look into a map of maps.
     PropertyPath entries = value.isMap() ? place.with(Flag.VALIDATED, false) : place;
     if (map.hasKeyUnnamed()) {
-      add(value, entries.unknown(), naming);
+      add(value, ofRuntime ? entries : entries.unknown(), naming);
     }
-    // With these, a segment of a name need not be a key of the map.
-    boolean anyKey =
-        !map.hasKeyUnnamed()
-            && Stream.concat(
-                    Stream.of(map.getMethod().getAnnotations()).map(Object::toString),
-                    Stream.of(map.getMethod().getAnnotatedReturnType().toString()))
-                .noneMatch(text -> text.contains("io.smallrye.config.WithKeys"));
-    add(value, anyKey ? entries.mapEntry() : entries.mapEntry().unknown(), naming);
+    boolean listed =
+        Stream.concat(
+                Stream.of(map.getMethod().getAnnotations()).map(Object::toString),
+                Stream.of(map.getMethod().getAnnotatedReturnType().toString()))
+            .anyMatch(text -> text.contains("io.smallrye.config.WithKeys"));
+    List<String> keys = ofRuntime && listed && map.hasKeyProvider() ? keysOf(map) : List.of();
+    for (String key : keys) {
+      add(value, entries.member(key.contains(".") ? '"' + key + '"' : key), naming);
+    }
+    if (keys.isEmpty()) {
+      // With these, a segment of a name need not be a key of the map.
+      boolean anyKey = !listed && (ofRuntime || !map.hasKeyUnnamed());
+      add(value, anyKey ? entries.mapEntry() : entries.mapEntry().unknown(), naming);
+    }
+  }
+
+  /** Empty if the provider cannot be asked, which leaves all entries unchecked. */
+  private static List<String> keysOf(MapProperty map) {
+    try {
+      List<String> keys = new ArrayList<>();
+      map.getKeysProvider().getConstructor().newInstance().get().forEach(keys::add);
+      return keys;
+    } catch (ReflectiveOperationException inaccessible) {
+      return List.of();
+    }
   }
 
   private void addValue(

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -24,13 +26,16 @@ final class NeighborSources {
   private static final Pattern FILE =
       Pattern.compile("(Properties|Yaml)ConfigSource\\[source=(jar|file|vfs|wsjar|quarkus):.*");
 
-  /** The classes of sources that list every name, apart from the runtime's own settings. */
-  private static final Pattern LISTING =
+  /**
+   * A source without names may be empty, or unable to list them. Those of these packages are empty,
+   * or report the runtime's state, such as the port that it has bound.
+   */
+  private static final Pattern EMPTY_IF_UNLISTED =
       Pattern.compile(
-          "io\\.smallrye\\.config\\.(source\\.yaml\\.)?[A-Z].*"
-              + "|io\\.quarkus\\.(runtime|vertx\\.http\\.runtime)\\..*"
+          "io\\.(smallrye|quarkus(?!\\.(vault|sample|workshop)))\\..*"
               + "|io\\.holdfast\\.config\\.(DeferredSources|internal\\.schema\\.SchemaFile)");
 
+  private static final String UNDEFINED_NAME = "holdfast-undefined.property";
   private static final String DEFAULTS = "DefaultValuesConfigSource";
 
   private final List<ConfigSource> higher;
@@ -76,7 +81,8 @@ final class NeighborSources {
 
   /** Those of a running instance. Another store can gain or lose any name at any time. */
   static NeighborSources ofStore(Config config, ConfigSource store, Layers layers) {
-    List<ConfigSource> others = sources(config).filter(source -> !source.equals(store)).toList();
+    List<ConfigSource> others =
+        sources(config).filter(source -> !source.equals(store) && !isEmpty(source)).toList();
     return new NeighborSources(
         others.stream().filter(source -> source.getOrdinal() >= store.getOrdinal()).toList(),
         others.stream().filter(source -> source.getOrdinal() < store.getOrdinal()).toList(),
@@ -109,6 +115,12 @@ final class NeighborSources {
 
   private static Stream<ConfigSource> sources(Config config) {
     return StreamSupport.stream(config.getConfigSources().spliterator(), false);
+  }
+
+  private static boolean isEmpty(ConfigSource source) {
+    return EMPTY_IF_UNLISTED.matcher(source.getClass().getName()).matches()
+        && !source.getName().equals(DEFAULTS)
+        && source.getPropertyNames().isEmpty();
   }
 
   private static boolean isFile(ConfigSource source) {
@@ -149,7 +161,8 @@ final class NeighborSources {
   }
 
   private static boolean isEnvironment(ConfigSource source) {
-    return source.getClass().getName().equals("io.smallrye.config.EnvConfigSource");
+    return Stream.<Class<?>>iterate(source.getClass(), type -> type != null, Class::getSuperclass)
+        .anyMatch(type -> type.getName().equals("io.smallrye.config.EnvConfigSource"));
   }
 
   private Optional<String> withoutProfile(String name) {
@@ -171,14 +184,18 @@ final class NeighborSources {
         .findFirst();
   }
 
-  /** What applies to a property without the store, given the default in the code. */
-  Fallback fallback(Declaration declared) {
+  /**
+   * What applies to a property without the store, given the default in the code.
+   *
+   * @param allListed whether the sources list all their names
+   */
+  Fallback fallback(Declaration declared, boolean allListed) {
     String name = declared.name();
     if (hidesValues || hasSharedProfileValue(name) || lowerNames.contains(name + "[0]")) {
       return Fallback.UNKNOWN;
     }
     if (name.contains("*")) {
-      boolean given = !listsAllNames() || hasMatch(name);
+      boolean given = !allListed || hasMatch(name);
       return given ? Fallback.UNKNOWN : Fallback.of(declared.defaultValue());
     }
     for (ConfigSource source : lower) {
@@ -192,6 +209,21 @@ final class NeighborSources {
     return Fallback.of(declared.defaultValue());
   }
 
+  /** The values with {@code ${...}} that apply without the store, and are in a file. */
+  SortedMap<String, String> expressionsInFiles() {
+    SortedMap<String, String> found = new TreeMap<>();
+    for (String name : hidesValues ? Set.<String>of() : lowerNames) {
+      lower.stream()
+          .filter(source -> value(source, name).isPresent())
+          .findFirst()
+          .filter(NeighborSources::isFile)
+          .flatMap(file -> value(file, name))
+          .filter(value -> value.contains("${") && !hasSharedProfileValue(name))
+          .ifPresent(value -> found.put(name, value));
+    }
+    return found;
+  }
+
   /** Whether there is a name such as {@code %dev,prod.name}, whose rank SmallRye decides. */
   private boolean hasSharedProfileValue(String name) {
     return lowerNames.contains(name)
@@ -202,7 +234,7 @@ final class NeighborSources {
   }
 
   /** Whether a source has a name that this one with wildcards stands for, however it is spelled. */
-  private boolean hasMatch(String wildcards) {
+  boolean hasMatch(String wildcards) {
     List<String> parts = new ArrayList<>();
     for (String part : wildcards.split("\\*", -1)) {
       parts.add(letters(part));
@@ -248,31 +280,78 @@ final class NeighborSources {
     return Stream.concat(higherNames.stream(), lowerNames.stream());
   }
 
-  private boolean listsAllNames() {
-    return Stream.concat(higher.stream(), lower.stream())
-        .allMatch(source -> LISTING.matcher(source.getClass().getName()).matches());
+  /** Why no property is known to be required; empty if that can be told. */
+  Optional<String> whyValuesAreHidden() {
+    return Optional.of(
+            deployed
+                ? "the application has a second Holdfast config source"
+                : "the file of an inactive profile was not read")
+        .filter(reason -> hidesValues);
   }
 
-  List<String> overridden(Collection<String> declared) {
-    Set<String> names = new TreeSet<>(higherNames);
-    // The runtime adds settings of its own as it starts, which would make replicas differ.
-    names.removeIf(RuntimeSettings::hasPrefix);
-    declared.stream().filter(this::isOverridden).forEach(names::add);
-    return List.copyOf(names);
+  /** Why a source may have a name that it does not list. Each is asked for the declared ones. */
+  Optional<String> whyNamesAreMissing(Collection<String> declared) {
+    if (deployed && hidesValues) {
+      return whyValuesAreHidden();
+    }
+    List<String> asked =
+        Stream.concat(Stream.of(UNDEFINED_NAME), declared.stream())
+            .filter(name -> !name.contains("*"))
+            .toList();
+    return Stream.concat(higher.stream(), lower.stream())
+        .filter(source -> !source.getName().equals(DEFAULTS) && !isFile(source))
+        .flatMap(
+            source ->
+                whyIncomplete(source, asked).stream()
+                    .map(reason -> "the config source " + source.getClass().getName() + reason))
+        .findFirst();
+  }
+
+  private static Optional<String> whyIncomplete(ConfigSource source, List<String> asked) {
+    Set<String> names = source.getPropertyNames();
+    if (names.isEmpty()) {
+      return Optional.of(" lists no names");
+    }
+    boolean unlisted =
+        !isEnvironment(source)
+            && asked.stream()
+                .anyMatch(name -> !names.contains(name) && source.getValue(name) != null);
+    return Optional.of(" has values that it does not list").filter(reason -> unlisted);
   }
 
   /**
-   * Empty if the names are not all known.
+   * Why the names that the store overrides are not all known, although each source lists its own.
+   */
+  Optional<String> whyProvidedAreUnknown() {
+    if (!deployed) {
+      return Optional.of("a schema file does not know the environment of the deployment");
+    }
+    return Optional.of("environment variables have a lower ordinal than the store")
+        .filter(reason -> lower.stream().anyMatch(NeighborSources::isEnvironment));
+  }
+
+  /**
+   * The names in the sources above the store.
+   *
+   * @param isChecked selects among the runtime's settings: it adds some as it starts, which would
+   *     make replicas differ
+   */
+  Set<String> overridden(Collection<String> declared, Predicate<String> isChecked) {
+    Set<String> names = new TreeSet<>(higherNames);
+    names.removeIf(name -> RuntimeSettings.hasPrefix(name) && !isChecked.test(name));
+    declared.stream().filter(this::isOverridden).forEach(names::add);
+    return names;
+  }
+
+  /**
+   * The names in the sources below the store.
    *
    * @param defaults the properties of mappings that have a default
    */
-  Optional<List<String>> provided(Collection<String> defaults) {
-    if (!deployed || !listsAllNames() || lower.stream().anyMatch(NeighborSources::isEnvironment)) {
-      return Optional.empty();
-    }
+  List<String> provided(Collection<String> defaults) {
     Set<String> names = new TreeSet<>(lowerNames);
     names.addAll(defaults);
     names.removeIf(RuntimeSettings::hasPrefix);
-    return Optional.of(List.copyOf(names));
+    return List.copyOf(names);
   }
 }

@@ -7,8 +7,14 @@ import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.ValueType;
+import java.lang.reflect.AnnotatedType;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -27,62 +33,190 @@ final class SchemaBuilder {
   private static final System.Logger LOG = System.getLogger(SchemaBuilder.class.getName());
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]+)");
 
+  private static final String REFERENCES = "whether a ${...} reference is defined";
+  private static final String TOO_LARGE = "the schema would be larger than 512 KiB";
+
   private final Application application;
   private final NeighborSources surroundings;
+  private final Map<Declaration, Conversion> schedules;
   private final List<Declaration> declarations;
   private final Set<String> secrets = new HashSet<>();
+  private final Unchecked unchecked = new Unchecked();
 
-  /** Whether an interceptor may supply, change or rename any value. */
-  private final boolean intercepted;
+  /** Why an interceptor may supply, change or rename any value. */
+  private final Optional<String> interception;
+
+  private final Optional<String> whyNoValues;
+  private final Optional<String> whyNamesAreMissing;
 
   private SchemaBuilder(Application application, NeighborSources surroundings) {
     this.application = application;
     this.surroundings = surroundings;
+    this.schedules = Schedules.of(application);
+    Set<String> scheduled = new HashSet<>(namesOf(schedules.keySet()));
     this.declarations =
-        Declarations.of(application).stream()
+        Stream.concat(
+                Declarations.of(application).stream()
+                    .filter(one -> !(one.is(Flag.UNCHECKED) && scheduled.contains(one.name()))),
+                schedules.keySet().stream())
             .filter(one -> !one.name().isEmpty() && !RuntimeSettings.isOne(one.name()))
             .toList();
-    Optional<String> deviation =
+    this.interception =
         application.smallRye() ? Interceptors.deviation(application.config()) : Optional.empty();
-    deviation.ifPresent(
+    interception.ifPresent(
         reason ->
             LOG.log(
                 System.Logger.Level.WARNING,
                 "the schema of this application marks every property as unchecked: {0}",
                 reason));
-    this.intercepted = deviation.isPresent();
+    this.whyNoValues =
+        application.smallRye()
+            ? interception
+            : Optional.of("the runtime does not use a recent SmallRye Config");
+    this.whyNamesAreMissing = surroundings.whyNamesAreMissing(namesOf(declarations));
     findSecrets();
   }
 
   static ApplicationSchema build(
       Application application, SchemaTarget target, NeighborSources surroundings) {
-    return new SchemaBuilder(application, surroundings).schema(target);
+    ApplicationSchema schema = new SchemaBuilder(application, surroundings).schema(target);
+    if (!schema.unchecked().isEmpty()) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "with the schema of {0}, the store cannot check: {1}",
+          target.prefix(),
+          String.join("; ", schema.unchecked()));
+    }
+    return schema;
+  }
+
+  private static List<String> namesOf(Collection<Declaration> declared) {
+    return declared.stream().map(Declaration::name).toList();
   }
 
   private boolean isChecked() {
-    return application.smallRye() && !intercepted;
+    return whyNoValues.isEmpty();
   }
 
+  /** The application's own properties go first if there is not room for everything. */
   private ApplicationSchema schema(SchemaTarget target) {
-    List<String> defaults =
+    whyNoValues.ifPresent(reason -> unchecked.add("any value", reason));
+    interception
+        .or(surroundings::whyValuesAreHidden)
+        .ifPresent(reason -> unchecked.add("whether a property is required", reason));
+    List<PropertySchema> properties =
         declarations.stream()
-            .filter(one -> one.annotated().isPresent() && one.defaultValue().isPresent())
-            .map(Declaration::name)
+            .map(this::property)
+            .distinct()
+            .sorted(Comparator.comparing(PropertySchema::name).thenComparing(SchemaBuilder::text))
             .toList();
+    Optional<List<String>> provided = provided();
+    Unchecked all = new Unchecked(unchecked);
+    ApplicationSchema schema = schema(target, properties, provided, runtimeSettings(all), all);
+    if (!fits(schema)) {
+      unchecked.add("the settings of the runtime", TOO_LARGE);
+      schema = schema(target, properties, provided, List.of(), unchecked);
+    }
+    if (!fits(schema)) {
+      unchecked.add(REFERENCES, TOO_LARGE);
+      schema = schema(target, properties, Optional.empty(), List.of(), unchecked);
+    }
+    return schema;
+  }
+
+  private static boolean fits(ApplicationSchema schema) {
+    return SchemaJson.write(schema).getBytes(StandardCharsets.UTF_8).length
+        <= ApplicationSchema.BYTES_MAX;
+  }
+
+  private ApplicationSchema schema(
+      SchemaTarget target,
+      List<PropertySchema> properties,
+      Optional<List<String>> provided,
+      List<Setting> settings,
+      Unchecked reasons) {
+    RuntimeSchema runtime = RuntimeSchema.of(settings);
     return new ApplicationSchema(
         target.application(),
         target.version(),
         target.layers().profiles(),
         target.documents(),
-        declarations.stream()
-            .map(this::property)
-            .distinct()
-            .sorted(Comparator.comparing(PropertySchema::name).thenComparing(SchemaBuilder::text))
-            .toList(),
+        Stream.concat(properties.stream(), withExpressions(runtime)).toList(),
         isChecked() && application.reportsUnknown() ? mappings() : List.of(),
-        surroundings.overridden(declarations.stream().map(Declaration::name).toList()),
-        isChecked() ? surroundings.provided(defaults) : Optional.empty(),
-        surroundings.profiles());
+        overridden(settings, runtime, reasons),
+        provided,
+        surroundings.profiles(),
+        runtime,
+        reasons.lines());
+  }
+
+  private Optional<List<String>> provided() {
+    Optional<String> whyUnknown =
+        whyNoValues.or(() -> whyNamesAreMissing).or(surroundings::whyProvidedAreUnknown);
+    if (whyUnknown.isPresent()) {
+      unchecked.add(REFERENCES, whyUnknown.get());
+      if (declarations.stream().anyMatch(one -> isMemberOfEntry(one.name()))) {
+        unchecked.add("the required members of map entries and list elements", whyUnknown.get());
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        surroundings.provided(
+            namesOf(
+                declarations.stream()
+                    .filter(one -> one.annotated().isPresent() && one.defaultValue().isPresent())
+                    .toList())));
+  }
+
+  private static boolean isMemberOfEntry(String name) {
+    return name.contains("*") && !name.endsWith("*");
+  }
+
+  private List<Setting> runtimeSettings(Unchecked reasons) {
+    List<Setting> settings =
+        isChecked() ? RuntimeMappings.read(application.config(), reasons) : List.of();
+    if (!settings.isEmpty()) {
+      reasons.add(
+          "missing settings of Quarkus, and what an extension validates after conversion",
+          "its config mappings have only the types");
+    }
+    return settings;
+  }
+
+  /** The settings that the application's files derive from properties, which the store may set. */
+  private Stream<PropertySchema> withExpressions(RuntimeSchema runtime) {
+    return surroundings.expressionsInFiles().entrySet().stream()
+        .filter(one -> !secrets.contains(one.getKey()) && !Secrets.isIn(one.getValue()))
+        .filter(one -> declarations.stream().noneMatch(own -> own.name().equals(one.getKey())))
+        .flatMap(
+            one ->
+                runtime.find(one.getKey()).stream()
+                    .filter(setting -> setting.canRefuse() && setting.aliases() == 0)
+                    .map(setting -> setting.property().withDefault(one.getValue())));
+  }
+
+  /** A source that overrides one name of a setting overrides all its aliases. */
+  private List<String> overridden(
+      List<Setting> settings, RuntimeSchema runtime, Unchecked reasons) {
+    List<Setting> checked = settings.stream().filter(Setting::canRefuse).toList();
+    Set<String> declared = new HashSet<>(namesOf(declarations));
+    checked.forEach(setting -> declared.add(setting.property().name()));
+    Set<String> names =
+        surroundings.overridden(
+            declared, name -> runtime.find(name).filter(Setting::canRefuse).isPresent());
+    names.stream()
+        .filter(name -> declared.contains(name) || RuntimeSettings.hasPrefix(name))
+        .forEach(
+            name -> reasons.add("the value of", name, "a config source above the store sets it"));
+    Set<Integer> groups =
+        checked.stream()
+            .filter(setting -> setting.aliases() != 0 && names.contains(setting.property().name()))
+            .map(Setting::aliases)
+            .collect(Collectors.toSet());
+    checked.stream()
+        .filter(setting -> groups.contains(setting.aliases()))
+        .forEach(setting -> names.add(setting.property().name()));
+    return List.copyOf(names);
   }
 
   /** The order of a set, and so the text of the record, differs between JVMs. */
@@ -112,16 +246,23 @@ final class SchemaBuilder {
 
   private PropertySchema property(Declaration declared) {
     String name = declared.name();
-    Conversion conversion =
-        isChecked() && !isPartOfInlineMap(declared)
-            ? Conversion.of(declared, application.config())
-            : Conversion.unknown(declared);
+    Conversion conversion = conversion(declared);
+    if (isChecked()) {
+      conversion.whyUnchecked().ifPresent(reason -> unchecked.add("the value of", name, reason));
+    }
     NeighborSources.Fallback fallback =
-        intercepted ? NeighborSources.Fallback.UNKNOWN : surroundings.fallback(declared);
+        interception.isPresent()
+            ? NeighborSources.Fallback.UNKNOWN
+            : surroundings.fallback(declared, whyNamesAreMissing.isEmpty());
     boolean optional =
-        declared.is(Flag.OPTIONAL)
-            || declared.element().getName().startsWith("java.util.Optional")
-            || (application.smallRye() && conversion.acceptsEmpty());
+        declared.isOptional() || (application.smallRye() && conversion.acceptsEmpty());
+    if (isMemberOfEntry(name)
+        && !optional
+        && declared.defaultValue().isEmpty()
+        && surroundings.hasMatch(name)) {
+      unchecked.add(
+          "whether an entry lacks", name, "another config source sets it for some entries");
+    }
     Set<Trait> traits = EnumSet.noneOf(Trait.class);
     Map.of(
             Trait.LIST,
@@ -157,6 +298,18 @@ final class SchemaBuilder {
         constraints(declared, conversion.type()));
   }
 
+  private Conversion conversion(Declaration declared) {
+    if (whyNoValues.isPresent()) {
+      return Conversion.unknown(declared, whyNoValues.get());
+    }
+    if (isPartOfInlineMap(declared)) {
+      return Conversion.unknown(declared, "another config source sets the whole map");
+    }
+    return schedules.containsKey(declared)
+        ? schedules.get(declared)
+        : Conversion.of(declared, application.config());
+  }
+
   /** An injected map ignores the properties for its entries if it has a value of its own. */
   private boolean isPartOfInlineMap(Declaration declared) {
     String name = declared.name();
@@ -165,10 +318,20 @@ final class SchemaBuilder {
         && surroundings.has(name.substring(0, name.length() - 2));
   }
 
-  private static List<Constraint> constraints(Declaration declared, ValueType type) {
-    return declared.is(Flag.VALIDATED) && type != ValueType.UNCHECKED
-        ? Limits.of(declared.annotated().orElseThrow(), type)
-        : List.of();
+  private List<Constraint> constraints(Declaration declared, ValueType type) {
+    if (!declared.is(Flag.VALIDATED) || type == ValueType.UNCHECKED) {
+      return List.of();
+    }
+    AnnotatedType member = declared.annotated().orElseThrow();
+    // A converter may trim a text before it is validated.
+    if (type == ValueType.STRING && declared.converter().isPresent()) {
+      unchecked.add("the constraints of", declared.name(), "they apply to the converted text");
+      return List.of();
+    }
+    Limits.unsupported(member)
+        .forEach(
+            one -> unchecked.add(one + " on", declared.name(), "the store has no such constraint"));
+    return Limits.of(member, type);
   }
 
   /** Also the properties that a secret refers to with an expression. */

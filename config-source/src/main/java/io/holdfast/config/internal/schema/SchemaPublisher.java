@@ -7,6 +7,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,10 +21,14 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 public final class SchemaPublisher implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(SchemaPublisher.class.getName());
-  private static final int BYTES_MAX = 512 * 1024;
 
   /** How often an instance looks whether a more recent version has stopped, in seconds. */
   private static final int RECHECK_TURNS = 10;
+
+  private static final String QUARKUS_STATE =
+      "io.quarkus.dev.appstate.ApplicationStateNotification";
+  private static final int POLL_MILLIS = 100;
+  private static final int POLLS_MAX = 100;
 
   private final Connection connection;
   private final SchemaTarget target;
@@ -69,12 +74,13 @@ public final class SchemaPublisher implements AutoCloseable {
     ClassLoader own = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
+      awaitQuarkus();
       Application application = described.get();
       NeighborSources others =
           NeighborSources.ofStore(application.config(), store, target.layers());
       ApplicationSchema schema = SchemaBuilder.build(application, target, others);
       int bytes = SchemaJson.write(schema).getBytes(StandardCharsets.UTF_8).length;
-      if (bytes <= BYTES_MAX) {
+      if (bytes <= ApplicationSchema.BYTES_MAX) {
         stored = Optional.of(new StoredSchemas(connection, target.prefix(), schema));
       } else {
         LOG.log(
@@ -83,6 +89,8 @@ public final class SchemaPublisher implements AutoCloseable {
                 + " JSON Schema instead, and remove holdfast.config.publish-schema",
             Integer.toString(bytes / 1024));
       }
+    } catch (InterruptedException closed) {
+      thread.interrupt();
     } catch (RuntimeException | LinkageError failure) {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -91,6 +99,20 @@ public final class SchemaPublisher implements AutoCloseable {
           failure);
     } finally {
       thread.setContextClassLoader(own);
+    }
+  }
+
+  /** Quarkus opens its ports after the container has started; this leaves the CPU to that. */
+  private static void awaitQuarkus() throws InterruptedException {
+    try {
+      Method state = Class.forName(QUARKUS_STATE).getMethod("getState");
+      for (int polls = 0;
+          polls < POLLS_MAX && state.invoke(null).toString().equals("INITIAL");
+          polls++) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (ReflectiveOperationException otherRuntime) {
+      LOG.log(System.Logger.Level.TRACE, "no start of Quarkus to wait for", otherRuntime);
     }
   }
 

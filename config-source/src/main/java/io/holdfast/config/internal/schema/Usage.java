@@ -24,4 +24,12 @@ public sealed interface Usage {
    */
   record Group(Class<?> type, String prefix, boolean validated, boolean restartRequired)
       implements Usage {}
+
+  /** The class of a bean, whose annotations may refer to properties. */
+  record Bean(Class<?> type) implements Usage {
+    @Override
+    public boolean restartRequired() {
+      return true;
+    }
+  }
 }

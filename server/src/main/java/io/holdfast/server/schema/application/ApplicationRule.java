@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -49,6 +50,7 @@ public record ApplicationRule(
         || name.contains("[")
         || layers.stream().anyMatch(one -> one.isDocument(key))
         || mayBeReferenced(name, layers)
+        || SpecifiedNames.of(path).filter(other -> !version.rulesOf(other).isEmpty()).isPresent()
         || StoredDocument.of(path, type).isPresent()) {
       return false;
     }
@@ -57,6 +59,7 @@ public record ApplicationRule(
       return false;
     }
     return !version.isListOfGroups(name)
+        && !version.isFixedAtBuildTime(name)
         && (text.isEmpty() ? version.rulesOf(name).isEmpty() : accepts(name, text.get()));
   }
 
@@ -203,6 +206,9 @@ public record ApplicationRule(
     private Optional<Finding> checkName(StoredClaim claim, boolean isNew) {
       String name = claim.name();
       String key = claim.property().key();
+      if (version.isFixedAtBuildTime(name)) {
+        return Optional.of(new Finding(key, name, name + Finding.FIXED_AT_BUILD_TIME, false));
+      }
       if (!isUnknown(name, dependencies)) {
         String value = claim.property().value().trim().toLowerCase(Locale.ROOT);
         boolean odd =

@@ -53,6 +53,9 @@ public final class Comparison {
   /** Each problem with the lists of profiles that have it; none if it concerns a key. */
   private final Map<String, List<String>> problems = new LinkedHashMap<>();
 
+  /** The changed properties that the application's build has fixed. */
+  private final Set<String> fixed = new TreeSet<>();
+
   private final Set<String> affectedLayers = new LinkedHashSet<>();
 
   /**
@@ -111,6 +114,7 @@ public final class Comparison {
       }
       found.put(profiles, changes);
     }
+    fixed.forEach(name -> notes.accept(name + Finding.FIXED_AT_BUILD_TIME));
     List<Plan.Profile> profiles = new ArrayList<>();
     found.forEach(
         (active, changes) ->
@@ -169,6 +173,9 @@ public final class Comparison {
       if (differ(from, to) && !(former.repeatsElements(name) && next.repeatsElements(name))) {
         if (former.isSecret(name) || next.isSecret(name)) {
           secrets.add(name);
+        }
+        if (next.resolution.has(name, Trait.BUILD_TIME) && to.isPresent()) {
+          fixed.add(name);
         }
         changes.add(
             new Plan.Change(

@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.schema.PropertySchema;
 import io.quarkus.runtime.configuration.DurationConverter;
+import io.quarkus.runtime.configuration.LocaleConverter;
 import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.smallrye.config.Converters;
 import io.smallrye.config.SmallRyeConfig;
@@ -26,11 +27,13 @@ import org.eclipse.microprofile.config.spi.Converter;
  * The converter that an application uses for a type.
  *
  * @param description what it accepts, for messages
- * @param isUnbounded whether it accepts numbers of any length
+ * @param isUnbounded whether its time may grow faster than the length of a value
  */
 record Conversion(Converter<?> converter, String description, boolean isUnbounded) {
   /** Has no sources, and only the built-in converters. */
   private static final SmallRyeConfig BUILT_IN = new SmallRyeConfigBuilder().build();
+
+  private static final String LEVELS = "ERROR, WARN, INFO, DEBUG or TRACE";
 
   static Conversion of(PropertySchema property) {
     return switch (property.type()) {
@@ -58,11 +61,33 @@ record Conversion(Converter<?> converter, String description, boolean isUnbounde
       case LOCAL_DATE_TIME -> of(LocalDateTime.class, "a date and time, such as 2026-01-31T12:30");
       case URI -> of(URI.class, "a URI");
       case UUID -> of(UUID.class, "a UUID");
+      case LOG_LEVEL -> of(QuarkusValues::level, "a log level, such as " + LEVELS);
+      case CATEGORY_LOG_LEVEL ->
+          of(QuarkusValues::inheritableLevel, "inherit or a log level, such as " + LEVELS);
+      case CHARSET -> of(QuarkusValues::charset, "a charset, such as UTF-8");
+      case LOCALE -> unbounded(new LocaleConverter(), "a locale, such as en-US");
+      case REGEX -> unbounded(QuarkusValues::regex, "a regular expression");
+      case ZONE_ID -> unbounded(QuarkusValues::zone, "a time zone, such as Europe/Paris");
+      case INET_ADDRESS -> of(QuarkusValues::host, "a host name or an IP address");
+      case SOCKET_ADDRESS ->
+          unbounded(QuarkusValues::socketAddress, "an address, such as host:8080");
+      case CIDR -> unbounded(QuarkusValues::cidr, "a network, such as 10.0.0.0/8");
+      case INTERVAL -> of(QuarkusValues::interval, "a duration, such as 30s or 5m, or off");
+      case QUARTZ_CRON ->
+          of(QuarkusValues::quartzCron, "a Quartz cron expression, such as 0 30 2 * * ?, or off");
+      case UNIX_CRON ->
+          of(QuarkusValues::unixCron, "a cron expression, such as 30 2 * * *, or off");
+      case SPRING_CRON ->
+          of(QuarkusValues::springCron, "a Spring cron expression, such as 0 30 2 * * *, or off");
     };
   }
 
   private static Conversion of(Class<?> type, String description) {
     return new Conversion(BUILT_IN.requireConverter(type), description, false);
+  }
+
+  private static Conversion of(Converter<?> converter, String description) {
+    return new Conversion(converter, description, false);
   }
 
   private static Conversion unbounded(Converter<?> converter, String description) {

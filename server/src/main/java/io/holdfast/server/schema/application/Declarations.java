@@ -1,10 +1,15 @@
 package io.holdfast.server.schema.application;
 
+import com.google.common.collect.ImmutableSortedSet;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.schema.ValueType;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One published schema, indexed by property name. Immutable. */
 public final class Declarations {
@@ -28,6 +34,13 @@ public final class Declarations {
 
   private static final Pattern LAST_INDEX = Pattern.compile("\\[\\d{1,9}]$");
   private static final Pattern NOT_IN_VARIABLES = Pattern.compile("[^A-Za-z0-9]");
+
+  private static final long SCHEMA_BYTES = 2_000;
+  private static final long SECTION_BYTES = 48;
+  private static final long PROPERTY_BYTES = 450;
+  private static final long TEXT_BYTES = 56;
+  private static final int UNCHECKED_MAX = 50;
+  private static final int UNCHECKED_CHARS_MAX = 1_000;
 
   private final ApplicationSchema schema;
   private final Map<String, List<ValueRule>> exact = new LinkedHashMap<>();
@@ -46,7 +59,7 @@ public final class Declarations {
   private final Set<String> provided;
 
   public Declarations(ApplicationSchema schema) {
-
+    WorkMeter.hold(heapBytes(schema));
     this.schema = schema;
     Map<String, List<PropertySchema>> required = new LinkedHashMap<>();
     Set<String> lists = new HashSet<>();
@@ -75,8 +88,39 @@ public final class Declarations {
     }
     suggestions = new Suggestions(schema.properties().stream().map(PropertySchema::name).toList());
     defaults = Dependencies.ofDefaults(schema);
-    overridden = new HashSet<>(schema.overridden());
-    provided = new HashSet<>(schema.provided().orElse(List.of()));
+    overridden = ImmutableSortedSet.copyOf(schema.overridden());
+    provided = ImmutableSortedSet.copyOf(schema.provided().orElse(List.of()));
+  }
+
+  /** About what a schema and its indexes take, without the sections of its runtime. */
+  private static long heapBytes(ApplicationSchema schema) {
+    long bytes = SCHEMA_BYTES + SECTION_BYTES * schema.runtime().sections().size();
+    for (PropertySchema property : schema.properties()) {
+      bytes +=
+          PROPERTY_BYTES
+              + 2L * property.name().length()
+              + textBytes(property.javaType())
+              + property.defaultValue().map(Declarations::textBytes).orElse(0L)
+              + property.group().map(Declarations::textBytes).orElse(0L)
+              + 3 * property.values().stream().mapToLong(Declarations::textBytes).sum()
+              + 3 * property.constraints().stream().mapToLong(one -> textBytes(one.limit())).sum();
+    }
+    return bytes
+        + Stream.of(
+                List.of(schema.application(), schema.version()),
+                schema.profiles(),
+                schema.runtimeProfiles(),
+                schema.mappings(),
+                schema.overridden(),
+                schema.provided().orElse(List.of()),
+                schema.unchecked())
+            .flatMap(List::stream)
+            .mapToLong(Declarations::textBytes)
+            .sum();
+  }
+
+  private static long textBytes(String text) {
+    return TEXT_BYTES + (text.chars().allMatch(one -> one <= 0xff) ? 1L : 2L) * text.length();
   }
 
   public ApplicationSchema schema() {
@@ -106,7 +150,45 @@ public final class Declarations {
 
   List<ValueRule> rulesOf(String name) {
     List<ValueRule> rules = exact.get(name);
-    return rules == null ? wildcards.matching(name) : rules;
+    if (rules == null) {
+      rules = wildcards.matching(name);
+    }
+    return rules.isEmpty()
+        ? schema.runtime().find(name).map(one -> new ValueRule(one.property())).stream().toList()
+        : rules;
+  }
+
+  /** Equal for the names that stand for one setting of the runtime; 0 for any other name. */
+  int aliasesOf(String name) {
+    return schema.runtime().find(name).map(RuntimeSchema.Setting::aliases).orElse(0);
+  }
+
+  boolean isFixedAtBuildTime(String name) {
+    return rulesOf(name.endsWith("]") ? ListNames.root(name) : name).stream()
+        .anyMatch(rule -> rule.property().is(Trait.BUILD_TIME));
+  }
+
+  /** The checks that cannot be made, each with its reason. */
+  public List<String> unchecked() {
+    List<String> all = new ArrayList<>(schema.unchecked());
+    // Earlier releases of the library give no reasons.
+    boolean unexplained = all.isEmpty();
+    if (unexplained && schema.provided().isEmpty()) {
+      all.add("whether a ${...} reference is defined: the schema lacks the names in other sources");
+    }
+    for (PropertySchema property : schema.properties()) {
+      if (unexplained && property.type() == ValueType.UNCHECKED) {
+        all.add("the value of " + property.name() + ": the store does not know its type");
+      } else if (new ValueRule(property).skipsPattern()) {
+        all.add("the pattern of " + property.name() + ": it is beyond RE2 syntax");
+      }
+    }
+    if (all.size() > UNCHECKED_MAX) {
+      String more = "and " + (all.size() - UNCHECKED_MAX) + " more";
+      all.subList(UNCHECKED_MAX, all.size()).clear();
+      all.add(more);
+    }
+    return all.stream().map(text -> Finding.shortened(text, UNCHECKED_CHARS_MAX)).toList();
   }
 
   /** The list that a name is an element of, if that is declared as one; otherwise the name. */

@@ -5,9 +5,11 @@ import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.WorkMeter;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -65,9 +67,15 @@ final class PropertyProblems {
     Set<String> names = new LinkedHashSet<>(declarations.exactNames());
     List<String> stored = config.names();
     stored.forEach(name -> names.add(declarations.declaredName(name)));
+    // The runtime reads only one of the names of a setting.
+    Map<Integer, Integer> aliases = new HashMap<>();
+    names.forEach(name -> aliases.merge(declarations.aliasesOf(name), 1, Integer::sum));
+    aliases.put(0, 1);
     for (String name : names) {
       List<ValueRule> rules = declarations.rulesOf(name);
-      if (!rules.isEmpty() && !declarations.isOverridden(name)) {
+      if (!rules.isEmpty()
+          && !declarations.isOverridden(name)
+          && aliases.get(declarations.aliasesOf(name)) == 1) {
         rules.forEach(rule -> check.check(name, rule));
       }
     }

@@ -62,6 +62,13 @@ final class ValueRule {
     return property;
   }
 
+  /** Whether it has a pattern that is left unchecked. */
+  boolean skipsPattern() {
+    return property.constraints().stream()
+        .anyMatch(
+            one -> one.rule() == Constraint.Rule.PATTERN && !patterns.containsKey(one.limit()));
+  }
+
   /** What is wrong with a single or a comma-separated value. */
   Optional<String> check(String value) {
     if (value.isEmpty()) {

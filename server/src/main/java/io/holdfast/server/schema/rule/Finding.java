@@ -13,6 +13,10 @@ public record Finding(String key, String property, String message, boolean viola
   /** The most that one check reports. */
   public static final int COUNT_MAX = 1_000;
 
+  /** Follows the name of such a property in a warning. */
+  public static final String FIXED_AT_BUILD_TIME =
+      " is fixed at build time, so a stored value has no effect; set it in the application's build";
+
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final long OVERHEAD_BYTES = 200;
   private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");

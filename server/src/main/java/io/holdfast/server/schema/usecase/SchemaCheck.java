@@ -103,6 +103,7 @@ public final class SchemaCheck implements WriteCheck {
             checked -> {
               Caller author = judge(who, checked.results);
               checked.notes.forEach(who.notes());
+              withoutEffect(checked.results).forEach(who.notes());
               return next.proceed(request.by(author))
                   .thenApply(
                       result -> {
@@ -110,6 +111,17 @@ public final class SchemaCheck implements WriteCheck {
                         return result;
                       });
             });
+  }
+
+  /** These warnings are returned with the write; the others only by a check. */
+  private static List<String> withoutEffect(List<FullCheck.Result> results) {
+    return results.stream()
+        .map(FullCheck.Result::finding)
+        .filter(finding -> finding.message().contains(Finding.FIXED_AT_BUILD_TIME))
+        .map(finding -> finding.property() + Finding.FIXED_AT_BUILD_TIME)
+        .distinct()
+        .limit(DETAIL_FINDINGS_MAX)
+        .toList();
   }
 
   private Checked checkFully(StoreView store, Caller viewer, Operation write) {

@@ -1,0 +1,115 @@
+package io.holdfast.config.internal.schema;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The class that Quarkus generates to recognize unknown properties. It is all that remains at
+ * runtime of the mappings that only the build reads. It has a method for each prefix, which
+ * compares the next segment with string constants, so the names are found by trying those.
+ */
+final class GeneratedConfig {
+  private static final String NAME = "io.quarkus.runtime.generated.Config";
+  private static final String ITERATOR = "io.quarkus.runtime.configuration.NameIterator";
+  private static final String ROOT_METHOD = "isMapped";
+  private static final String NO_SEGMENT = "_";
+
+  /** A string in a class file: its tag, its length and its text. */
+  private static final Pattern CONSTANT = Pattern.compile("(?s)\\x01\\x00(?=(.)([a-z0-9-]++))");
+
+  private final Class<?> generated;
+  private final Map<String, Method> methods = new HashMap<>();
+
+  GeneratedConfig(ClassLoader loader) throws ClassNotFoundException {
+    generated = Class.forName(NAME, false, loader);
+    for (Method method : generated.getDeclaredMethods()) {
+      methods.put(method.getName(), method);
+    }
+  }
+
+  /** The configuration classes that are not mappings, which Quarkus supported until 3.25. */
+  List<Class<?>> legacyRoots() {
+    return Stream.of(generated.getDeclaredFields())
+        .<Class<?>>map(Field::getType)
+        .filter(type -> !type.isInterface() && QuarkusMappings.rootOf(type).isPresent())
+        .toList();
+  }
+
+  /**
+   * The names of the mappings of all phases.
+   *
+   * @param whole selects the prefixes that are returned as {@code prefix.*}, without their names
+   */
+  List<String> names(Predicate<String> whole) throws IOException, ReflectiveOperationException {
+    if (!methods.containsKey(ROOT_METHOD)) {
+      throw new NoSuchMethodException(ROOT_METHOD);
+    }
+    Search search =
+        new Search(
+            segments(),
+            Class.forName(ITERATOR, false, generated.getClassLoader()).getConstructor(String.class),
+            whole,
+            new ArrayList<>());
+    search(methods.get(ROOT_METHOD), "", search);
+    return search.names();
+  }
+
+  private record Search(
+      Set<String> segments, Constructor<?> iterator, Predicate<String> whole, List<String> names) {
+    boolean isMapped(Method method, String segment) throws ReflectiveOperationException {
+      return (Boolean) method.invoke(null, iterator.newInstance(segment));
+    }
+  }
+
+  private void search(Method method, String prefix, Search search)
+      throws ReflectiveOperationException {
+    method.setAccessible(true);
+    boolean anyKey = search.isMapped(method, NO_SEGMENT);
+    for (String segment : search.segments()) {
+      Method next = methods.get(method.getName() + "$" + segment.replace('-', '_'));
+      if (next == null) {
+        if (segment.equals("*") ? anyKey : !anyKey && search.isMapped(method, segment)) {
+          search.names().add(prefix + segment);
+        }
+      } else if (search.whole().test(prefix + segment)) {
+        search.names().add(prefix + segment + ".*");
+      } else {
+        search(next, prefix + segment + ".", search);
+      }
+    }
+  }
+
+  /** Every constant that could be a segment, and a few other byte sequences. */
+  private SortedSet<String> segments() throws IOException {
+    try (InputStream file = generated.getResourceAsStream("Config.class")) {
+      if (file == null) {
+        throw new FileNotFoundException(NAME);
+      }
+      SortedSet<String> segments = new TreeSet<>(Set.of("*"));
+      Matcher found =
+          CONSTANT.matcher(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1));
+      while (found.find()) {
+        if (found.group(1).charAt(0) == found.group(2).length()) {
+          segments.add(found.group(2));
+        }
+      }
+      return segments;
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.holdfast.config.internal.schema;
+
+import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.schema.PropertyPath.Flag;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.ValueType;
+import io.smallrye.config.SmallRyeConfig;
+import java.io.IOException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.spi.ConfigSource;
+
+/** Reads the settings of Quarkus and its extensions. Loaded only on Quarkus, and used once. */
+final class QuarkusMappings {
+  private static final int ALIASES_MAX = 16;
+
+  private final SmallRyeConfig config;
+  private final Unchecked unchecked;
+  private final Map<String, Setting> settings = new TreeMap<>();
+
+  /** The names of the mappings that exist at runtime, with a wildcard for every map key. */
+  private final Set<String> mapped = new HashSet<>();
+
+  /** Quarkus serves the values of the build from a source with the highest ordinal. */
+  private final List<ConfigSource> ofBuild;
+
+  QuarkusMappings(Config config, Unchecked unchecked) {
+    this.config = config.unwrap(SmallRyeConfig.class);
+    this.unchecked = unchecked;
+    this.ofBuild =
+        StreamSupport.stream(config.getConfigSources().spliterator(), false)
+            .filter(source -> source.getOrdinal() == Integer.MAX_VALUE)
+            .toList();
+  }
+
+  static Optional<Annotation> rootOf(Class<?> type) {
+    return Stream.of(type.getAnnotations())
+        .filter(one -> one.annotationType().getName().equals(RuntimeMappings.ROOT))
+        .findAny();
+  }
+
+  List<Setting> read() throws ReflectiveOperationException {
+    List<Usage.Group> roots = roots();
+    if (roots.isEmpty()) {
+      return List.of();
+    }
+    List<String> fixed = new ArrayList<>();
+    for (Usage.Group root : roots) {
+      Annotation annotation = rootOf(root.type()).orElseThrow();
+      Object phase = annotation.annotationType().getMethod("phase").invoke(annotation);
+      MappingDeclarations.of(root).forEach(one -> mapped.add(one.name()));
+      for (Declaration declared : MappingDeclarations.ofRuntime(root)) {
+        if (((Enum<?>) phase).name().equals("RUN_TIME") && !hasValueOfBuild(declared.name())) {
+          settings.merge(declared.name(), setting(declared), QuarkusMappings::stricter);
+        } else {
+          fixed.add(declared.name());
+        }
+      }
+    }
+    addAliases();
+    fixed.addAll(readOnlyByBuild(roots.get(0).type().getClassLoader()));
+    fixed.forEach(name -> settings.putIfAbsent(name, Setting.fixed(name)));
+    return List.copyOf(settings.values());
+  }
+
+  private List<Usage.Group> roots() throws ReflectiveOperationException {
+    Method all = SmallRyeConfig.class.getDeclaredMethod("getMappings");
+    all.setAccessible(true);
+    List<Usage.Group> roots = new ArrayList<>();
+    ((Map<?, ?>) all.invoke(config))
+        .forEach(
+            (type, byPrefix) -> {
+              if (type instanceof Class<?> mapping && rootOf(mapping).isPresent()) {
+                ((Map<?, ?>) byPrefix)
+                    .keySet()
+                    .forEach(
+                        prefix ->
+                            roots.add(new Usage.Group(mapping, (String) prefix, false, true)));
+              }
+            });
+    roots.sort(Comparator.comparing(Usage.Group::toString));
+    return roots;
+  }
+
+  private boolean hasValueOfBuild(String name) {
+    return ofBuild.stream().anyMatch(source -> source.getValue(name) != null);
+  }
+
+  private Setting setting(Declaration declared) {
+    String name = declared.name();
+    Conversion conversion = Conversion.of(declared, config);
+    conversion.whyUnchecked().ifPresent(reason -> unchecked.add("the value of", name, reason));
+    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    if (conversion.list()) {
+      traits.add(Trait.LIST);
+    }
+    // Releases of SmallRye Config differ in whether they skip an empty entry of a map.
+    if (declared.isOptional() || conversion.acceptsEmpty() || name.endsWith("*")) {
+      traits.add(Trait.MAY_BE_EMPTY);
+    }
+    if (!RuntimeSettings.LOG_LEVEL.matcher(name).matches()) {
+      traits.add(Trait.RESTART_REQUIRED);
+    }
+    // An array is read as one value, which the short form of a type cannot say.
+    boolean array = conversion.list() && !declared.is(Flag.LIST);
+    return Setting.of(
+        name, array ? ValueType.UNCHECKED : conversion.type(), traits, conversion.constants(), 0);
+  }
+
+  /** A value must suit all mappings that have its name, so any one of them can refuse it. */
+  private static Setting stricter(Setting one, Setting other) {
+    return one.canRefuse() ? one : other;
+  }
+
+  /** Adds the names that relocations and fallbacks read in place of a setting's own. */
+  private void addAliases() throws ReflectiveOperationException {
+    List<Function<String, String>> renamings = Interceptors.renamings(config);
+    int number = 0;
+    for (Setting setting : List.copyOf(settings.values())) {
+      PropertySchema property = setting.property();
+      if (setting.canRefuse() && !property.name().contains("*")) {
+        List<String> names = namesOf(property.name(), renamings);
+        if (names.size() > 1) {
+          number++;
+          for (String name : names) {
+            settings.put(
+                name,
+                Setting.of(name, property.type(), property.traits(), property.values(), number));
+          }
+        }
+      }
+    }
+  }
+
+  private List<String> namesOf(String setting, List<Function<String, String>> renamings) {
+    List<String> names = new ArrayList<>(List.of(setting));
+    for (int i = 0; i < Math.min(names.size(), ALIASES_MAX); i++) {
+      for (Function<String, String> renaming : renamings) {
+        String other = renaming.apply(names.get(i));
+        if (other != null && !names.contains(other) && !settings.containsKey(other)) {
+          names.add(other);
+        }
+      }
+    }
+    return names;
+  }
+
+  private List<String> readOnlyByBuild(ClassLoader ofQuarkus) {
+    try {
+      GeneratedConfig generated = generated(ofQuarkus);
+      List<Class<?>> legacy = generated.legacyRoots();
+      legacy.forEach(
+          type -> unchecked.add("the settings in", type.getSimpleName(), "not a config mapping"));
+      Set<String> sections = new HashSet<>();
+      mapped.forEach(name -> sections.add(name.replaceFirst("^([^.]*\\.[^.]*).*", "$1")));
+      return generated
+          .names(
+              prefix ->
+                  legacy.isEmpty()
+                      && PropertyName.segments(prefix).size() == 2
+                      && !sections.contains(prefix))
+          .stream()
+          .filter(name -> !mapped.contains(name))
+          .toList();
+    } catch (IOException | ReflectiveOperationException otherRelease) {
+      unchecked.add(
+          "which settings only the build of Quarkus reads",
+          "this release or kind of package does not show them");
+      return List.of();
+    }
+  }
+
+  /**
+   * In development mode and in tests, only the application's class loader has generated classes.
+   */
+  private static GeneratedConfig generated(ClassLoader ofQuarkus) throws ClassNotFoundException {
+    try {
+      return new GeneratedConfig(ofQuarkus);
+    } catch (ClassNotFoundException ofApplication) {
+      return new GeneratedConfig(Thread.currentThread().getContextClassLoader());
+    }
+  }
+}

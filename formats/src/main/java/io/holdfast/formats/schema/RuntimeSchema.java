@@ -1,0 +1,221 @@
+package io.holdfast.formats.schema;
+
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The settings of an application's runtime and its extensions. There are thousands, so they are
+ * written as trees of name segments, and are looked up in that text without being parsed:
+ *
+ * <pre>
+ * "quarkus.log": "{category{*{level=category-log-level~ min-level=fixed}} filter=string[]?}"
+ * </pre>
+ *
+ * A type is followed by its constants, {@code []} for a list, {@code ?} if it may be empty, {@code
+ * ~} if it needs no restart, and {@code #} with the number that its aliases share. Text that cannot
+ * be read declares nothing.
+ *
+ * @param sections the tree below the first two segments of a name
+ */
+public record RuntimeSchema(SortedMap<String, String> sections) {
+  public static final RuntimeSchema NONE = new RuntimeSchema(new TreeMap<>());
+
+  private static final String FIXED = "fixed";
+  private static final int SECTION_SEGMENTS = 2;
+  private static final int SEGMENTS_MAX = 32;
+  private static final String DELIMITERS = "={} ";
+  private static final Pattern INDEX = Pattern.compile("\\[\\d{1,9}]$");
+  private static final Pattern TYPE =
+      Pattern.compile("=([a-z-]++)(?:\\(([^(){} ]*+)\\))?(\\[])?(\\?)?(~)?(?:#(\\d{1,9}))?");
+
+  /**
+   * One setting. None is required, and none has a default or a constraint.
+   *
+   * @param aliases equal for the names that stand for one setting; 0 if it has no other name
+   */
+  public record Setting(PropertySchema property, int aliases) {
+    /** A setting that needs no type, because a stored value has no effect. */
+    public static Setting fixed(String name) {
+      return of(name, ValueType.UNCHECKED, Set.of(Trait.BUILD_TIME), List.of(), 0);
+    }
+
+    public static Setting of(
+        String name, ValueType type, Set<Trait> traits, List<String> values, int aliases) {
+      String shown =
+          traits.contains(Trait.BUILD_TIME)
+              ? "fixed at build time"
+              : type + (traits.contains(Trait.LIST) ? "[]" : "");
+      return new Setting(
+          new PropertySchema(
+              name, type, shown, traits, Optional.empty(), Optional.empty(), values, List.of()),
+          aliases);
+    }
+
+    /** Whether some text is not a valid value. Any text is a boolean. */
+    public boolean canRefuse() {
+      ValueType type = property.type();
+      return type != ValueType.UNCHECKED
+          && ((type != ValueType.STRING && type != ValueType.BOOLEAN)
+              || !property.is(Trait.MAY_BE_EMPTY));
+    }
+  }
+
+  public RuntimeSchema {
+    sections = Collections.unmodifiableSortedMap(new TreeMap<>(sections));
+  }
+
+  /** Of several settings with one name, the first is kept. */
+  public static RuntimeSchema of(Collection<Setting> settings) {
+    Map<String, Node> roots = new TreeMap<>();
+    for (Setting setting : settings) {
+      String name = setting.property().name();
+      List<String> segments = PropertyName.segments(name);
+      if (name.chars().noneMatch(one -> DELIMITERS.indexOf(one) >= 0)) {
+        Node node = roots.computeIfAbsent(sectionOf(segments), first -> new Node());
+        for (String segment : belowSection(segments)) {
+          node = node.children.computeIfAbsent(segment, first -> new Node());
+        }
+        node.type = node.type.isEmpty() ? typeOf(setting) : node.type;
+      }
+    }
+    SortedMap<String, String> sections = new TreeMap<>();
+    roots.forEach((section, root) -> sections.put(section, root.toString()));
+    return new RuntimeSchema(sections);
+  }
+
+  private static final class Node {
+    final Map<String, Node> children = new TreeMap<>();
+    String type = "";
+
+    @Override
+    public String toString() {
+      return children.isEmpty()
+          ? type
+          : children.entrySet().stream()
+              .map(child -> child.getKey() + child.getValue())
+              .collect(Collectors.joining(" ", type + "{", "}"));
+    }
+  }
+
+  private static String typeOf(Setting setting) {
+    PropertySchema property = setting.property();
+    if (property.is(Trait.BUILD_TIME)) {
+      return "=" + FIXED;
+    }
+    return "="
+        + property.type()
+        + (property.values().isEmpty() ? "" : "(" + String.join(",", property.values()) + ")")
+        + (property.is(Trait.LIST) ? "[]" : "")
+        + (property.is(Trait.MAY_BE_EMPTY) ? "?" : "")
+        + (property.is(Trait.RESTART_REQUIRED) ? "" : "~")
+        + (setting.aliases() == 0 ? "" : "#" + setting.aliases());
+  }
+
+  private static String sectionOf(List<String> segments) {
+    return String.join(".", segments.subList(0, Math.min(SECTION_SEGMENTS, segments.size())));
+  }
+
+  private static List<String> belowSection(List<String> segments) {
+    return segments.subList(Math.min(SECTION_SEGMENTS, segments.size()), segments.size());
+  }
+
+  /**
+   * The setting that a name stands for. A declared segment is preferred to a map key, and a final
+   * map key takes several segments only if nothing else fits.
+   */
+  public Optional<Setting> find(String name) {
+    if (sections.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> segments = PropertyName.segments(name);
+    String tree = sections.get(sectionOf(segments));
+    if (tree == null || segments.size() > SEGMENTS_MAX || segments.contains("")) {
+      return Optional.empty();
+    }
+    List<String> rest = belowSection(segments);
+    return search(tree, 0, rest, false)
+        .or(() -> search(tree, 0, rest, true))
+        .map(type -> setting(name, type));
+  }
+
+  /** {@code node} is the position after a segment's name. */
+  private static Optional<Matcher> search(
+      String tree, int node, List<String> segments, boolean dottedKey) {
+    if (segments.isEmpty()) {
+      return Optional.of(TYPE.matcher(tree).region(node, tree.length())).filter(Matcher::lookingAt);
+    }
+    String segment = INDEX.matcher(segments.get(0)).replaceFirst("[*]");
+    String key = segment.endsWith("[*]") ? "*[*]" : "*";
+    List<String> rest = segments.subList(1, segments.size());
+    Optional<Matcher> declared =
+        child(tree, node, segment).flatMap(next -> search(tree, next, rest, dottedKey));
+    if (declared.isPresent() || segment.equals(key)) {
+      return declared;
+    }
+    boolean isKey = dottedKey && rest.stream().noneMatch(one -> one.endsWith("]"));
+    return child(tree, node, key)
+        .flatMap(
+            next ->
+                search(tree, next, rest, dottedKey)
+                    .or(() -> isKey ? search(tree, next, List.of(), true) : Optional.empty()));
+  }
+
+  private static Optional<Integer> child(String tree, int node, String segment) {
+    Optional<Integer> found = Optional.empty();
+    int depth = 0;
+    int at = node;
+    for (; at < tree.length() && found.isEmpty(); at++) {
+      char next = tree.charAt(at);
+      depth += next == '{' ? 1 : next == '}' ? -1 : 0;
+      if (depth <= 0 && (next == '}' || next == ' ')) {
+        break;
+      }
+      int end = at + 1 + segment.length();
+      if (depth == 1
+          && (next == '{' || next == ' ')
+          && end < tree.length()
+          && DELIMITERS.indexOf(tree.charAt(end)) >= 0
+          && tree.startsWith(segment, at + 1)) {
+        found = Optional.of(end);
+      }
+    }
+    WorkMeter.spend((long) at - node + segment.length());
+    return found;
+  }
+
+  private static Setting setting(String name, Matcher type) {
+    WorkMeter.spend((long) type.end() - type.start());
+    if (type.group(1).equals(FIXED)) {
+      return Setting.fixed(name);
+    }
+    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    if (type.group(3) != null) {
+      traits.add(Trait.LIST);
+    }
+    if (type.group(4) != null) {
+      traits.add(Trait.MAY_BE_EMPTY);
+    }
+    if (type.group(5) == null) {
+      traits.add(Trait.RESTART_REQUIRED);
+    }
+    return Setting.of(
+        name,
+        ValueType.of(type.group(1)),
+        traits,
+        type.group(2) == null ? List.of() : List.of(type.group(2).split(",", -1)),
+        type.group(6) == null ? 0 : Integer.parseInt(type.group(6)));
+  }
+}

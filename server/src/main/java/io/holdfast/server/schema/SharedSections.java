@@ -1,0 +1,98 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.schema.RuntimeSchema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Keeps one copy of each section of runtime settings, which is equal for all applications with the
+ * same release of an extension. A section stays while a cached schema uses it. Thread-safe.
+ */
+final class SharedSections {
+  private static final long SECTION_BYTES = 200;
+
+  private record Section(String name, String tree) {
+    long heapBytes() {
+      return SECTION_BYTES + name.length() + tree.length();
+    }
+  }
+
+  private static final class Use {
+    final Section section;
+    int schemas;
+
+    Use(Section section) {
+      this.section = section;
+    }
+  }
+
+  /**
+   * The sections of one cached schema.
+   *
+   * @param ownBytes the size of those that are not shared
+   * @param release to be called when the schema leaves the cache
+   */
+  record Retained(long ownBytes, Runnable release) {}
+
+  private final Map<Section, Use> uses = new HashMap<>();
+  private long freeBytes;
+
+  SharedSections(long bytesMax) {
+    freeBytes = bytesMax;
+  }
+
+  /** What the sections take if none is shared. */
+  static long heapBytes(RuntimeSchema runtime) {
+    return sectionsOf(runtime).stream().mapToLong(Section::heapBytes).sum();
+  }
+
+  private static List<Section> sectionsOf(RuntimeSchema runtime) {
+    return runtime.sections().entrySet().stream()
+        .map(one -> new Section(one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  /** An equal one that uses the copies that are kept here. */
+  synchronized RuntimeSchema deduplicate(RuntimeSchema runtime) {
+    SortedMap<String, String> sections = new TreeMap<>();
+    for (Section own : sectionsOf(runtime)) {
+      Section kept = uses.containsKey(own) ? uses.get(own).section : own;
+      sections.put(kept.name(), kept.tree());
+    }
+    return new RuntimeSchema(sections);
+  }
+
+  /** Keeps the sections, as far as there is room. */
+  @SuppressWarnings("ReferenceEquality") // A copy that was parsed concurrently is not shared.
+  synchronized Retained retain(RuntimeSchema runtime) {
+    List<Use> shared = new ArrayList<>();
+    long ownBytes = 0;
+    for (Section section : sectionsOf(runtime)) {
+      if (!uses.containsKey(section) && section.heapBytes() <= freeBytes) {
+        freeBytes -= section.heapBytes();
+        uses.put(section, new Use(section));
+      }
+      Use use = uses.get(section);
+      if (use != null && use.section.tree() == section.tree()) {
+        use.schemas++;
+        shared.add(use);
+      } else {
+        ownBytes += section.heapBytes();
+      }
+    }
+    return new Retained(ownBytes, () -> release(shared));
+  }
+
+  private synchronized void release(List<Use> shared) {
+    for (Use use : shared) {
+      if (--use.schemas == 0) {
+        uses.remove(use.section);
+        freeBytes += use.section.heapBytes();
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.holdfast.server.schema.application;
+
+import io.quarkus.runtime.configuration.CidrAddressConverter;
+import io.quarkus.runtime.configuration.DurationConverter;
+import io.quarkus.runtime.configuration.InetSocketAddressConverter;
+import io.quarkus.runtime.configuration.RegexConverter;
+import io.quarkus.runtime.configuration.ZoneIdConverter;
+import io.quarkus.runtime.logging.LevelConverter;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Converts values as Quarkus does, for the types whose result depends on the application's JVM,
+ * host or libraries. A value that may be valid there is accepted, and no name is resolved. Each
+ * method throws for an invalid value, and returns null for an empty one.
+ */
+final class QuarkusValues {
+  private static final Pattern OFF = Pattern.compile("(?iu)off|disabled");
+  private static final Pattern NOT_IN_HOST = Pattern.compile("[\\s/,]");
+
+  /** A later time zone database may have more of these. */
+  private static final Pattern REGION =
+      Pattern.compile(
+          "(Africa|America|Antarctica|Arctic|Asia|Atlantic|Australia|Europe|Indian|Pacific)"
+              + "/[A-Z][\\w/-]+");
+
+  /** A later JDK may have more character classes and names. */
+  private static final Pattern NAMED_CLASS = Pattern.compile("\\\\[pPN]\\{");
+
+  private static final boolean HAS_ALL_CHARSETS =
+      ModuleLayer.boot().findModule("jdk.charsets").isPresent();
+
+  private static final Pattern SPACES = Pattern.compile("\\s+");
+  private static final Pattern LEADING_NUMBER = Pattern.compile("(?:^|,)(\\d{1,9})");
+
+  /** For seconds, minutes, hours, the day of the month and the month. */
+  private static final List<Integer> CRON_MAXIMA = List.of(59, 59, 23, 31, 12);
+
+  private QuarkusValues() {}
+
+  static Object level(String value) {
+    return new LevelConverter().convert(value);
+  }
+
+  static Object inheritableLevel(String value) {
+    return value.equalsIgnoreCase("inherit") ? value : level(value);
+  }
+
+  static Object charset(String value) {
+    String name = value.trim().toLowerCase(Locale.ROOT);
+    require(name.isEmpty() || !HAS_ALL_CHARSETS || Charsets.NAMES.contains(name));
+    return name.isEmpty() ? null : name;
+  }
+
+  /** Read once, because looking up an unknown charset searches the class path. */
+  private static final class Charsets {
+    static final Set<String> NAMES =
+        Charset.availableCharsets().values().stream()
+            .flatMap(one -> Stream.concat(Stream.of(one.name()), one.aliases().stream()))
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  static Object regex(String value) {
+    return NAMED_CLASS.matcher(value).find() ? value : new RegexConverter().convert(value);
+  }
+
+  static Object zone(String value) {
+    return REGION.matcher(value.trim()).matches() ? value : new ZoneIdConverter().convert(value);
+  }
+
+  static Object host(String value) {
+    require(!NOT_IN_HOST.matcher(value.trim()).find());
+    return value.trim().isEmpty() ? null : value;
+  }
+
+  /** The scope after a percent sign names a network interface of the application's host. */
+  static Object socketAddress(String value) {
+    return value.contains("%") ? value : new InetSocketAddressConverter().convert(value);
+  }
+
+  static Object cidr(String value) {
+    return value.contains("%") ? value : new CidrAddressConverter().convert(value);
+  }
+
+  static Object interval(String value) {
+    require(OFF.matcher(value).matches() || DurationConverter.parseDuration(value) != null);
+    return value;
+  }
+
+  /** One of the two days must be left open. */
+  static Object quartzCron(String value) {
+    List<String> fields = cronFields(value, 6, 7);
+    require(fields.isEmpty() || (fields.get(3) + fields.get(5)).contains("?"));
+    return value;
+  }
+
+  static Object unixCron(String value) {
+    return cronFields(value, 5, 5);
+  }
+
+  static Object springCron(String value) {
+    return cronFields(value, 6, 6);
+  }
+
+  /**
+   * Checks the number of fields and their ranges, but not their full syntax. Returns none for a
+   * nickname such as {@code @daily}, and for several expressions.
+   */
+  private static List<String> cronFields(String value, int min, int max) {
+    if (OFF.matcher(value).matches() || value.contains("@") || value.contains("|")) {
+      return List.of();
+    }
+    List<String> fields = List.of(SPACES.split(value.trim(), max + 1));
+    require(fields.size() >= min && fields.size() <= max);
+    List<Integer> maxima = CRON_MAXIMA.subList(min == 5 ? 1 : 0, CRON_MAXIMA.size());
+    for (int i = 0; i < maxima.size(); i++) {
+      Matcher number = LEADING_NUMBER.matcher(fields.get(i));
+      while (number.find()) {
+        require(Integer.parseInt(number.group(1)) <= maxima.get(i));
+      }
+    }
+    return fields;
+  }
+
+  private static void require(boolean valid) {
+    if (!valid) {
+      throw new IllegalArgumentException("invalid value");
+    }
+  }
+}
