@@ -122,11 +122,17 @@ enum ConfigSetting {
       "holdfast.config.version",
       "",
       "Application version in the schema. Defaults to `quarkus.application.version`."),
+  /** Selects the values that only some versions read. */
+  VARIANT(
+      "holdfast.config.variant",
+      "",
+      "With `v2`, a stored `%v2.name` overrides `name`. Use it when a new version"
+          + " [changes a type](deployments.md#change-a-type)."),
   /** Where the schema is written. */
   SCHEMA_FILE(
       "holdfast.config.schema-file",
       "",
-      "File that the [schema is written to](publishing-schemas.md#registering-from-a-pipeline)"
+      "File that the [schema is written to](publishing-schemas.md#writing-the-schema-to-a-file)"
           + " at startup. This needs no store."),
   /** The profiles of that file. */
   SCHEMA_FILE_PROFILE(

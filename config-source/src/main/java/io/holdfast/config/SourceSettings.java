@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What one application asked of the source, checked.
@@ -101,7 +102,9 @@ record SourceSettings(
             file -> {
               Optional<String> profiles = settings.given(ConfigSetting.SCHEMA_FILE_PROFILE.key());
               return new SchemaFile(
-                  file, schemaTarget(settings, layers(settings, runtimeProfiles, profiles)));
+                  file,
+                  schemaTarget(settings, layers(settings, runtimeProfiles, profiles)),
+                  variant(settings));
             });
   }
 
@@ -136,7 +139,19 @@ record SourceSettings(
         settings
             .givenOrEmpty(ConfigSetting.PREFIX.key())
             .orElse(ConfigSetting.PREFIX.defaultValue());
-    return Layers.of(prefix, application, profiles, runtimeProfiles);
+    List<String> selecting =
+        Stream.concat(variant(settings).stream(), runtimeProfiles.stream()).distinct().toList();
+    return Layers.of(prefix, application, profiles, selecting);
+  }
+
+  private static Optional<String> variant(SettingReader settings) {
+    Optional<String> variant = settings.given(ConfigSetting.VARIANT.key());
+    if (variant.filter(name -> !name.matches("[A-Za-z0-9_-]+")).isPresent()) {
+      throw new IllegalArgumentException(
+          ConfigSetting.VARIANT.key()
+              + " must consist of letters, digits, hyphens and underscores, such as v2");
+    }
+    return variant;
   }
 
   private static void check(String name, ConfigSetting setting) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.config.internal.schema.StoredSchemas;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -161,6 +162,45 @@ class PublishSchemaTest extends ContainerWithStore {
       await(() -> versions().equals(List.of("1", "3", "2")));
       assertTrue(ofOtherProfile.isAlive());
     }
+  }
+
+  @Test
+  void aVariantSelectsItsOwnValueAndLeavesANextVersionInEffect() throws Exception {
+    startShop();
+    awaitPublished(1);
+    endContainer();
+    String next = SCHEMAS + other("2");
+    connection.put(next + ".next", connection.get(next).orElseThrow().value().asUtf8());
+    connection.delete(DeleteRequest.of(KeyRange.single(next)));
+    connection.put("config/demo/%v2.size", "4");
+    startShop();
+    awaitPublished(1);
+    assertEquals(3, container.select(Shop.class).get().size);
+    assertEquals(List.of("2", "1"), versions());
+    endContainer();
+
+    set("holdfast.config.variant", "v2");
+    startShop();
+    awaitPublished(1);
+    assertEquals(4, container.select(Shop.class).get().size);
+    ApplicationSchema schema = read(keys(SCHEMAS).get(0));
+    assertEquals(List.of(), schema.profiles());
+    assertEquals(List.of("v2"), schema.runtimeProfiles());
+  }
+
+  @Test
+  void aVersionThatKeptRunningTakesOverFromAnAbandonedOne() throws Exception {
+    other("1");
+    StoredSchemas first = new StoredSchemas(connection, "config/demo/", read(keys(SCHEMAS).get(0)));
+    try (Lease second = run(other("2"))) {
+      first.supersedeAbandoned();
+      first.supersedeAbandoned();
+      second.revoke().toCompletableFuture().join();
+    }
+    first.supersedeAbandoned();
+    assertEquals(List.of("2", "1"), versions());
+    first.supersedeAbandoned();
+    assertEquals(List.of("1", "2"), versions());
   }
 
   @Test

@@ -246,6 +246,15 @@ class SchemaFileTest {
     int size;
   }
 
+  @Test
+  void aVariantSelectsNamesButNoLayer() throws IOException {
+    environment.put("holdfast.config.schema-file-profile", "prod");
+    file = "holdfast.config.variant=v2";
+    ApplicationSchema schema = schema(builder -> {}, Object.class);
+    assertEquals(List.of("prod"), schema.profiles());
+    assertEquals(List.of("v2", "prod"), schema.runtimeProfiles());
+  }
+
   private ApplicationSchema schema(Consumer<SmallRyeConfigBuilder> more, Class<?>... beans)
       throws IOException {
     Path written = directory.resolve("new/schema.json");

@@ -5,6 +5,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.rollout.KeyChange;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -44,6 +45,19 @@ public interface Schemas {
   }
 
   /**
+   * The schema file that the build of an application wrote, with what is known of its deployment.
+   *
+   * @param profiles later ones take precedence; empty for those in the file
+   * @param environment the names of the environment variables that the deployment sets
+   */
+  record Version(Bytes document, List<String> profiles, List<String> environment) {
+    public Version {
+      profiles = List.copyOf(profiles);
+      environment = List.copyOf(environment);
+    }
+  }
+
+  /**
    * Stores a JSON Schema, or the schema file that an application wrote. Idempotent.
    *
    * @return the violations by existing keys, which are left unchanged
@@ -52,6 +66,24 @@ public interface Schemas {
 
   /** Like {@link #set(String, Bytes)}, and sets the target's mode in the same revision. */
   List<SchemaFinding> set(String target, Bytes document, Mode mode);
+
+  /**
+   * Registers the schema of an application's next version. It is enforced beside the current one,
+   * until the time has passed or that version has published its own. Idempotent.
+   *
+   * @return the violations by existing keys, which are left unchanged
+   */
+  default List<SchemaFinding> setNext(String target, Version version, Duration ttl) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no versions");
+  }
+
+  /**
+   * Checks whether a version of an application would start with the stored keys. Writes nothing,
+   * and needs read permission on the layers of its profiles.
+   */
+  default Verdict check(String target, Version version) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no versions");
+  }
 
   /** Sets the mode of all schemas of a target. Idempotent. */
   void setMode(String target, Mode mode);

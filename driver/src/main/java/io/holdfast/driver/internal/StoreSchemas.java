@@ -14,6 +14,7 @@ import io.holdfast.api.holdfastpb.SchemaDeleteRequest;
 import io.holdfast.api.holdfastpb.SchemaInfo;
 import io.holdfast.api.holdfastpb.SchemaListRequest;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
+import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Consistency;
@@ -29,6 +30,7 @@ import io.holdfast.driver.internal.wire.PlanMessages;
 import io.holdfast.driver.internal.wire.RolloutMessages;
 import io.holdfast.driver.internal.wire.Wire;
 import io.holdfast.driver.rollout.KeyChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,6 +56,34 @@ final class StoreSchemas implements Schemas {
   @Override
   public void setMode(String target, Mode mode) {
     set(request(target).setMode(mode.name()));
+  }
+
+  @Override
+  public List<SchemaFinding> setNext(String target, Version version, Duration ttl) {
+    if (ttl.toSeconds() < 1) {
+      throw HoldfastException.invalidArgument("the time to live must be at least one second");
+    }
+    SchemaVersionRequest request = request(target, version).setTtlSeconds(ttl.toSeconds()).build();
+    return findings(
+        calls.change("schemas.setNext", SchemasGrpc.getSetNextMethod(), request).getFindingsList());
+  }
+
+  @Override
+  public Verdict check(String target, Version version) {
+    SchemaCheckResponse response =
+        calls.read(
+            "schemas.checkVersion",
+            SchemasGrpc.getCheckVersionMethod(),
+            request(target, version).build());
+    return new Verdict(findings(response.getFindingsList()), response.getChecked());
+  }
+
+  private static SchemaVersionRequest.Builder request(String target, Version version) {
+    return SchemaVersionRequest.newBuilder()
+        .setTarget(AdministrativeCalls.named("target", target))
+        .setDocument(content(version.document()))
+        .addAllProfiles(version.profiles())
+        .addAllEnvironment(version.environment());
   }
 
   private static SchemaSetRequest.Builder request(String target) {

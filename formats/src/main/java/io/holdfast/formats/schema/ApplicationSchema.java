@@ -6,6 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What one version of an application reads under one set of profiles.
@@ -90,6 +91,28 @@ public record ApplicationSchema(
         provided,
         runtimeProfiles,
         other,
+        unchecked);
+  }
+
+  /**
+   * The same for a deployment that a schema file knows nothing about.
+   *
+   * @param active its profiles, the strongest first
+   * @param environment the names that it sets above the store
+   */
+  public ApplicationSchema deployedWith(List<String> active, List<String> environment) {
+    Stream<String> variant = runtimeProfiles.stream().filter(one -> !profiles.contains(one));
+    return new ApplicationSchema(
+        application,
+        version,
+        active,
+        documents,
+        properties,
+        mappings,
+        Stream.concat(overridden.stream(), environment.stream()).distinct().toList(),
+        provided,
+        Stream.concat(variant, active.stream()).distinct().toList(),
+        runtime,
         unchecked);
   }
 

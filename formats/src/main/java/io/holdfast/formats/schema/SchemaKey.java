@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  *
  * <pre>
  * holdfast/schemas/config/shop/&#64;application/ID
+ * holdfast/schemas/config/shop/&#64;application/ID.next
  * holdfast/schemas/config/shop/&#64;running/ID/LEASE
  * holdfast/schemas/config/shop/&#64;json
  * holdfast/schemas/config/shop/&#64;mode
@@ -21,6 +22,9 @@ import java.util.regex.Pattern;
  */
 public record SchemaKey(String target, Kind kind, String id) {
   public static final String PREFIX = "holdfast/schemas/";
+
+  /** What the ID of a version ends with if it is registered ahead of its deployment. */
+  public static final String NEXT = ".next";
 
   private static final String ID = "[A-Za-z0-9._+-]{1,100}";
   private static final Pattern REST =
@@ -64,6 +68,11 @@ public record SchemaKey(String target, Kind kind, String id) {
       case RUNNING -> start + "/" + id + "/";
       case JSON, MODE -> start;
     };
+  }
+
+  /** Whether it is the schema of a version that is yet to be deployed. */
+  public boolean isNext() {
+    return id.endsWith(NEXT);
   }
 
   /** What the keys of all kinds start with for this target. */

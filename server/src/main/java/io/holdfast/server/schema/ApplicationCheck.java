@@ -15,6 +15,7 @@ import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.application.StoredLayers;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ final class ApplicationCheck {
   /** How many of the newest versions decide, beside the checked one, whether a name is known. */
   private static final int NEWEST_MAX = 8;
 
+  private static final long LOOKUP_STEPS = 1_000;
   private static final long STEPS_MAX = 600_000_000;
 
   /** Less for a write to a shared layer, which is checked for every application. */
@@ -45,6 +47,7 @@ final class ApplicationCheck {
   private final ApplicationKeys place;
   private final Function<StoredSchema, Declarations> parser;
   private final Map<StoredSchema, Declarations> newest = new LinkedHashMap<>();
+  private final Map<String, Boolean> declared = new HashMap<>();
   private final Findings findings = new Findings();
 
   ApplicationCheck(
@@ -62,6 +65,20 @@ final class ApplicationCheck {
 
   private Declarations declarationsOf(StoredSchema version) {
     return newest.containsKey(version) ? newest.get(version) : parser.apply(version);
+  }
+
+  /** Looks beyond the newest versions, which costs too much to do for every unknown name. */
+  private boolean isDeclaredByAny(String name) {
+    return declared.computeIfAbsent(
+        name,
+        first ->
+            catalog.versions().stream()
+                .skip(NEWEST_MAX)
+                .anyMatch(
+                    one -> {
+                      WorkMeter.spend(LOOKUP_STEPS);
+                      return WorkMeter.part(() -> declarationsOf(one).knows(name));
+                    }));
   }
 
   /**
@@ -130,6 +147,20 @@ final class ApplicationCheck {
     return findings.all();
   }
 
+  /** What would keep a version from starting. It ignores unknown names, so they are warnings. */
+  List<Finding> ofVersion(Declarations version) {
+    List<String> profiles = version.schema().profiles();
+    SortedMap<Octets, StoredValue> stored = read(place.layers(profiles)).values();
+    return new ApplicationRule(place, version, profiles, List.copyOf(newest.values()))
+        .check(
+            Optional.empty(),
+            new StoredLayers(place, stored, Set.of()),
+            stored.keySet(),
+            name -> true,
+            findings)
+        .all();
+  }
+
   /** The effective properties, from the layers that the caller may read in full. */
   PropertyTable table(List<String> profiles) {
     Map<Boolean, List<String>> readable =
@@ -188,7 +219,31 @@ final class ApplicationCheck {
           cache.learn(layer, values.revision(), found);
         }
       }
-      run(Optional.of(stored), stored.with(after), KeyState.differences(before, after));
+      StoredLayers written = stored.with(after);
+      Set<Octets> changed = KeyState.differences(before, after);
+      run(Optional.of(stored), written, changed);
+      catalog
+          .previous(profiles)
+          .ifPresent(version -> warnOfRollback(version, stored, written, changed));
+    }
+
+    /** Only of what the versions in effect have no objection to. */
+    private void warnOfRollback(
+        StoredSchema version, StoredLayers before, StoredLayers after, Set<Octets> changed) {
+      Set<String> reported =
+          findings.all().stream()
+              .filter(Finding::violation)
+              .map(Finding::property)
+              .collect(Collectors.toSet());
+      WorkMeter.part(
+              () ->
+                  new ApplicationRule(place, declarationsOf(version), profiles, List.of())
+                      .check(Optional.of(before), after, changed, name -> true, new Findings()))
+          .all()
+          .stream()
+          .filter(one -> one.violation() && !reported.contains(one.property()))
+          .findFirst()
+          .ifPresent(viewer::warnOfRollback);
     }
 
     void checkStored() {
@@ -204,7 +259,8 @@ final class ApplicationCheck {
         WorkMeter.part(
             () ->
                 new ApplicationRule(place, declarationsOf(version), profiles, others)
-                    .check(before, after, changed, findings));
+                    .check(
+                        before, after, changed, ApplicationCheck.this::isDeclaredByAny, findings));
       }
     }
   }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,8 @@ import java.util.function.BiFunction;
 
 /**
  * The schemas of one target at one revision. Those of an application are in effect while an
- * instance with them runs; so is the newest one for each list of profiles. Immutable.
+ * instance with them runs; so is the newest one for each list of profiles, and that of the next
+ * version, which replaces none. Immutable.
  */
 public final class Catalog {
   /** Where the schemas are stored. They do not apply to each other. */
@@ -38,6 +38,7 @@ public final class Catalog {
   private final Map<SchemaKey, StoredSchema> schemas = new LinkedHashMap<>();
   private final Map<SchemaKey, Integer> instances = new HashMap<>();
   private final List<StoredSchema> versions;
+  private final Map<List<String>, StoredSchema> previous = new HashMap<>();
   private long heapBytes = SCHEMA_BYTES;
 
   /** Reads the names; {@code describe} is given each schema's name and revision. */
@@ -62,12 +63,14 @@ public final class Catalog {
         Comparator.<SchemaKey, Long>comparing(revisions::get)
             .reversed()
             .thenComparing(SchemaKey::key));
-    Set<List<String>> profilesSeen = new HashSet<>();
+    Map<List<String>, Succession> successions = new HashMap<>();
     for (SchemaKey name : newestFirst) {
       StoredSchema schema = describe.apply(name, revisions.get(name));
       if (schema.about().isPresent()) {
         schema =
-            schema.withActive(profilesSeen.add(schema.profiles()) || running.containsKey(name));
+            successions
+                .computeIfAbsent(schema.profiles(), first -> new Succession())
+                .addOlder(schema, running.containsKey(name));
       }
       schemas.put(name, schema);
       instances.put(name, running.getOrDefault(name, 0));
@@ -75,7 +78,13 @@ public final class Catalog {
       WorkMeter.hold(bytes);
       heapBytes += bytes;
     }
-    versions = schemas().stream().filter(one -> one.isActive() && one.about().isPresent()).toList();
+    versions =
+        schemas().stream()
+            .filter(one -> one.isActive() && one.about().isPresent())
+            .sorted(Comparator.comparing(one -> one.name().isNext()))
+            .toList();
+    successions.forEach(
+        (profiles, all) -> all.previous().ifPresent(one -> previous.put(profiles, one)));
   }
 
   /** A target that ends with a slash is a prefix; any other is one key. */
@@ -138,9 +147,14 @@ public final class Catalog {
     return instances.getOrDefault(name, 0);
   }
 
-  /** The application's schemas that are in effect, the newest first. */
+  /** The application's schemas that are in effect: the newest first, and next versions last. */
   List<StoredSchema> versions() {
     return versions;
+  }
+
+  /** The version that a deployment would be rolled back to, unless it is still in effect. */
+  Optional<StoredSchema> previous(List<String> profiles) {
+    return Optional.ofNullable(previous.get(profiles));
   }
 
   /** Empty unless it has an application's schema. */

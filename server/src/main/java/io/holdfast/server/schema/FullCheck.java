@@ -203,6 +203,11 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return findings;
   }
 
+  /** What would keep a version from starting. The viewer must be allowed to read its layers. */
+  public List<Finding> ofVersion(SchemaFile file) {
+    return application(catalog(file.place().target()), file.place()).ofVersion(file.declarations());
+  }
+
   private void checkStored(StoredSchema json, List<Finding> findings) {
     JsonSchemaRule rule = cache.parsed(store, json).json().orElseThrow();
     findings.addAll(rule.warnings());

@@ -263,7 +263,7 @@ public final class Planner {
     Catalog catalog = cache.catalog(store, place.target());
     Set<List<String>> profiles = new LinkedHashSet<>(options.profiles());
     if (viewer.mayRead(KeyRange.prefix(place.target()))) {
-      catalog.versions().forEach(version -> profiles.add(version.profiles()));
+      catalog.versions().forEach(version -> profiles.addAll(version.profileLists()));
     }
     profiles.addAll(known.reportedProfiles(place));
     StoredLayers stored =

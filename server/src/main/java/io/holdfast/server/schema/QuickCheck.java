@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -98,7 +99,9 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
         continue;
       }
       Optional<List<Dependencies>> known = dependenciesOf(place, layers, !place.isOwn(key));
-      for (StoredSchema version : environment.getValue()) {
+      for (StoredSchema version :
+          Iterables.concat(
+              environment.getValue(), catalog.previous(environment.getKey()).stream().toList())) {
         Optional<Declarations> declared = parsed(version).flatMap(ParsedSchema::declarations);
         if (known.isEmpty()
             || declared.isEmpty()

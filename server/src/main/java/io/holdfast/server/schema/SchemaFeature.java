@@ -26,6 +26,7 @@ public final class SchemaFeature implements GrpcFeature {
         new SchemaUseCases(
             member,
             context.useCases().keyValues(),
+            context.useCases().leases(),
             context.replica().clientWork(),
             cache,
             context.useCases().others(),
@@ -40,6 +41,8 @@ public final class SchemaFeature implements GrpcFeature {
   public List<Rpc> rpcs() {
     return List.of(
         Rpc.forUsers("schema/set", SchemasGrpc.getSetMethod()),
+        Rpc.forUsers("schema/set-next", SchemasGrpc.getSetNextMethod()),
+        Rpc.forUsers("schema/check-version", SchemasGrpc.getCheckVersionMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/delete", SchemasGrpc.getDeleteMethod()),
         Rpc.forUsers("schema/list", SchemasGrpc.getListMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/check", SchemasGrpc.getCheckMethod(), Trait.READ_ONLY),

@@ -54,6 +54,12 @@ public record StoredSchema(
     return about.map(About::profiles).orElse(List.of());
   }
 
+  /** Its profiles, and the same with its variant if it has one. */
+  List<List<String>> profileLists() {
+    List<String> selecting = about.map(About::runtimeProfiles).orElse(List.of());
+    return selecting.containsAll(profiles()) ? List.of(profiles(), selecting) : List.of(profiles());
+  }
+
   StoredSchema withActive(boolean active) {
     return new StoredSchema(name, modRevision, sizeBytes, about, problem, active);
   }

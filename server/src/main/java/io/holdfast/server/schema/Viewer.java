@@ -6,9 +6,11 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ public final class Viewer {
   private final Caller caller;
   private final Set<String> unreadable = new LinkedHashSet<>();
   private final Set<String> tooLarge = new LinkedHashSet<>();
+  private Optional<String> rollbackWarning = Optional.empty();
 
   public Viewer(AuthState auth, Caller caller) {
     this.auth = auth;
@@ -83,9 +86,25 @@ public final class Viewer {
     }
   }
 
-  /** What the check has left out, and why. */
+  /** Notes what the previous version of an application would reject. Only the first is kept. */
+  void warnOfRollback(Finding finding) {
+    rollbackWarning =
+        rollbackWarning.or(
+            () ->
+                Optional.of(
+                    "accepted, but the previous version would no longer start: "
+                        + finding.message()));
+  }
+
+  /** Present if a write stands in the way of rolling a deployment back. */
+  public Optional<String> rollbackWarning() {
+    return rollbackWarning;
+  }
+
+  /** That warning, what the check has left out, and why. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>(0);
+    rollbackWarning.ifPresent(notes::add);
     if (!unreadable.isEmpty()) {
       notes.add(note(unreadable, "which you may not read"));
     }

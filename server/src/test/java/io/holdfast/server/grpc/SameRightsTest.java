@@ -112,6 +112,8 @@ class SameRightsTest {
           "/api/v1/properties",
           "/api/v1/schemas",
           "/api/v1/schemas/violations",
+          "/api/v1/schemas/check",
+          "/api/v1/schemas/next",
           // ApprovalTest, ApprovalOverHttpTest and EveryCallTest cover drafts and rollouts.
           "/api/v1/alerts",
           "/api/v1/apply",

@@ -53,13 +53,13 @@ class EveryChangeIsAuditedTest {
       Pattern.compile(
           "KV/Range(Stream)?|Watch/Watch|Lease/Lease(KeepAlive|TimeToLive|Leases)"
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
-              + "|Roles/Get|Tenants/List|Encryption/Status|Schemas/(List|Check|Properties|Plan)"
+              + "|Roles/Get|Tenants/List|Encryption/Status|Schemas/(List|Check|CheckVersion|Properties|Plan)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
               + "|History/(List|PlanRollback)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =
-      Pattern.compile("`(GET .*|POST /api/v1/(layer-update|parse|check|plan))`");
+      Pattern.compile("`(GET .*|POST /api/v1/(layer-update|parse|check|plan|schemas/check.*))`");
   private static final Pattern READING_PAGES =
       Pattern.compile(
           "/(health|version|(livez|readyz)(/.*)?|console/?|console/sso.json|swagger|v3/openapi.json)");

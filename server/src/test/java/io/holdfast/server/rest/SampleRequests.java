@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
  */
 final class SampleRequests {
   private static final String KEY = base64("own/key");
+  private static final String VERSION = "{\"holdfastSchema\":1,\"application\":\"none\"}";
 
   /**
    * @param note behind the call's name, where there are several
@@ -239,6 +240,8 @@ final class SampleRequests {
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
     add("holdfastpb.Schemas", "{}", "Check", "Plan");
+    String version = "{\"target\":\"own/none/\",\"document\":\"" + base64(VERSION) + "\"}";
+    add("holdfastpb.Schemas", version, "SetNext", "CheckVersion");
     add("holdfastpb.Schemas", "{\"application\":\"none\"}", "Properties");
     String own = "{\"prefix\":\"own/config/\",\"application\":\"none\"}";
     add("holdfastpb.History", "{\"scope\":" + own + "}", "List");
@@ -384,6 +387,12 @@ final class SampleRequests {
       String method = address.substring(0, address.indexOf(' '));
       String path = address.substring(address.indexOf(' ') + 1);
       questions.put("`" + address + "`", token -> doors.byAddress(method, path, "", token));
+    }
+    for (String address : List.of("PUT /api/v1/schemas/next", "POST /api/v1/schemas/check")) {
+      String[] parts = (address + "?target=own/none/").split(" ", 2);
+      questions.put(
+          "`" + String.join(" ", parts) + "`",
+          token -> doors.byAddress(parts[0], parts[1], VERSION, token));
     }
     String batch = "[{\"key\":\"own/absent\",\"modRevision\":0,\"deleted\":true}]";
     questions.put(

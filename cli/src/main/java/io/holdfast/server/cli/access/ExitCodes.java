@@ -22,6 +22,9 @@ public final class ExitCodes {
   /** With {@code --exit-code}: the comparison succeeded, and found differences. */
   public static final int DRIFT = 8;
 
+  /** The version whose schema was checked would not start with the stored values. */
+  public static final int WOULD_NOT_START = 9;
+
   /** Whoever read the output has gone: what a shell says of a program that SIGPIPE has ended. */
   public static final int OUTPUT_CLOSED = 141;
 

@@ -7,6 +7,8 @@ import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.cli.Table;
@@ -20,7 +22,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +51,8 @@ import picocli.CommandLine.Parameters;
       "  holdfast schema mode config/shop/ warn",
       "  holdfast schema check",
       "",
-      "Applications publish their own schema with holdfast.config.publish-schema=true."
+      "Applications publish their own schema with holdfast.config.publish-schema=true. To store a"
+          + " value that only their next version accepts, use holdfast schema set --next first."
     })
 public final class SchemaCommand extends Group {
   private static final String TARGET = "PREFIX";
@@ -64,6 +71,31 @@ public final class SchemaCommand extends Group {
     }
   }
 
+  /** What a schema file does not know about the deployment. */
+  static final class Deployment {
+    @Option(
+        names = "--profile",
+        paramLabel = "name",
+        split = ",",
+        description = "The deployment's profiles; later ones win. Default: those in the file.")
+    private List<String> profiles = new ArrayList<>();
+
+    @Option(
+        names = "--env",
+        paramLabel = "name",
+        split = ",",
+        description = "The name of an environment variable that the deployment sets.")
+    private List<String> environment = new ArrayList<>();
+
+    boolean isGiven() {
+      return !profiles.isEmpty() || !environment.isEmpty();
+    }
+
+    Schemas.Version of(Bytes document) {
+      return new Schemas.Version(document, profiles, environment);
+    }
+  }
+
   @Command(
       name = "set",
       description = "Set a schema, and list the stored keys that violate it.",
@@ -73,6 +105,7 @@ public final class SchemaCommand extends Group {
         "  holdfast schema set routes/ route.schema.json      # each value under routes/",
         "  holdfast schema set app/limits.yaml limits.schema.yaml --mode warn",
         "  holdfast schema set config/shop/ target/schema.json  # written by the application",
+        "  holdfast schema set config/shop/ target/schema.json --next  # before its deployment",
         "",
         "Stored keys stay as they are; only changed keys are checked afterwards."
       })
@@ -89,10 +122,27 @@ public final class SchemaCommand extends Group {
               names = "--mode",
               paramLabel = "mode",
               description = "Also set the mode: ${COMPLETION-CANDIDATES}.")
-          Mode mode) {
+          Mode mode,
+      @Option(
+              names = "--next",
+              description =
+                  "The schema is of an application's next version: enforce it beside the current"
+                      + " one, until that version publishes its own or --ttl has passed.")
+          boolean next,
+      @Option(names = "--ttl", paramLabel = "duration", description = "With --next (default: 24h).")
+          String ttl,
+      @Mixin Deployment deployment) {
+    if (next ? mode != null : ttl != null || deployment.isGiven()) {
+      throw CommandFailure.usage(
+          next ? "--mode cannot be used with --next" : "--ttl, --profile and --env need --next",
+          "See holdfast schema set --help.");
+    }
     // First, since standard input may begin with the password.
     Access access = store.access();
     Bytes document = read(file);
+    if (next) {
+      return setNext(store, access, target, deployment.of(document), ttl == null ? "24h" : ttl);
+    }
     boolean ofApplication = document.asUtf8().contains("\"holdfastSchema\"");
     String scope =
         target.endsWith("/") || ofApplication
@@ -108,6 +158,22 @@ public final class SchemaCommand extends Group {
                   ? schemas.set(target, document)
                   : schemas.set(target, document, mode.forDriver());
           store.print(answer("Schema set for " + scope + "\n", findings));
+          return 0;
+        });
+  }
+
+  private static int setNext(
+      StoreOptions store, Access access, String target, Schemas.Version version, String ttl) {
+    Duration time = RolloutCommand.time("--ttl", ttl);
+    String folder = ProfileLayers.asFolder(target);
+    return change(
+        access,
+        "set",
+        folder,
+        schemas -> {
+          String heading =
+              "Schema of the next version set for " + folder + "; it expires in " + ttl;
+          store.print(answer(heading + "\n", schemas.setNext(folder, version, time)));
           return 0;
         });
   }
@@ -134,6 +200,11 @@ public final class SchemaCommand extends Group {
   }
 
   private static CommandOutput answer(String heading, List<SchemaFinding> findings) {
+    return answer(heading, Map.of(), findings);
+  }
+
+  private static CommandOutput answer(
+      String heading, Map<String, Object> fields, List<SchemaFinding> findings) {
     List<List<String>> rows =
         findings.stream()
             .map(
@@ -155,10 +226,10 @@ public final class SchemaCommand extends Group {
                         "message", one.message(),
                         "violation", one.violation()))
             .toList();
+    Map<String, Object> all = new LinkedHashMap<>(fields);
+    all.put("findings", json);
     return new CommandOutput(
-        heading + lines,
-        Map.of("findings", json),
-        Optional.of(new Table(List.of("KIND", "KEY", "MESSAGE"), rows)));
+        heading + lines, all, Optional.of(new Table(List.of("KIND", "KEY", "MESSAGE"), rows)));
   }
 
   @Command(
@@ -278,22 +349,42 @@ public final class SchemaCommand extends Group {
 
   @Command(
       name = "check",
-      description = "Check the stored keys. Exits with 1 if one violates a schema.",
+      description = {
+        "Check the stored keys. Exits with 1 if one violates a schema.",
+        "With a file, check whether that version of an application would start; exits with 9 if not."
+      },
       footer = {
         "",
         "Examples:",
         "  holdfast schema check",
         "  holdfast schema check config/shop/",
+        "  holdfast schema check config/shop/ target/schema.json --env DB_PASSWORD",
         "",
-        "To check a file before it is stored, use holdfast import --dry-run."
+        "To check a configuration file before it is stored, use holdfast import --dry-run."
       })
   int check(
       @Mixin StoreOptions store,
       @Parameters(
+              index = "0",
               arity = "0..1",
               paramLabel = TARGET,
               description = "Only the schemas that are set for this prefix, or below it.")
-          String prefix) {
+          String prefix,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "FILE",
+              description = "The schema that an application wrote; - for standard input.")
+          String file,
+      @Mixin Deployment deployment) {
+    if (file != null) {
+      return checkVersion(store, ProfileLayers.asFolder(prefix), file, deployment);
+    }
+    if (deployment.isGiven()) {
+      throw CommandFailure.usage(
+          "--profile and --env need a schema file",
+          "Example: holdfast schema check config/shop/ target/schema.json --profile prod");
+    }
     return store
         .access()
         .use(
@@ -308,6 +399,43 @@ public final class SchemaCommand extends Group {
               store.print(answer(verdict.isValid() ? heading : "", verdict.findings()));
               return verdict.isValid() ? 0 : ExitCodes.FAILED;
             });
+  }
+
+  private static int checkVersion(
+      StoreOptions store, String target, String file, Deployment deployment) {
+    // First, since standard input may begin with the password.
+    Access access = store.access();
+    Schemas.Version version = deployment.of(read(file));
+    return access.use(
+        new Action("check", "the layers of " + target, "--prefix read LAYER"),
+        connection -> {
+          Schemas.Verdict verdict = Administration.of(connection).schemas().check(target, version);
+          store.print(outcome(version, verdict));
+          return verdict.isValid() ? 0 : ExitCodes.WOULD_NOT_START;
+        });
+  }
+
+  /** Names the profiles, because a file that a test wrote is easily for the wrong ones. */
+  private static CommandOutput outcome(Schemas.Version version, Schemas.Verdict verdict) {
+    ApplicationSchema schema =
+        SchemaJson.read(FileText.detect(version.document().toByteArray(), false).text())
+            .orElseThrow();
+    List<String> profiles = new ArrayList<>(schema.profiles());
+    Collections.reverse(profiles);
+    profiles = version.profiles().isEmpty() ? profiles : version.profiles();
+    String heading =
+        (schema.application() + " " + schema.version()).strip()
+            + (verdict.isValid() ? " would start" : " would not start")
+            + (profiles.isEmpty() ? " without a profile" : " with profile ")
+            + String.join(",", profiles);
+    return answer(
+        TerminalText.line(heading) + "\n",
+        JsonText.object(
+            "application", schema.application(),
+            "version", schema.version(),
+            "profiles", profiles,
+            "would_start", verdict.isValid()),
+        verdict.findings());
   }
 
   @Command(

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -17,8 +19,10 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * gets from the settings to the container of an application that has no store.
  *
  * @param named empty without an application name, as in the Config that starts a Quarkus test
+ * @param variant selects stored names like a profile, but no layer
  */
-public record SchemaFile(Path file, Optional<SchemaTarget> named) implements ConfigSource {
+public record SchemaFile(Path file, Optional<SchemaTarget> named, Optional<String> variant)
+    implements ConfigSource {
   private static final System.Logger LOG = System.getLogger(SchemaFile.class.getName());
   private static final String SETTING = "holdfast.config.schema-file";
 
@@ -34,9 +38,10 @@ public record SchemaFile(Path file, Optional<SchemaTarget> named) implements Con
   public void write(Application application) {
     SchemaTarget target =
         named.orElseThrow(() -> new IllegalArgumentException(SchemaTarget.needsName(SETTING)));
+    List<String> selecting =
+        Stream.concat(variant.stream(), target.layers().profiles().stream()).distinct().toList();
     NeighborSources files =
-        NeighborSources.ofFiles(
-            application.config(), target.layers().profiles(), target.layers().runtimeProfiles());
+        NeighborSources.ofFiles(application.config(), selecting, target.layers().runtimeProfiles());
     String json = SchemaJson.write(SchemaBuilder.build(application, target, files));
     Path absolute = file.toAbsolutePath();
     try {
@@ -48,7 +53,7 @@ public record SchemaFile(Path file, Optional<SchemaTarget> named) implements Con
     }
     LOG.log(
         System.Logger.Level.INFO,
-        "wrote the schema; register it with: holdfast schema set {0} {1}",
+        "wrote the schema; register it with: holdfast schema set {0} {1} --next",
         target.prefix(),
         absolute);
   }

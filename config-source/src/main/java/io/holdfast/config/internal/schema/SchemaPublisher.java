@@ -30,6 +30,9 @@ public final class SchemaPublisher implements AutoCloseable {
   private static final int POLL_MILLIS = 100;
   private static final int POLLS_MAX = 100;
 
+  /** How often it looks for a more recent version that was abandoned. */
+  private static final int ABANDONED_TURNS = 600;
+
   private final Connection connection;
   private final SchemaTarget target;
   private final LeasedWriter writer;
@@ -131,8 +134,10 @@ public final class SchemaPublisher implements AutoCloseable {
       published = true;
       warned = false;
       LOG.log(System.Logger.Level.INFO, "published the schema of {0}", target.prefix());
-    } else if (superseded && ++turns % RECHECK_TURNS == 0) {
+    } else if (++turns % RECHECK_TURNS == 0 && superseded) {
       superseded = !stored.get().supersedeOthers();
+    } else if (turns % ABANDONED_TURNS == 0) {
+      stored.get().supersedeAbandoned();
     }
   }
 

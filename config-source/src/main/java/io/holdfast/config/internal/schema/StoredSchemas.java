@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The schemas of one application in the store, as one instance sees them. Not thread-safe. */
-final class StoredSchemas {
+public final class StoredSchemas {
   private static final int KEPT = 10;
 
   private final Connection connection;
@@ -36,9 +36,12 @@ final class StoredSchemas {
   /** By ID, which contains a hash of the content. Empty for a schema that cannot be read. */
   private final Map<String, Optional<List<String>>> knownProfiles = new HashMap<>();
 
+  /** The most recent rival that {@link #supersedeAbandoned} saw last. */
+  private Optional<Version> lastRival = Optional.empty();
+
   private record Version(String id, long revision, boolean running) {}
 
-  StoredSchemas(Connection connection, String target, ApplicationSchema schema) {
+  public StoredSchemas(Connection connection, String target, ApplicationSchema schema) {
     this.connection = connection;
     this.target = target;
     this.id = schema.id();
@@ -81,6 +84,23 @@ final class StoredSchemas {
     return true;
   }
 
+  /**
+   * The same for a deployment that was undone while this instance kept running. It acts only if the
+   * more recent version had no instance at the previous call either, since one may be starting.
+   */
+  public void supersedeAbandoned() {
+    Optional<Version> rival =
+        versions().stream()
+            .takeWhile(one -> !one.id().equals(id))
+            .filter(this::isRival)
+            .findFirst()
+            .filter(one -> !one.running());
+    if (rival.isPresent() && rival.equals(lastRival)) {
+      supersedeOthers();
+    }
+    lastRival = rival;
+  }
+
   private boolean isRival(Version other) {
     return !other.id().equals(id) && profilesOf(other).equals(profiles);
   }
@@ -105,14 +125,14 @@ final class StoredSchemas {
     }
   }
 
-  /** The most recently written first. */
+  /** The most recently written first. Those of next versions replace none, and expire. */
   private List<Version> versions() {
     Map<String, Long> revisions = new HashMap<>();
     Set<String> running = new HashSet<>();
     RangeRequest keys = RangeRequest.of(KeyRange.prefix(SchemaKey.prefixOf(target))).keysOnly();
     for (KeyValue stored : connection.range(keys).keyValues()) {
       SchemaKey.parse(stored.key().asUtf8())
-          .filter(key -> key.target().equals(target))
+          .filter(key -> key.target().equals(target) && !key.isNext())
           .ifPresent(
               key -> {
                 if (key.kind() == Kind.APPLICATION) {

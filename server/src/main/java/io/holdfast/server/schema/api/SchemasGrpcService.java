@@ -24,6 +24,7 @@ import io.holdfast.api.holdfastpb.SchemaListRequest;
 import io.holdfast.api.holdfastpb.SchemaListResponse;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaSetResponse;
+import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.formats.keys.StoredValue;
@@ -41,6 +42,7 @@ import io.holdfast.server.grpc.Requests;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.Mode;
+import io.holdfast.server.schema.SchemaFile;
 import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
@@ -50,11 +52,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** {@code holdfastpb.Schemas}. */
 public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   private static final int PROFILES_MAX = 16;
+  private static final int VARIABLES_MAX = 1_000;
 
   private final SchemaUseCases schemas;
 
@@ -86,6 +88,55 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                 .setHeader(header)
                 .addAllFindings(findings(findings))
                 .build());
+  }
+
+  @Override
+  public void setNext(SchemaVersionRequest request, StreamObserver<SchemaSetResponse> observer) {
+    Answers.send(
+        observer,
+        () -> schemas().setNext(caller(), file(request), request.getTtlSeconds()),
+        (header, findings) ->
+            SchemaSetResponse.newBuilder()
+                .setHeader(header)
+                .addAllFindings(findings(findings))
+                .build());
+  }
+
+  @Override
+  public void checkVersion(
+      SchemaVersionRequest request, StreamObserver<SchemaCheckResponse> observer) {
+    Answers.send(
+        observer,
+        () -> schemas().checkVersion(caller(), file(request)),
+        (header, findings) ->
+            SchemaCheckResponse.newBuilder()
+                .setHeader(header)
+                .addAllFindings(findings(findings))
+                .setChecked(true)
+                .build());
+  }
+
+  private static SchemaFile.Request file(SchemaVersionRequest request) {
+    if (!areProfiles(request.getProfilesList())) {
+      throw invalid("expected up to 16 profiles, without slashes or commas");
+    }
+    if (request.getEnvironmentCount() > VARIABLES_MAX
+        || request.getEnvironmentList().stream().anyMatch(name -> name.contains("="))) {
+      throw invalid("expected the names of up to 1,000 environment variables, without values");
+    }
+    return new SchemaFile.Request(
+        request.getTarget(),
+        request.getDocument().toByteArray(),
+        reversed(request.getProfilesList()),
+        request.getEnvironmentList());
+  }
+
+  private static boolean areProfiles(List<String> names) {
+    return names.size() <= PROFILES_MAX && names.stream().allMatch(SchemasGrpcService::isName);
+  }
+
+  private static boolean isName(String name) {
+    return !name.isEmpty() && !name.contains("/") && !name.contains(",");
   }
 
   private static Optional<Mode> mode(String name) {
@@ -237,9 +288,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   }
 
   private static ApplicationKeys place(PropertiesRequest request) {
-    if (request.getProfilesCount() > PROFILES_MAX
-        || Stream.concat(Stream.of(request.getApplication()), request.getProfilesList().stream())
-            .anyMatch(name -> name.isEmpty() || name.contains("/") || name.contains(","))) {
+    if (!isName(request.getApplication()) || !areProfiles(request.getProfilesList())) {
       throw invalid("expected an application and up to 16 profiles, without slashes or commas");
     }
     return new ApplicationKeys(request.getPrefix(), request.getApplication());

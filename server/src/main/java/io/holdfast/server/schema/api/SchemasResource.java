@@ -9,6 +9,7 @@ import io.holdfast.api.holdfastpb.SchemaDeleteRequest;
 import io.holdfast.api.holdfastpb.SchemaInfo;
 import io.holdfast.api.holdfastpb.SchemaListRequest;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
+import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.rest.http.Exchange;
@@ -18,6 +19,7 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
@@ -34,6 +36,10 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 public class SchemasResource {
   private static final String TARGET = "A prefix that ends with a slash, or one key.";
   private static final String ID = "One schema of an application.";
+  private static final String APPLICATION = "The application's prefix, such as config/shop/.";
+  private static final String PROFILE =
+      "A profile of the deployment; later ones take precedence. The default is those in the file.";
+  private static final String ENV = "The name of an environment variable that the deployment sets.";
 
   /** The response of a listing, the newest first. */
   public record Schemas(List<StoredSchema> schemas) {}
@@ -126,6 +132,58 @@ public class SchemasResource {
     return exchange
         .call(SchemasGrpc.getSetMethod(), request)
         .thenApply(done -> Findings.of(done.getHeader().getRevision(), done.getFindingsList()));
+  }
+
+  @PUT
+  @Path("/next")
+  @Consumes(MediaType.WILDCARD)
+  @Operation(
+      operationId = "setNextSchema",
+      summary = "Register the schema of an application's next version",
+      description =
+          "The body is the file that the application wrote. It is enforced beside the current"
+              + " schema, until it expires or that version publishes its own.")
+  public CompletionStage<Findings> setNext(
+      @QueryParam("target") @Parameter(description = APPLICATION, required = true) String target,
+      @QueryParam("profile") @Parameter(description = PROFILE) List<String> profiles,
+      @QueryParam("env") @Parameter(description = ENV) List<String> environment,
+      @QueryParam("ttl") @Parameter(description = "In seconds. The default is one day.") long ttl,
+      byte[] document) {
+    return exchange
+        .call(
+            SchemasGrpc.getSetNextMethod(),
+            version(target, profiles, environment, document).setTtlSeconds(ttl).build())
+        .thenApply(done -> Findings.of(done.getHeader().getRevision(), done.getFindingsList()));
+  }
+
+  @POST
+  @Path("/check")
+  @Consumes(MediaType.WILDCARD)
+  @Operation(
+      operationId = "checkVersion",
+      summary = "Check whether a version of an application would start with the stored keys",
+      description =
+          "The body is the file that the application wrote. It would start if there are no"
+              + " violations. Nothing is written.")
+  public CompletionStage<Findings> check(
+      @QueryParam("target") @Parameter(description = APPLICATION, required = true) String target,
+      @QueryParam("profile") @Parameter(description = PROFILE) List<String> profiles,
+      @QueryParam("env") @Parameter(description = ENV) List<String> environment,
+      byte[] document) {
+    return exchange
+        .call(
+            SchemasGrpc.getCheckVersionMethod(),
+            version(target, profiles, environment, document).build())
+        .thenApply(found -> Findings.of(found.getHeader().getRevision(), found.getFindingsList()));
+  }
+
+  private static SchemaVersionRequest.Builder version(
+      String target, List<String> profiles, List<String> environment, byte[] document) {
+    return SchemaVersionRequest.newBuilder()
+        .setTarget(required(target))
+        .addAllProfiles(profiles)
+        .addAllEnvironment(environment)
+        .setDocument(document == null ? ByteString.EMPTY : ByteString.copyFrom(document));
   }
 
   @DELETE

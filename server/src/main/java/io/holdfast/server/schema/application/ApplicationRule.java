@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,10 +85,15 @@ public record ApplicationRule(
    *
    * @param before empty to report everything
    * @param changed the keys that the write puts or deletes
+   * @param allowed is asked before a name is refused as a misspelling
    */
   public Findings check(
-      Optional<StoredLayers> before, StoredLayers after, Set<Octets> changed, Findings findings) {
-    new Check(before, after, changed, findings).run();
+      Optional<StoredLayers> before,
+      StoredLayers after,
+      Set<Octets> changed,
+      Predicate<String> allowed,
+      Findings findings) {
+    new Check(before, after, changed, allowed, findings).run();
     return findings;
   }
 
@@ -115,13 +121,19 @@ public record ApplicationRule(
     private final StoredLayers after;
     private final Set<String> changed;
     private final List<Dependencies> dependencies;
+    private final Predicate<String> allowed;
     private final Findings findings;
 
     private int suggestions;
 
     Check(
-        Optional<StoredLayers> before, StoredLayers after, Set<Octets> changed, Findings findings) {
+        Optional<StoredLayers> before,
+        StoredLayers after,
+        Set<Octets> changed,
+        Predicate<String> allowed,
+        Findings findings) {
       this.findings = findings;
+      this.allowed = allowed;
       this.before = before;
       this.after = after;
       this.changed =
@@ -230,7 +242,8 @@ public record ApplicationRule(
           name
               + " is not a known property"
               + meant.map(one -> "; did you mean " + one + "?").orElse("");
-      return Optional.of(new Finding(key, name, message, mayRefuse && meant.isPresent()));
+      return Optional.of(
+          new Finding(key, name, message, mayRefuse && meant.isPresent() && !allowed.test(name)));
     }
   }
 }

@@ -240,7 +240,7 @@ public final class Declarations {
   }
 
   /** Whether anything shows that the application reads this name. */
-  boolean knows(String name) {
+  public boolean knows(String name) {
     return !rulesOf(declaredName(name)).isEmpty()
         || isListOfGroups(name)
         || provided.contains(name)

@@ -42,7 +42,10 @@ final class Resolution {
     this.profiles = profiles;
     versions =
         declared.stream()
-            .sorted(Comparator.comparing(one -> !one.schema().profiles().equals(profiles)))
+            .sorted(
+                Comparator.comparing(
+                        (Declarations one) -> !one.schema().profiles().equals(profiles))
+                    .thenComparing(one -> !one.schema().runtimeProfiles().equals(profiles)))
             .toList();
     config =
         new EffectiveConfig(
@@ -77,7 +80,10 @@ final class Resolution {
     Map<String, String> problems = new HashMap<>();
     for (Declarations version : versions) {
       boolean complete = version.schema().profiles().equals(profiles);
-      if (complete || version.equals(versions.get(0))) {
+      // A version with another variant gets other values than these.
+      boolean sameValues =
+          version.activeUnder(profiles).equals(versions.get(0).activeUnder(profiles));
+      if ((complete && sameValues) || version.equals(versions.get(0))) {
         PropertyProblems.of(config, version, complete).stream()
             .filter(problem -> !problem.isUnchecked())
             .forEach(problem -> problems.putIfAbsent(problem.name(), problem.toString()));

@@ -51,7 +51,7 @@ public final class SchemaCheck implements WriteCheck {
   private static final int LAYER_CHARS_MAX = 60;
 
   private record Checked(
-      List<FullCheck.Result> results, List<String> notes, Set<String> deletedTargets) {}
+      List<FullCheck.Result> results, Viewer viewer, Set<String> deletedTargets) {}
 
   private final MemberContext member;
   private final CommandPath commands;
@@ -59,6 +59,7 @@ public final class SchemaCheck implements WriteCheck {
   private final SchemaCache cache;
   private final SchemaUpdates updates;
   private final SparseLog warnings = SparseLog.of(LOGGER);
+  private final SparseLog rollbacks = SparseLog.of(LOGGER);
 
   public SchemaCheck(Replica replica, SchemaCache cache) {
     this.member = replica.context();
@@ -102,8 +103,14 @@ public final class SchemaCheck implements WriteCheck {
         .thenCompose(
             checked -> {
               Caller author = judge(who, checked.results);
-              checked.notes.forEach(who.notes());
+              checked.viewer.notes().forEach(who.notes());
               withoutEffect(checked.results).forEach(who.notes());
+              checked
+                  .viewer
+                  .rollbackWarning()
+                  .ifPresent(
+                      text ->
+                          rollbacks.say(() -> "a write by " + author.describe() + " was " + text));
               return next.proceed(request.by(author))
                   .thenApply(
                       result -> {
@@ -129,9 +136,9 @@ public final class SchemaCheck implements WriteCheck {
     List<Write> writes = Write.outcomesOf(write, cache.index()::concerns);
     // The check of an earlier write may have read what this one was missing.
     if (new QuickCheck(cache, check.viewer()).accepts(writes)) {
-      return new Checked(List.of(), check.viewer().notes(), Set.of());
+      return new Checked(List.of(), check.viewer(), Set.of());
     }
-    return new Checked(check.ofWrites(writes), check.viewer().notes(), check.deletedBy(writes));
+    return new Checked(check.ofWrites(writes), check.viewer(), check.deletedBy(writes));
   }
 
   private void written(Caller caller, List<Write> writes, Set<String> deletedTargets) {

@@ -23,6 +23,7 @@ import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
+import io.holdfast.server.schema.SchemaFile;
 import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
@@ -30,10 +31,12 @@ import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;
+import io.holdfast.server.service.LeaseService;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Response;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,10 +54,14 @@ import java.util.stream.Stream;
 public record SchemaUseCases(
     MemberContext member,
     KeyValueService keyValues,
+    LeaseService leases,
     ClientWork work,
     SchemaCache cache,
     OtherMembers others,
     Optional<ResponseMemory> memory) {
+  private static final long NEXT_SECONDS_DEFAULT = Duration.ofDays(1).toSeconds();
+  private static final long NEXT_SECONDS_MAX = Duration.ofDays(90).toSeconds();
+
   /**
    * A stored schema.
    *
@@ -73,7 +81,7 @@ public record SchemaUseCases(
 
   /** The same, with its work accounted for in the reservation of a call, and ended with it. */
   public SchemaUseCases within(ResponseMemory other) {
-    return new SchemaUseCases(member, keyValues, work, cache, others, Optional.of(other));
+    return new SchemaUseCases(member, keyValues, leases, work, cache, others, Optional.of(other));
   }
 
   /** Returns what the stored keys violate, once every reachable member applies the change. */
@@ -109,6 +117,68 @@ public record SchemaUseCases(
                                       check,
                                       check.targets(actual, one -> one.target().equals(actual)))));
             });
+  }
+
+  /**
+   * Like {@link #set}, for a version that is yet to be deployed. Its schema has a lease, so that it
+   * goes if the deployment is abandoned.
+   */
+  public CompletionStage<Response<List<Finding>>> setNext(
+      Caller caller, SchemaFile.Request request, long ttlSeconds) {
+    if (ttlSeconds < 0 || ttlSeconds > NEXT_SECONDS_MAX) {
+      return invalid("the next version can be registered for up to 90 days");
+    }
+    return withFile(
+            caller,
+            request,
+            (check, file) -> {
+              SchemaKey name = file.nameAsNext();
+              member.applier().auth().checkKeys(caller, single(name.key()), AccessKind.WRITE);
+              return new Next(name, file.document(), file.warning());
+            })
+        .thenCompose(
+            next ->
+                register(caller, next.body(), ttlSeconds == 0 ? NEXT_SECONDS_DEFAULT : ttlSeconds));
+  }
+
+  private record Next(SchemaKey name, byte[] document, Optional<Finding> warning) {}
+
+  private CompletionStage<Response<List<Finding>>> register(
+      Caller caller, Next next, long ttlSeconds) {
+    Key key = Key.of(next.name.key());
+    return leases
+        .as(caller)
+        .grant(0, ttlSeconds)
+        .thenApply(
+            lease ->
+                new Command.Put(key, next.document, lease.body().leaseId(), false, false, false))
+        .thenCompose(put -> change(caller, List.of(put)))
+        .thenCompose(done -> read(caller, check -> stored(check, Set.of(next.name.target()))))
+        .thenApply(
+            found -> found.map(all -> limited(Stream.concat(next.warning.stream(), all.stream()))));
+  }
+
+  /** What would keep a version from starting with the stored keys. */
+  public CompletionStage<Response<List<Finding>>> checkVersion(
+      Caller caller, SchemaFile.Request request) {
+    return withFile(
+        caller,
+        request,
+        (check, file) -> {
+          // A verdict without one of the layers would be a guess.
+          for (String layer : file.layers()) {
+            member.applier().auth().checkKeys(caller, KeyRange.prefix(layer), AccessKind.READ);
+          }
+          return limited(Stream.concat(file.warning().stream(), check.ofVersion(file).stream()));
+        });
+  }
+
+  private <T> CompletionStage<Response<T>> withFile(
+      Caller caller, SchemaFile.Request request, BiFunction<FullCheck, SchemaFile, T> reader) {
+    return work.admit(
+        caller,
+        request.document().length,
+        () -> read(caller, check -> reader.apply(check, SchemaFile.of(request))));
   }
 
   private static <T> CompletionStage<T> invalid(String detail) {

@@ -49,6 +49,27 @@ class SchemaResourcesTest {
   }
 
   @Test
+  void aVersionIsCheckedAndRegistered() throws Exception {
+    String schema =
+        SchemaStore.shop(
+            "'version':'2'",
+            "'name':'size','type':'int','required':true",
+            "'name':'db.password','type':'int','secret':true");
+    http.put("/api/v1/keys/apps/shop,prod/db/password", "hunter2");
+    String query = "?target=apps/shop/&profile=prod";
+    JsonObject verdict = json(200, http.send("POST", "/api/v1/schemas/check" + query, schema));
+    assertEquals(2, verdict.getJsonArray("violations").size());
+    assertEquals(-1, verdict.encode().indexOf("hunter2"));
+    assertEquals(List.of(), store.schemas().get("apps/shop/"));
+    String next = "/api/v1/schemas/next" + query + "&env=SIZE&ttl=";
+    json(400, http.send("PUT", next + "-1", schema));
+    assertEquals(
+        1, json(200, http.send("PUT", next + 600, schema)).getJsonArray("violations").size());
+    assertEquals(List.of("prod"), store.schemas().get("apps/shop/").get(0).profiles());
+    store.schemas().delete("apps/shop/");
+  }
+
+  @Test
   void everyWayToWriteIsChecked() throws Exception {
     String key = "/api/v1/keys/limits/a";
     http.send("PUT", key, "{\"max\":1}", TYPE, JSON);

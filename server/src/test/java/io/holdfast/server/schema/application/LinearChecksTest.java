@@ -60,6 +60,7 @@ class LinearChecksTest {
                 Optional.empty(),
                 new StoredLayers(SHOP, values, Set.of()),
                 values.keySet(),
+                name -> false,
                 new Findings()));
     return taken.get() + threads.getCurrentThreadAllocatedBytes() - before;
   }

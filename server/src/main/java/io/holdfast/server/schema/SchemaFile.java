@@ -1,0 +1,66 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.SchemaJson;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.schema.application.ApplicationKeys;
+import io.holdfast.server.schema.application.Declarations;
+import io.holdfast.server.schema.rule.Finding;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The schema that the build of an application wrote, applied to one deployment.
+ *
+ * @param warning present if the file was written for other profiles
+ */
+public record SchemaFile(
+    ApplicationKeys place, Declarations declarations, Optional<Finding> warning) {
+
+  /**
+   * What a request says of the file and the deployment.
+   *
+   * @param profiles the strongest first; none for those in the file
+   * @param environment the names that the deployment sets above the store
+   */
+  public record Request(
+      String target, byte[] document, List<String> profiles, List<String> environment) {}
+
+  /** Throws INVALID_SCHEMA. */
+  public static SchemaFile of(Request request) {
+    String target = ProfileLayers.asFolder(request.target);
+    ParsedSchema parsed =
+        ParsedSchema.of(new SchemaKey(target, SchemaKey.Kind.APPLICATION, ""), request.document, 0);
+    ApplicationSchema written =
+        parsed
+            .declarations()
+            .orElseThrow(() -> SchemaChanges.invalid(parsed.stored().problem().orElseThrow()))
+            .schema();
+    List<String> profiles = request.profiles.isEmpty() ? written.profiles() : request.profiles;
+    String warning =
+        "the schema was written for other profiles, so it lacks the values that the application's"
+            + " own files have for these; see holdfast.config.schema-file-profile";
+    return new SchemaFile(
+        parsed.stored().about().orElseThrow().place(),
+        new Declarations(written.deployedWith(profiles, request.environment)),
+        Optional.of(new Finding(target, "", warning, false))
+            .filter(any -> !profiles.equals(written.profiles())));
+  }
+
+  /** The layers that the deployment reads. */
+  public List<String> layers() {
+    return place.layers(declarations.schema().profiles());
+  }
+
+  /** Where it is stored ahead of the deployment. */
+  public SchemaKey nameAsNext() {
+    return new SchemaKey(
+        place.target(), SchemaKey.Kind.APPLICATION, declarations.schema().id() + SchemaKey.NEXT);
+  }
+
+  public byte[] document() {
+    return SchemaJson.write(declarations.schema()).getBytes(StandardCharsets.UTF_8);
+  }
+}

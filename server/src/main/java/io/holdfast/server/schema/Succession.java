@@ -1,0 +1,45 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.schema.SchemaKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which of an application's schemas for one list of profiles are in effect. */
+final class Succession {
+  /** The newest first, without those of next versions. */
+  private final List<StoredSchema> deployed = new ArrayList<>();
+
+  private boolean hasNext;
+
+  /** Takes the schemas from the newest to the oldest, and returns each with its state. */
+  StoredSchema addOlder(StoredSchema schema, boolean running) {
+    if (schema.name().isNext()) {
+      boolean active = !hasNext && deployed.stream().noneMatch(newer -> replaces(newer, schema));
+      hasNext = true;
+      return schema.withActive(active);
+    }
+    StoredSchema decided = schema.withActive(deployed.isEmpty() || running);
+    deployed.add(decided);
+    return decided;
+  }
+
+  private static boolean replaces(StoredSchema newer, StoredSchema next) {
+    return versionOf(next).isEmpty()
+        ? next.name().id().equals(newer.name().id() + SchemaKey.NEXT)
+        : versionOf(next).equals(versionOf(newer));
+  }
+
+  /** One version can have several schemas, since they include the names of its environment. */
+  Optional<StoredSchema> previous() {
+    return deployed.stream()
+        .filter(one -> !versionOf(one).equals(versionOf(deployed.get(0))))
+        .findFirst()
+        .or(() -> deployed.stream().skip(1).findFirst())
+        .filter(one -> !one.isActive());
+  }
+
+  private static String versionOf(StoredSchema schema) {
+    return schema.about().orElseThrow().version();
+  }
+}
