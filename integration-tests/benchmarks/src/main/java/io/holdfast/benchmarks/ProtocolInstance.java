@@ -17,6 +17,7 @@ import io.holdfast.api.etcdserverpb.WatchCreateRequest;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchRequest;
 import io.holdfast.api.etcdserverpb.WatchResponse;
+import io.holdfast.api.holdfastpb.JoinRequest;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
@@ -37,6 +38,12 @@ final class ProtocolInstance {
   private static final long RENEWAL_DELAY_MILLIS = 1000;
   private static final long RENEWAL_MILLIS = TTL_SECONDS * 1000 / 3 - RENEWAL_DELAY_MILLIS;
   private static final long REPORT_INTERVAL_MILLIS = 1000;
+
+  /** For a comparison with a build whose ConfigSource neither joins nor reports evidence. */
+  private static final boolean EARLIER = "true".equals(System.getenv("EARLIER_INSTANCES"));
+
+  private static final String EVIDENCE =
+      EARLIER ? "" : ",\"evidence\":[{\"property\":\"size\",\"state\":\"applied\",\"detail\":\"com.acme.shop.Pool.size\"}]";
 
   private final String id = UUID.randomUUID().toString().replace("-", "");
   private final ScheduledExecutorService timer;
@@ -67,6 +74,9 @@ final class ProtocolInstance {
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
             .leaseKeepAlive(observer(renewed -> after(RENEWAL_MILLIS, this::renew)));
     after(RENEWAL_MILLIS, this::renew);
+    if (!EARLIER) {
+      join();
+    }
     watch("config/application/", "config/shop0", changes -> {});
     String own = Assignment.prefixOf("shop", id);
     watch(own, own + "~", this::assigned);
@@ -75,6 +85,19 @@ final class ProtocolInstance {
   /** The value of the draft that this instance runs with; empty without one. */
   String value() {
     return value;
+  }
+
+  private void join() {
+    JoinRequest request =
+        JoinRequest.newBuilder()
+            .setApplication("shop")
+            .setId(id)
+            .setName("generated")
+            .addPrefixes("config/application/")
+            .addPrefixes("config/shop/")
+            .setLease(leaseId)
+            .build();
+    RolloutsGrpc.newStub(channel).join(request, observer(noPlace -> {}));
   }
 
   private void renew() {
@@ -112,7 +135,7 @@ final class ProtocolInstance {
             + assignment.run()
             + "\",\"check\":"
             + assignment.check()
-            + ",\"ready\":true}]";
+            + ",\"ready\":true" + EVIDENCE + "}]";
     readDraft(
         overlay -> {
           value = overlay.getChanges(0).getPut().getValue().toStringUtf8();

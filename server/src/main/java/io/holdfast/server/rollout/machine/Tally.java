@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Adds up the evidence of some instances, by property. */
@@ -33,6 +32,9 @@ final class Tally {
   /** The affected instances. Those that read the same layers have the same changed properties. */
   private final Map<List<String>, List<Instance.Changed>> byLayers = new HashMap<>();
 
+  /** Those of them that have left out applied properties, and no others. */
+  private final Map<List<String>, List<Instance.Changed>> abridged = new HashMap<>();
+
   private final List<Instance> instances;
 
   Tally(Run run, List<Instance> instances) {
@@ -49,6 +51,9 @@ final class Tally {
     Instance.Changed changed = trial.evidence().get();
     if (!trial.unaffected()) {
       byLayers.computeIfAbsent(instance.prefixes(), any -> new ArrayList<>()).add(changed);
+    }
+    if (changed.omitted().size() == 1 && changed.omitted().containsKey(State.APPLIED)) {
+      abridged.computeIfAbsent(instance.prefixes(), any -> new ArrayList<>()).add(changed);
     }
     for (Evidence one : changed.listed().values()) {
       byProperty
@@ -68,10 +73,8 @@ final class Tally {
 
   /** A large report leaves out the applied properties first. */
   private boolean isOmittedAsApplied(String property, Instance knowing) {
-    Set<State> applied = Set.of(State.APPLIED);
-    return byLayers.getOrDefault(knowing.prefixes(), List.of()).stream()
-        .anyMatch(
-            one -> one.omitted().keySet().equals(applied) && !one.listed().containsKey(property));
+    return abridged.getOrDefault(knowing.prefixes(), List.of()).stream()
+        .anyMatch(one -> !one.listed().containsKey(property));
   }
 
   private List<String> propertiesIn(State state) {
