@@ -43,7 +43,9 @@ final class ProtocolInstance {
   private static final boolean EARLIER = "true".equals(System.getenv("EARLIER_INSTANCES"));
 
   private static final String EVIDENCE =
-      EARLIER ? "" : ",\"evidence\":[{\"property\":\"size\",\"state\":\"applied\",\"detail\":\"com.acme.shop.Pool.size\"}]";
+      EARLIER
+          ? ""
+          : ",\"evidence\":[{\"property\":\"size\",\"state\":\"applied\",\"detail\":\"com.acme.shop.Pool.size\"}]";
 
   private final String id = UUID.randomUUID().toString().replace("-", "");
   private final ScheduledExecutorService timer;
@@ -135,7 +137,9 @@ final class ProtocolInstance {
             + assignment.run()
             + "\",\"check\":"
             + assignment.check()
-            + ",\"ready\":true" + EVIDENCE + "}]";
+            + ",\"ready\":true"
+            + EVIDENCE
+            + "}]";
     readDraft(
         overlay -> {
           value = overlay.getChanges(0).getPut().getValue().toStringUtf8();

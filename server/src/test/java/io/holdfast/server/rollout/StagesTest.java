@@ -16,8 +16,12 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Names;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.server.cli.admin.RolloutCommand;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Evidence, starting instances and scale-downs on a real member, with an application per test. */
 @Tag("unit")
@@ -194,6 +199,23 @@ class StagesTest {
     Rollout ended = end(any -> UNREAD);
     assertEquals("completed", reason(ended));
     assertEquals(new Names(1, List.of("szie")), ended.findings().unread());
+    assertTrue(remarksOf("status", name, "--wait").contains("were not tried: szie"));
+    assertTrue(remarksOf("status", name).matches("(?s).*szie +unread +pod-a.*"));
+  }
+
+  /** What a command that succeeds prints on standard error. */
+  private static String remarksOf(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(
+        List.of(
+            "--endpoints=" + teams.endpoint(),
+            "--user=root:root",
+            "--dial-timeout=60s",
+            "--command-timeout=60s"));
+    StringWriter err = new StringWriter();
+    CommandLine command = new CommandLine(new RolloutCommand()).setErr(new PrintWriter(err, true));
+    assertEquals(0, command.execute(words.toArray(String[]::new)), err::toString);
+    return err.toString();
   }
 
   @Test
@@ -248,8 +270,9 @@ class StagesTest {
 
   @Test
   void anInstanceThatFailsToStartRollsBack() {
-    rollouts.start(name, restart("pod=a"));
-    assertEquals("1 instance with pod=a to start", waitingFor());
+    assertEquals(
+        "Waiting for 1 instance with pod=a to start.\n",
+        remarksOf("start", name, "--restart", "--stages=pod=a"));
     assertEquals(List.of(false, true), List.of(join("b"), join("a")));
     leases.remove("a").close();
     assertTrue(reason(endInSilence()).endsWith("lost their lease: pod-a"));

@@ -53,6 +53,10 @@ final class Teams implements AutoCloseable {
     return connections.computeIfAbsent(user, name -> store.connect(name, ""));
   }
 
+  String endpoint() {
+    return store.endpoint();
+  }
+
   Connection inEmergency() {
     return connections.computeIfAbsent("", name -> store.connect("root", "&emergency=true"));
   }

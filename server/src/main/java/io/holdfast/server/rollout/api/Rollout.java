@@ -51,7 +51,9 @@ public record Rollout(
         Boolean restart,
     @Schema(description = "Present if a property that no instance has read rolls it back.")
         Boolean requireTried,
-    @Schema(description = "Only after a get, while it is in progress: for people, such as: a report from shop-1.")
+    @Schema(
+            description =
+                "Only after a get, while it is in progress: for people, such as: a report from shop-1.")
         String waitingFor,
     @Schema(
             description =

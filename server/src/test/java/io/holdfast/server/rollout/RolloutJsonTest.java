@@ -1,0 +1,59 @@
+package io.holdfast.server.rollout;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.rollout.machine.Findings;
+import io.holdfast.server.rollout.machine.Run;
+import io.holdfast.server.rollout.machine.Stage;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The stored formats of a record. */
+@Tag("unit")
+class RolloutJsonTest {
+  /** As a member at feature level 5 wrote it. */
+  private static final String EARLIER =
+      """
+      {"format":1,"rollout":{"name":"pool","target":"config/shop/",
+       "draft":{"id":"f5d7d1ff3f1702983a2f739b5eb14af4","message":"","author":"",
+        "createdMillis":1798672250015,"keys":1,"bytes":17,"parts":1,"layers":["config/shop/"],
+        "approver":"","approverRoles":[],"approval":{"authRevision":0,"tokenRoles":[],"local":true},
+        "rejection":{"user":"","message":"","millis":0}},
+       "state":"ACTIVE",
+       "start":{"user":"","millis":1798672257411,"overridesSchema":false,"emergency":false,
+        "signature":{"authRevision":0,"tokenRoles":[],"local":true}},
+       "run":{"id":"35036c0a2a19684e8b4935edd05376f4",
+        "stages":[{"selector":"1","bakeMillis":0},{"selector":"100%","bakeMillis":0}],
+        "reportTimeoutMillis":600000,"paused":false,"stage":0,"phase":"DELIVERING","check":1,
+        "bakedMillis":0,"chosen":1},
+       "updatedMillis":1798672257411,"reason":""}}
+      """;
+
+  private static Rollout read(String record) {
+    byte[] key = RolloutKeys.record("pool").bytes();
+    return RolloutJson.rollout(new KeyValue(key, 1, 1, 1, record.getBytes(UTF_8), 0)).orElseThrow();
+  }
+
+  @Test
+  void aRecordOfAnEarlierReleaseOpensAndKeepsItsFormat() {
+    Rollout rollout = read(EARLIER);
+    assertEquals(Run.Phase.DELIVERING, rollout.run().phase());
+    assertEquals(Run.Options.NONE, rollout.run().options());
+    assertEquals(Run.Places.NONE, rollout.run().places());
+    assertEquals(Findings.NONE, rollout.findings());
+    assertTrue(new String(RolloutJson.write(rollout), UTF_8).startsWith("{\"format\":1,"));
+  }
+
+  @Test
+  void aRunWithOptionsHasFormatTwo() {
+    Run run = Run.of("1", List.of(new Stage("50%", 0)), 1, new Run.Options(true, true, 1)).begun(4);
+    Rollout rollout = read(EARLIER).at(run, 1);
+    String record = new String(RolloutJson.write(rollout), UTF_8);
+    assertTrue(record.startsWith("{\"format\":2,"), record);
+    assertEquals(rollout, read(record));
+  }
+}
