@@ -3,6 +3,8 @@
 # change into a field and to a thousand clients, and the start of the demo application with and without it.
 #
 #   integration-tests/measure-config.sh [lookup] [field] [clients] [start]
+#
+# With BESIDE=DIR, the folder of another packaged build, "lookup" also measures that build's ConfigSource.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -45,7 +47,14 @@ start_of_demo() {
 
 for part in "${parts[@]}"; do
   case $part in
-    lookup) "$java" -cp "$path" org.openjdk.jmh.Main -foe true LookupBenchmark | tail -4 ;;
+    lookup)
+      "$java" -cp "$path" org.openjdk.jmh.Main -foe true LookupBenchmark | tail -4
+      if [ -n "${BESIDE:-}" ]; then
+        other=$(printf '%s:' "$BESIDE"/config-source/target/holdfast-config-source-*.jar)
+        echo "with the ConfigSource of $BESIDE:"
+        "$java" -cp "$other$path" org.openjdk.jmh.Main -foe true LookupBenchmark | tail -4
+      fi
+      ;;
     field | clients)
       "$java" -XX:+UseParallelGC -cp "$path" io.holdfast.benchmarks.ChangeMeasurement "$part" 2>/dev/null
       ;;

@@ -67,6 +67,7 @@ public final class ConfigWatch implements AutoCloseable {
     for (HoldfastConfigSource source : sources) {
       source.store().given().ifPresent(snapshot -> unsaved.put(source.store(), snapshot));
       source.addListener(listener);
+      source.offerReaders(() -> config);
     }
     // What has changed before somebody listened.
     if (sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {
@@ -90,6 +91,7 @@ public final class ConfigWatch implements AutoCloseable {
   /** Sets the observer, which receives the recorded changes and all later ones. */
   public void tell(Consumer<ConfigChanged> observer) {
     unsaved.clear();
+    sources.forEach(source -> source.store().reads().watched());
     teller.begin(
         change -> {
           prepareFor(change);

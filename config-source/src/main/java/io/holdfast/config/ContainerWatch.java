@@ -3,9 +3,11 @@ package io.holdfast.config;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
+import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,8 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
   public void follow(Follower follower) {
     for (HoldfastConfigSource source : sources) {
       LiveStore store = source.store();
+      store.reads().starting();
+      source.setReaders(follower.readers());
       store.saver().ifPresent(ValueSaver::leaveToFollower);
       ConfigSnapshot first = store.replay(() -> source.addListener(this), this);
       applied = applied.with(Map.of(store, first));
@@ -62,7 +66,27 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
     if (!unnotified.isEmpty()) {
       observers.accept(ChangeTeller.Change.none(first.revision()));
     }
+    if (follower.hasDeferredChecks()) {
+      applier.accept(ChangeTeller.Change.none(first.revision()));
+    }
     applier.begin(change -> apply(follower, change));
+  }
+
+  @Override
+  public void startupEnded() {
+    stores().forEach(store -> store.reads().started());
+  }
+
+  @Override
+  public List<Reads.Reader> onceReaders(String name) {
+    return sources.stream()
+        .flatMap(source -> source.onceReaders(name, Long.MAX_VALUE, false).stream())
+        .toList();
+  }
+
+  @Override
+  public List<Evidence> evidence() {
+    return stores().stream().flatMap(store -> store.evidence().ofRecentChanges().stream()).toList();
   }
 
   @Override
@@ -83,8 +107,10 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
     applied = after;
     Set<String> names = change.event().names();
     try {
-      try (ConfigPin pin = ConfigPin.at(before.snapshots())) {
-        follower.prepare();
+      if (!names.isEmpty()) {
+        try (ConfigPin pin = ConfigPin.at(before.snapshots())) {
+          follower.prepare();
+        }
       }
       try (ConfigPin pin = ConfigPin.at(after.snapshots())) {
         if (change.changesNames()) {
@@ -146,10 +172,10 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
     return applier.isIdle();
   }
 
-  /** In this order: the first hands on to the second before it is quiet. */
+  /** In this order: each may hand on to the other before it is quiet. */
   @Override
   public boolean hasTold() {
-    return applier.isQuiet() && observers.isQuiet();
+    return applier.isQuiet() && observers.isQuiet() && hasApplied();
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.holdfast.config;
 
 import io.holdfast.config.internal.FollowedStores;
+import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.evidence.Readers;
+import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.ref.Cleaner;
@@ -9,11 +13,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.spi.ConfigBuilder;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
@@ -36,6 +43,10 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
   private final LogLevels logLevels = new LogLevels();
   private volatile boolean changedNames;
+
+  // Guarded by this.
+  private Optional<Readers> readers = Optional.empty();
+  private Optional<Readers> standIn = Optional.empty();
 
   HoldfastConfigSource(LiveStore store, int ordinal) {
     this.store = store;
@@ -99,6 +110,43 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
     return logLevels.apply(config, changed);
   }
 
+  /** The log levels of this source's Config. */
+  LogLevels logLevels() {
+    return among(readers().config()).stream().findFirst().orElse(this).logLevels;
+  }
+
+  /** Sets what a container declares. */
+  synchronized void setReaders(Readers declared) {
+    readers = Optional.of(declared);
+  }
+
+  /** The same for a watch, which knows less than a container. */
+  synchronized void offerReaders(Readers declared) {
+    readers = readers.or(() -> Optional.of(declared));
+  }
+
+  synchronized boolean hasReaders() {
+    return readers.isPresent();
+  }
+
+  /** A source does not know its Config. Without a container or a watch, the default sources do. */
+  synchronized Readers readers() {
+    if (readers.isEmpty() && standIn.isEmpty()) {
+      ConfigBuilder builder = ConfigProviderResolver.instance().getBuilder();
+      Config config = RawValues.unnoticed(builder.addDefaultSources().withSources(this)::build);
+      standIn = Optional.of(() -> config);
+    }
+    return readers.or(() -> standIn).orElseThrow();
+  }
+
+  /** See {@link Reads#readersOf}. The runtime's reads of log levels do not count. */
+  List<Reads.Reader> onceReaders(String property, long since, boolean anyValue) {
+    boolean level = RuntimeSettings.isLogLevel(property) || logLevels().reads(property);
+    return store.reads().readersOf(property, since, anyValue).stream()
+        .filter(reader -> !(level && reader.framework()))
+        .toList();
+  }
+
   @Override
   public FollowedStores storesOf(Config config) {
     return new ContainerWatch(config);
@@ -133,7 +181,9 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   /** The property, or null. */
   final StoredProperty property(String propertyName) {
     PropertyLookups.note(propertyName);
-    StoredProperty property = snapshot().properties().get(propertyName);
+    ConfigSnapshot snapshot = snapshot();
+    StoredProperty property = snapshot.properties().get(propertyName);
+    store.reads().note(propertyName, property, snapshot);
     return property == null || property.visibility() == StoredProperty.Visibility.EVENTS_ONLY
         ? null
         : property;

@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.InstanceReport;
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.keys.Overlays;
 import io.holdfast.config.internal.keys.StoredKeys;
@@ -84,6 +85,9 @@ final class LiveStore implements AutoCloseable {
   /** Present while rollouts may choose this instance. Guarded by this. */
   private Optional<Participant> participant = Optional.empty();
 
+  private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
+  private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
+
   private final StatusTracker contact = new StatusTracker();
   private volatile boolean closed;
 
@@ -117,7 +121,12 @@ final class LiveStore implements AutoCloseable {
             .report()
             .map(
                 names ->
-                    new InstanceReport(connection, names, settings.layers(), this::hasApplied));
+                    new InstanceReport(
+                        connection,
+                        names,
+                        settings.layers(),
+                        this::hasApplied,
+                        evidence::ofRecentChanges));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
     this.saver =
         settings
@@ -247,7 +256,23 @@ final class LiveStore implements AutoCloseable {
     return hasTold() && sources().allMatch(HoldfastConfigSource::hasApplied);
   }
 
-  private Stream<HoldfastConfigSource> sources() {
+  Outcome outcome() {
+    return outcome;
+  }
+
+  Reads reads() {
+    return reads;
+  }
+
+  ChangeEvidence evidence() {
+    return evidence;
+  }
+
+  private void renewOutcome() {
+    tellReaders(ChangeTeller.Change.none(snapshot.revision()));
+  }
+
+  Stream<HoldfastConfigSource> sources() {
     return readers.stream().map(WeakReference::get).filter(Objects::nonNull);
   }
 
@@ -441,6 +466,9 @@ final class LiveStore implements AutoCloseable {
     } else if (first || changed) {
       saver.ifPresent(file -> file.offer(next));
     }
+    if (changed && !readers.isEmpty()) {
+      evidence.changed(former, next, names, otherOverlays);
+    }
     snapshot = next;
     loaded.countDown();
     boolean otherProblems = replaceProblems(present, first ? next : former);
@@ -519,11 +547,13 @@ final class LiveStore implements AutoCloseable {
 
     @Override
     public List<Evidence> evidence(String run) {
-      ConfigSnapshot present = snapshot;
-      return outcome.restartRequired().stream()
-          .filter(name -> present.differsIn(name, present.stored()))
-          .map(name -> new Evidence(name, Evidence.State.STARTUP, ""))
-          .toList();
+      return evidence.ofRun(
+          run,
+          present -> {
+            synchronized (keys) {
+              return overlays.concerned(run, present);
+            }
+          });
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.evidence.RawValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ final class LogLevels {
 
   private final Map<String, String> problems = new HashMap<>();
   private final boolean quarkus = RuntimeKind.isQuarkus();
+  private Set<String> inputs = Set.of();
   private boolean started;
 
   /**
@@ -59,6 +61,22 @@ final class LogLevels {
    * @return the properties that cannot be applied, each with the reason
    */
   synchronized Map<String, String> apply(Config config, Set<String> changed) {
+    inputs =
+        RawValues.unnoticed(() -> PropertyLookups.during(() -> update(config, changed))).names();
+    return Map.copyOf(problems);
+  }
+
+  /** Whether the property is a level that is applied, or one of them refers to it. */
+  synchronized boolean reads(String name) {
+    return inputs.contains(name);
+  }
+
+  synchronized boolean rejects(String name) {
+    return problems.containsKey(name);
+  }
+
+  /** Returns the properties that have been set again. */
+  private List<String> update(Config config, Set<String> changed) {
     if (!started) {
       started = true;
       config.getPropertyNames().forEach(name -> register(config, name, true));
@@ -69,7 +87,9 @@ final class LogLevels {
     for (Map.Entry<String, Setting> entry : settings.entrySet()) {
       Setting setting = entry.getValue();
       String text = text(config, entry.getKey());
-      if (!text.equals(setting.text()) || changed.contains(entry.getKey())) {
+      if (!text.equals(setting.text())
+          || changed.contains(entry.getKey())
+          || problems.containsKey(entry.getKey())) {
         entry.setValue(new Setting(setting.logger(), text));
         stale.add(entry.getKey());
       }
@@ -81,7 +101,7 @@ final class LogLevels {
           .filter(other -> !other.equals(name))
           .ifPresent(other -> report(other, set(config, other, settings.get(other))));
     }
-    return Map.copyOf(problems);
+    return stale;
   }
 
   /** By the order of names: {@code holdfast} before {@code quarkus}, a quoted category first. */
@@ -132,6 +152,9 @@ final class LogLevels {
           : Optional.of(
               "a category with dots needs quotes: quarkus.log.category.\"%s\".level"
                   .formatted(logger.getName()));
+    }
+    if (RawValues.hasExpression(config, name) && RawValues.text(config, name).isEmpty()) {
+      return Optional.of("its value refers to a property that is not defined");
     }
     if (setting.text().isEmpty()) {
       logger.setLevel(originals.get(logger.getName()));

@@ -37,6 +37,11 @@ record PinnedView(Map<LiveStore, ConfigSnapshot> snapshots) implements StoreView
   }
 
   @Override
+  public boolean isOverlaid() {
+    return snapshots.values().stream().anyMatch(snapshot -> snapshot.beneath().isPresent());
+  }
+
+  @Override
   public boolean has(String name) {
     return snapshots.values().stream().anyMatch(snapshot -> snapshot.isListed(name));
   }

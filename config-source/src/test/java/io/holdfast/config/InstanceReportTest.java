@@ -48,7 +48,8 @@ class InstanceReportTest extends ApplicationWithStore {
     assertEquals(
         "holdfast/instances/shop/" + Long.toHexString(report.leaseId()), report.key().asUtf8());
     Map<String, Object> told = new Yaml().load(report.value().asUtf8());
-    assertEquals(Set.of("format", "instance", "revision", "since", "prefixes"), told.keySet());
+    assertEquals(
+        Set.of("format", "instance", "revision", "since", "prefixes", "evidence"), told.keySet());
     assertEquals("shop \"0\"", told.get("instance"));
     assertEquals(List.of("shop/", "application/"), told.get("prefixes"));
 

@@ -3,6 +3,7 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.inject.Following;
@@ -17,12 +18,15 @@ import io.smallrye.config.WithDefault;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +38,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.ConfigValue;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -188,6 +194,116 @@ class OutcomeTest extends ContainerWithStore {
     }
   }
 
+  abstract static class Parsing {
+    @Inject
+    @ConfigProperty(name = "retries", defaultValue = "1")
+    String retries;
+
+    int parsed;
+
+    @PostConstruct
+    void open() {
+      parsed = parse();
+    }
+
+    abstract int parse();
+  }
+
+  /** Reads some of its values only when it is created, and others at each use. */
+  @ApplicationScoped
+  static class Client extends Parsing {
+    @Inject Server server;
+    @Inject Config config;
+
+    @Inject
+    @ConfigProperty(name = "tone", defaultValue = "low")
+    String tone;
+
+    @Inject
+    @ConfigProperty(name = "width", defaultValue = "1")
+    Provider<Integer> width;
+
+    private String depth;
+    private Supplier<String> later;
+
+    @Inject
+    void setDepth(@ConfigProperty(name = "depth", defaultValue = "1") String depth) {
+      this.depth = depth;
+    }
+
+    @Override
+    int parse() {
+      later = () -> tone;
+      return Optional.of(1).map(one -> Integer.parseInt(retries)).orElseThrow()
+          + server.limits().connections()
+          + Integer.parseInt(depth)
+          + number("client.timeout");
+    }
+
+    String use() {
+      return later.get() + server.port() + width.get();
+    }
+
+    int limit() {
+      return config.getOptionalValue("limit", Integer.class).orElse(0);
+    }
+  }
+
+  /** No bean; initialized at its first use. */
+  static final class Constants {
+    static final int BUFFER = number("buffer");
+
+    private Constants() {}
+  }
+
+  @Singleton
+  static class Starter {
+    private static final System.Logger LOG = System.getLogger(Starter.class.getName());
+
+    final Map<String, String> broker = new HashMap<>();
+
+    @Inject Config config;
+
+    @Inject
+    @ConfigProperty(name = "schedule", defaultValue = "PT1S")
+    String schedule;
+
+    Duration period;
+    int workers;
+    volatile int window;
+
+    void started(@Observes Startup startup) {
+      period = Duration.parse(schedule);
+      workers = number("workers");
+      window = number("window");
+      collect("broker.");
+      logAll();
+    }
+
+    void changed(@Observes ConfigChanged changed) {
+      window = number("window");
+    }
+
+    private void collect(String prefix) {
+      for (String name : config.getPropertyNames()) {
+        if (name.startsWith(prefix)) {
+          broker.put(name, config.getValue(name, String.class));
+        }
+      }
+    }
+
+    void logAll() {
+      for (String name : config.getPropertyNames()) {
+        LOG.log(System.Logger.Level.TRACE, config.getConfigValue(name).getSourceName());
+      }
+    }
+  }
+
+  private static int number(String name) {
+    return Integer.parseInt(
+        ConfigProvider.getConfig().getOptionalValue(name, String.class).orElse("0"));
+  }
+
   private Fields fields;
   private Observer observer;
 
@@ -259,6 +375,98 @@ class OutcomeTest extends ContainerWithStore {
     change(Map.of("region", "us", "banner", "hello"));
     assertEquals(Set.of(), lastChange().restartRequired());
     assertEquals("current, revision", state());
+  }
+
+  private void startReaders() throws InterruptedException {
+    set("holdfast.config.report", "true");
+    for (String name : List.of("broker/host", "tone", "limit", "unused")) {
+      connection.put("config/demo/" + name, "1");
+    }
+    startContainer(Server.class, Client.class, Starter.class);
+    bean(Client.class).use();
+    awaitTold(0);
+  }
+
+  /** Changes the properties, and returns those that need a restart. */
+  private Set<String> restartRequiredAfter(String... names) throws InterruptedException {
+    change(Stream.of(names).collect(Collectors.toMap(name -> name, name -> "2")));
+    return Set.of(health().getOrDefault("restart-required", "").toString().split(",", -1));
+  }
+
+  @Test
+  void whatOnlyPostConstructParsesNeedsARestart() throws Exception {
+    startReaders();
+
+    assertEquals(
+        Set.of("retries", "depth", "client.timeout", "server.limits.connections"),
+        restartRequiredAfter(
+            "retries",
+            "depth",
+            "client.timeout",
+            "server.limits.connections",
+            "server.port",
+            "tone",
+            "width"));
+    assertEquals("222", bean(Client.class).use());
+  }
+
+  @Test
+  void whatAStartupObserverReadsNeedsARestartUnlessItIsReadAgain() throws Exception {
+    startReaders();
+
+    assertEquals(
+        Set.of("schedule", "workers", "broker.host", "broker.acks"),
+        restartRequiredAfter(
+            "schedule", "workers", "window", "broker/host", "broker.acks", "limit", "unused"));
+    assertEquals(2, bean(Starter.class).window);
+  }
+
+  @Test
+  void whatAStaticInitializerReadsNeedsARestartAlsoThroughAnExpression() throws Exception {
+    connection.put("config/demo/buffer", "${pages:1}");
+    startReaders();
+    assertEquals(1, Constants.BUFFER);
+
+    assertEquals(Set.of("pages"), restartRequiredAfter("pages"));
+    awaitReport(
+        "{\"property\":\"pages\",\"state\":\"startup\",\"detail\":\"OutcomeTest.number()\"}");
+  }
+
+  @Test
+  void aChangeIsUnreadUntilTheApplicationHasLookedItUp() throws Exception {
+    set("tone", "high");
+    startReaders();
+    Client client = bean(Client.class);
+    assertEquals(1, client.limit());
+
+    change(Map.of("limit", "2", "width", "2", "tone", "2", "server.port", "2"));
+    bean(Starter.class).logAll();
+    assertEquals("current, revision", state());
+    assertEquals("limit,width", health().get("unread"));
+    assertEquals("tone (SysPropConfigSource)", health().get("overridden"));
+
+    assertEquals("high22", client.use());
+    assertEquals(2, client.limit());
+    assertFalse(health().containsKey("unread"), health()::toString);
+
+    change(Map.of("limit", "many", "width", "wide"));
+    assertThrows(IllegalArgumentException.class, client::limit);
+    awaitReport("\"rejected\",\"detail\":\"limit as Integer in Client.limit()\"");
+    awaitReport("\"rejected\",\"detail\":\"width as Integer\"");
+  }
+
+  @Test
+  void withoutAContainerTheStartEndsWithTheWatch() throws Exception {
+    set("holdfast.config.report", "true");
+    Config config = ConfigProvider.getConfig();
+    assertEquals(0, number("port") + number("size"));
+    try (ConfigWatch watch = ConfigWatch.open(config, changed -> number("size"))) {
+      change(Map.of("port", "1", "size", "1"));
+
+      assertEquals(
+          List.of(Map.of("property", "port", "state", "startup", "detail", "OutcomeTest.number()")),
+          awaitReport("evidence").get("evidence"));
+    }
   }
 
   @Test

@@ -35,6 +35,11 @@ class ApplicationStart {
     following.start(container, injected, requests, contexts);
   }
 
+  /** After the application's own observers: what they look up is read at startup. */
+  void startupEnded(@Observes @Priority(Integer.MAX_VALUE) Startup started) {
+    following.startupEnded();
+  }
+
   void ended(@Observes Shutdown ended) {
     following.stop();
   }

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.schema.Usage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
@@ -19,19 +20,11 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The beans of a started application that take configuration, and which of them cannot follow. */
 final class BeanCatalog {
   private static final System.Logger LOG = System.getLogger(BeanCatalog.class.getName());
-
-  /** Their beans are left out of the warning at startup: the application cannot change them. */
-  private static final Pattern FRAMEWORK =
-      Pattern.compile(
-          "(io\\.(quarkus(?!\\.(sample|workshop))|quarkiverse|smallrye|helidon|openliberty)|com\\.ibm\\.(ws|websphere)"
-              + "|fish\\.payara|org\\.(jboss|wildfly|glassfish|apache\\.camel|eclipse\\.microprofile))"
-              + "\\..*");
 
   /**
    * Something that reads configuration once.
@@ -41,6 +34,8 @@ final class BeanCatalog {
   record FixedUse(String title, Set<ValuePoint> points, BooleanSupplier exists) {}
 
   private final BeanContainer container;
+  private final Map<Class<?>, List<Bean<?>>> byClass = new HashMap<>();
+  private final Set<Class<?>> injectedClasses = new HashSet<>();
   private final Set<ValuePoint> points = new HashSet<>();
 
   /** Those of {@link #points} that are not a framework's. */
@@ -52,12 +47,14 @@ final class BeanCatalog {
   /** Long-lived beans whose instances are looked for before each change, until they exist. */
   private final Set<Bean<?>> unannounced = new HashSet<>();
 
+  /** Guarded by this. */
+  private Optional<StartupCode> startupCode = Optional.empty();
+
   /**
    * @param setsBeans whether fields and setters are to follow
    */
   BeanCatalog(BeanContainer container, InjectedClasses injected, boolean setsBeans) {
     this.container = container;
-    Map<Class<?>, List<Bean<?>>> byClass = new HashMap<>();
     for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
       byClass.computeIfAbsent(bean.getBeanClass(), key -> new ArrayList<>()).add(bean);
     }
@@ -84,6 +81,7 @@ final class BeanCatalog {
 
   private void add(Class<?> type, List<Bean<?>> beans, boolean setsBeans, boolean announced) {
     LiveClass live = LiveClass.of(type);
+    injectedClasses.add(type);
     addPoints(type, live.points());
     boolean warn = setsBeans && isOwn(type);
     Optional<Bean<?>> own = beans.stream().filter(bean -> bean.getTypes().contains(type)).findAny();
@@ -101,15 +99,27 @@ final class BeanCatalog {
     }
     live.atStartup().forEach(fixed -> add(fixed, () -> true, warn));
     for (Method method : live.producers().keySet()) {
-      List<Bean<?>> lasting =
-          beans.stream()
-              .filter(bean -> LiveClass.produces(method, bean) && !isRecreated(bean))
-              .toList();
+      List<Bean<?>> lasting = lastingProducts(method, beans);
       LiveClass.Fixed inputs = live.inputsOf(method);
       if (!lasting.isEmpty() && !inputs.points().isEmpty()) {
         add(inputs, () -> lasting.stream().anyMatch(this::mayExist), warn);
       }
     }
+  }
+
+  /** The beans that a producer may create, and that outlast a change. */
+  static List<Bean<?>> lastingProducts(Method producer, List<Bean<?>> beans) {
+    return beans.stream()
+        .filter(bean -> LiveClass.produces(producer, bean) && !isRecreated(bean))
+        .toList();
+  }
+
+  /** The first call reads class files, so it is not made during the start. Thread-safe. */
+  synchronized StartupCode startupCode() {
+    if (startupCode.isEmpty()) {
+      startupCode = Optional.of(new StartupCode(this, byClass, injectedClasses));
+    }
+    return startupCode.get();
   }
 
   private void addPoints(Class<?> type, Set<ValuePoint> found) {
@@ -119,8 +129,9 @@ final class BeanCatalog {
     }
   }
 
+  /** The beans of frameworks are left out of the warning: the application cannot change them. */
   private static boolean isOwn(Class<?> type) {
-    return !FRAMEWORK.matcher(type.getName()).matches();
+    return !Site.isFramework(type.getName());
   }
 
   private void add(LiveClass.Fixed fixed, BooleanSupplier exists, boolean warn) {
@@ -138,7 +149,7 @@ final class BeanCatalog {
     return bean.getScope() == ApplicationScoped.class || bean.getScope() == Singleton.class;
   }
 
-  private boolean mayExist(Bean<?> bean) {
+  boolean mayExist(Bean<?> bean) {
     try {
       return !isLongLived(bean) || instance(bean) != null;
     } catch (ContextNotActiveException unknown) {

@@ -4,12 +4,19 @@ import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
 import io.holdfast.config.internal.Follower;
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
+import io.holdfast.config.internal.evidence.Readers;
+import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.schema.RuntimeMappings;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Applies each change to the application, in one order: values, fields and holders, {@code
@@ -30,6 +37,7 @@ final class BeanUpdater implements Follower {
 
   /**
    * @param registration takes an instance that the container did not announce
+   * @param lookups gives the code that has looked up another value of a property once
    */
   BeanUpdater(
       BeanContainer container,
@@ -37,7 +45,8 @@ final class BeanUpdater implements Follower {
       LiveValues values,
       LiveBeans beans,
       RefreshedBeans refreshed,
-      Consumer<Object> registration) {
+      Consumer<Object> registration,
+      Function<String, List<Reads.Reader>> lookups) {
     this.container = container;
     this.catalog = catalog;
     this.values = values;
@@ -45,9 +54,10 @@ final class BeanUpdater implements Follower {
     this.refreshed = refreshed;
     this.registration = registration;
     rejections = new Rejections(name -> values.reader().text(name));
-    ignored = new IgnoredProperties(values);
+    RuntimeMappings mappings = new RuntimeMappings(values.reader().config());
+    ignored = new IgnoredProperties(values, mappings);
     hidden = new HiddenValues(values);
-    restart = new RestartRequired(values, beans, catalog.fixedUses());
+    restart = new RestartRequired(values, beans, catalog, mappings, lookups);
   }
 
   @Override
@@ -55,8 +65,22 @@ final class BeanUpdater implements Follower {
     catalog.points().forEach(values::add);
     values.reader().mappings().forEach(values::add);
     catalog.warnOfFixed();
-    ignored.update(view.names(), view);
+    ignored.start(view);
+    if (view.isOverlaid()) {
+      // No change will come to find out what the values are made from.
+      values.readPending();
+    }
     return outcome();
+  }
+
+  @Override
+  public boolean hasDeferredChecks() {
+    return ignored.hasDeferred();
+  }
+
+  @Override
+  public Readers readers() {
+    return new BeanEvidence(catalog, values, rejections, ignored, restart);
   }
 
   @Override
@@ -69,13 +93,21 @@ final class BeanUpdater implements Follower {
 
   @Override
   public Outcome apply(Set<String> names, StoreView before, StoreView after) {
+    if (names.isEmpty()) {
+      ignored.update(names, after);
+      restart.update(names, Map.of(), before);
+      return outcome();
+    }
     rejections.during(after.revision(), names);
     LiveValues.Refresh refresh = values.refresh(names, rejections);
     beans.refresh(refresh.renewed(), after.revision(), rejections, notices);
     refreshed.refresh(names, refresh.renewed(), container::createCreationalContext, rejections);
     hidden.update(names);
     ignored.update(names, after);
-    restart.update(names, refresh.changedInputs(), before);
+    Set<String> effective = new HashSet<>(names);
+    effective.removeIf(
+        name -> ignored.isFixedAtBuildTime(name) || RuntimeSettings.isReadBeforeStore(name));
+    restart.update(effective, refresh.changedInputs(), before);
     return outcome();
   }
 

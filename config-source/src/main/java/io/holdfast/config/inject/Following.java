@@ -6,6 +6,7 @@ import io.holdfast.config.internal.Outcome;
 import io.holdfast.config.internal.rollout.HealthBeans;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.SchemaFile;
+import io.holdfast.formats.rollout.Evidence;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Bean;
@@ -103,7 +104,14 @@ public class Following {
     stores
         .get()
         .follow(
-            new BeanUpdater(container, catalog, values, beans, refreshed, this::createdByQuarkus));
+            new BeanUpdater(
+                container,
+                catalog,
+                values,
+                beans,
+                refreshed,
+                this::createdByQuarkus,
+                stores.get()::onceReaders));
     stores.get().publishSchema(() -> describe(catalog));
     stores
         .get()
@@ -115,6 +123,16 @@ public class Following {
     if (OptionalDependencies.hasMicrometer()) {
       removeMetrics = StoreMetrics.add(config, this);
     }
+  }
+
+  /** The last startup observer has run. */
+  void startupEnded() {
+    stores.ifPresent(FollowedStores::startupEnded);
+  }
+
+  /** The latest changes outside rollouts that were not applied. */
+  List<Evidence> evidence() {
+    return stores.map(FollowedStores::evidence).orElse(List.of());
   }
 
   private static boolean follows(Config config) {

@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigStatus;
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +33,18 @@ public final class HealthData {
       data.put(
           "restart-required",
           outcome.restartRequired().stream().limit(ENTRIES_MAX).collect(Collectors.joining(",")));
+    }
+    List<Evidence> evidence = settled.isPresent() ? following.evidence() : List.of();
+    for (Evidence.State state : List.of(Evidence.State.OVERRIDDEN, Evidence.State.UNREAD)) {
+      String names =
+          evidence.stream()
+              .filter(one -> one.state() == state)
+              .map(
+                  one -> one.property() + (one.detail().isEmpty() ? "" : " (" + one.detail() + ")"))
+              .collect(Collectors.joining(","));
+      if (!names.isEmpty()) {
+        data.put(state.label(), names);
+      }
     }
     outcome.published().entrySet().stream()
         .limit(ENTRIES_MAX)

@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.PropertyChange;
+import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.formats.keys.Secrets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,10 +39,10 @@ final class HiddenValues {
   }
 
   private void followExpression(String name) {
-    if (Secrets.isName(name) && values.reader().hasExpression(name)) {
+    if (Secrets.isName(name) && RawValues.hasExpression(values.reader().config(), name)) {
       ValuePoint point = ValuePoint.Property.anyValueOf(name);
       expressions.add(point);
-      values.add(point);
+      values.trace(point);
     }
   }
 

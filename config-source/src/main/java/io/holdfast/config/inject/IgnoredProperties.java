@@ -4,14 +4,15 @@ import io.holdfast.config.PropertyLookups;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
+import io.holdfast.config.internal.schema.RuntimeMappings;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -22,23 +23,48 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 /**
  * Finds properties in the store that have no effect: misspelled keys under a mapping's prefix,
  * which in a file would fail the start, and settings that are decided before the store is read.
- * Used by one thread at a time.
+ * Updated by one thread at a time.
  */
 final class IgnoredProperties {
   private static final System.Logger LOG = System.getLogger(IgnoredProperties.class.getName());
   private static final String VALIDATE_UNKNOWN = "smallrye.config.mapping.validate-unknown";
 
   private final LiveValues values;
-  private final Map<String, String> standing = new HashMap<>();
+  private final RuntimeMappings mappings;
+  private final Map<String, String> standing = new ConcurrentHashMap<>();
 
-  IgnoredProperties(LiveValues values) {
+  /** Settings of Quarkus that are still to be looked up in its mappings, which takes long. */
+  private final Set<String> deferred = ConcurrentHashMap.newKeySet();
+
+  IgnoredProperties(LiveValues values, RuntimeMappings mappings) {
     this.values = values;
+    this.mappings = mappings;
+  }
+
+  /** Examines all names. Only a rollout is worth delaying the start for. */
+  void start(StoreView view) {
+    Set<String> names = view.names();
+    if (!view.isOverlaid()) {
+      names.stream().filter(IgnoredProperties::mayBeFixed).forEach(deferred::add);
+    }
+    examine(names, view);
+  }
+
+  boolean hasDeferred() {
+    return !deferred.isEmpty();
   }
 
   /** Examines these names, and again those that were ignored. */
   void update(Set<String> names, StoreView view) {
+    Set<String> all = new HashSet<>(names);
+    all.addAll(deferred);
+    deferred.clear();
+    examine(all, view);
+  }
+
+  private void examine(Set<String> names, StoreView view) {
     // By MicroProfile, a class need not have a field for each property below its prefix.
-    List<ValuePoint.Group> mappings =
+    List<ValuePoint.Group> groups =
         values.groups().stream()
             .filter(group -> group.type().isInterface() && !group.prefix().isEmpty())
             .toList();
@@ -47,7 +73,7 @@ final class IgnoredProperties {
     for (String name : candidates) {
       Optional<String> reason =
           view.has(name)
-              ? decidedEarlier(name).or(() -> misspelled(name, mappings))
+              ? decidedEarlier(name).or(() -> misspelled(name, groups))
               : Optional.empty();
       if (reason.isEmpty()) {
         standing.remove(name);
@@ -64,15 +90,24 @@ final class IgnoredProperties {
           : Optional.of(
               "it is read before the store; set it in the application or its environment");
     }
-    // Quarkus serves such properties from a source with the highest ordinal.
-    boolean fixed =
-        name.startsWith("quarkus.")
-            && valuesOf(name, source -> source.getOrdinal() == Integer.MAX_VALUE)
-                .findAny()
-                .isPresent();
-    return fixed && !isRepeated(name, Integer.MAX_VALUE)
-        ? Optional.of("Quarkus fixes it at build time; build the application with the new value")
+    return isFixedAtBuildTime(name)
+            && !isRepeated(name, isRecorded(name) ? Integer.MAX_VALUE : Integer.MIN_VALUE)
+        ? Optional.of("it is fixed at build time; build the application with the new value")
         : Optional.empty();
+  }
+
+  boolean isFixedAtBuildTime(String name) {
+    return mayBeFixed(name)
+        && (isRecorded(name) || (!deferred.contains(name) && mappings.isFixedAtBuildTime(name)));
+  }
+
+  private static boolean mayBeFixed(String name) {
+    return name.startsWith(RuntimeSettings.QUARKUS) && !RuntimeSettings.isLogLevel(name);
+  }
+
+  /** Quarkus serves the build's values that it needs from a source with the highest ordinal. */
+  private boolean isRecorded(String name) {
+    return valuesOf(name, source -> source.getOrdinal() == Integer.MAX_VALUE).findAny().isPresent();
   }
 
   /** Whether the store only repeats what another source of at least this ordinal says. */
@@ -87,12 +122,17 @@ final class IgnoredProperties {
   private Stream<String> valuesOf(String name, Predicate<ConfigSource> sources) {
     return StreamSupport.stream(values.reader().config().getConfigSources().spliterator(), false)
         .filter(sources)
-        .map(source -> source.getValue(name))
+        .flatMap(source -> spellings(name).map(source::getValue))
         .filter(Objects::nonNull);
   }
 
-  private Optional<String> misspelled(String name, List<ValuePoint.Group> mappings) {
-    return mappings.stream()
+  private Stream<String> spellings(String name) {
+    return Stream.concat(
+        Stream.of(name), values.reader().profiles().stream().map(one -> "%" + one + "." + name));
+  }
+
+  private Optional<String> misspelled(String name, List<ValuePoint.Group> groups) {
+    return groups.stream()
         .filter(group -> isUnder(name, group.prefix()))
         .max(Comparator.comparing(ValuePoint.Group::prefix).thenComparing(ValuePoint::title))
         .filter(owner -> isUnknown(name))
@@ -109,7 +149,7 @@ final class IgnoredProperties {
   private boolean isUnknown(String name) {
     values.readPending();
     if (values.isInput(name)
-        || RuntimeSettings.isReadAtStart(name)
+        || RuntimeSettings.isOne(name)
         || !isValidated(values.reader().config())) {
       return false;
     }

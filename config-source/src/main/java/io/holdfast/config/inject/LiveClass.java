@@ -107,7 +107,7 @@ record LiveClass(
     }
   }
 
-  private static void addHolder(
+  static void addHolder(
       AnnotatedElement element,
       Type type,
       String unnamed,
@@ -260,7 +260,7 @@ record LiveClass(
                         .anyMatch(type::isAnnotationPresent));
   }
 
-  private static boolean observesStart(Parameter parameter) {
+  static boolean observesStart(Parameter parameter) {
     Initialized initialized = parameter.getAnnotation(Initialized.class);
     return parameter.isAnnotationPresent(Observes.class)
         && (Startup.class.isAssignableFrom(parameter.getType())
@@ -272,7 +272,7 @@ record LiveClass(
     return points.isEmpty() ? Optional.empty() : Optional.of(new Fixed(title, Set.copyOf(points)));
   }
 
-  private static List<ValuePoint> points(Executable executable) {
+  static List<ValuePoint> points(Executable executable) {
     return Stream.of(executable.getParameters())
         .flatMap(one -> ValuePoint.of(one, one.getParameterizedType(), one.getName()).stream())
         .toList();

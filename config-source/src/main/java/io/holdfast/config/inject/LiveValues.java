@@ -2,9 +2,12 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.PropertyLookups;
 import io.holdfast.config.internal.Dependents;
+import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.formats.keys.ListNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +24,7 @@ import org.eclipse.microprofile.config.ConfigProvider;
  */
 final class LiveValues {
   private final Set<ValuePoint> points = ConcurrentHashMap.newKeySet();
+  private final Set<ValuePoint> declared = ConcurrentHashMap.newKeySet();
   private final Set<ValuePoint.Group> groups = ConcurrentHashMap.newKeySet();
 
   /** Those of which it is not known yet which properties they are made from. */
@@ -76,8 +80,14 @@ final class LiveValues {
     return present;
   }
 
-  /** Follows a value from now on. */
+  /** Follows a value of the application from now on. */
   void add(ValuePoint point) {
+    declared.add(point);
+    trace(point);
+  }
+
+  /** Follows a value only to find out which properties it is made from. */
+  void trace(ValuePoint point) {
     if (points.add(point)) {
       pending.add(point);
       if (point instanceof ValuePoint.Group group) {
@@ -106,6 +116,27 @@ final class LiveValues {
     synchronized (dependents) {
       return dependents.madeFrom(point);
     }
+  }
+
+  /**
+   * The application's values that are made from a property.
+   *
+   * @param removed whether it is gone, and so no longer an entry of a map or a list
+   */
+  Set<ValuePoint> declaredFrom(String name, boolean removed) {
+    List<String> names = List.of(name, ListNames.root(name));
+    Set<ValuePoint> found = new HashSet<>();
+    pending.stream().filter(point -> names.contains(point.root())).forEach(found::add);
+    synchronized (dependents) {
+      for (ValuePoint point : dependents.concernedBy(Set.of(name))) {
+        if (names.stream().anyMatch(dependents.madeFrom(point)::contains)
+            || (removed && !point.root().isEmpty() && name.startsWith(point.root()))) {
+          found.add(point);
+        }
+      }
+    }
+    found.removeIf(point -> !declared.contains(point));
+    return found;
   }
 
   /** Whether any value is made from exactly this property. */
@@ -167,7 +198,8 @@ final class LiveValues {
         PropertyLookups.during(
             () -> {
               try {
-                return new Attempt(reading.apply(point), Optional.empty());
+                return new Attempt(
+                    RawValues.unnoticed(() -> reading.apply(point)), Optional.empty());
               } catch (RuntimeException | LinkageError | AssertionError unusable) {
                 return new Attempt(null, Optional.of(unusable));
               }

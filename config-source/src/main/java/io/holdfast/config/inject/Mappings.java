@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,7 +18,7 @@ final class Mappings {
   private Mappings() {}
 
   static boolean isMapping(Class<?> type) {
-    return on(type).isPresent();
+    return on(type, ANNOTATION).isPresent();
   }
 
   static boolean isOfQuarkus(Class<?> type) {
@@ -27,24 +28,29 @@ final class Mappings {
 
   /** The prefix that an injection point asks for, or that a mapping has. */
   static Optional<String> prefixAt(AnnotatedElement element) {
-    return on(element).flatMap(Mappings::prefix);
+    return on(element, ANNOTATION).map(one -> text(one, "prefix")).filter(text -> !text.isEmpty());
   }
 
-  private static Optional<Annotation> on(AnnotatedElement element) {
-    for (Annotation annotation : element.getAnnotations()) {
-      if (annotation.annotationType().getName().equals(ANNOTATION)) {
-        return Optional.of(annotation);
-      }
-    }
-    return Optional.empty();
+  /** What a member of a mapping adds to the name of its property, before the naming strategy. */
+  static Optional<String> segmentOf(Method member) {
+    return on(member, "io.smallrye.config.WithParentName").isPresent()
+        ? Optional.empty()
+        : on(member, "io.smallrye.config.WithName")
+            .map(name -> text(name, "value"))
+            .or(() -> Optional.of(member.getName()));
   }
 
-  private static Optional<String> prefix(Annotation mapping) {
+  private static Optional<Annotation> on(AnnotatedElement element, String type) {
+    return Stream.of(element.getAnnotations())
+        .filter(annotation -> annotation.annotationType().getName().equals(type))
+        .findFirst();
+  }
+
+  private static String text(Annotation annotation, String member) {
     try {
-      Object prefix = mapping.annotationType().getMethod("prefix").invoke(mapping);
-      return Optional.of((String) prefix).filter(text -> !text.isEmpty());
-    } catch (ReflectiveOperationException withoutPrefix) {
-      throw new IllegalStateException(ANNOTATION + " has no prefix", withoutPrefix);
+      return (String) annotation.annotationType().getMethod(member).invoke(annotation);
+    } catch (ReflectiveOperationException otherRelease) {
+      throw new IllegalStateException(annotation + " has no " + member, otherRelease);
     }
   }
 }

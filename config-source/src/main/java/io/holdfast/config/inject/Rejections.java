@@ -2,6 +2,8 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.internal.Outcome;
 import io.holdfast.formats.keys.Secrets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * What could not apply a change and has kept what it had. Each is logged once, and once more when
- * it is up to date again. Used by one thread at a time.
+ * it is up to date again. Used by one thread at a time, except for {@link #targetsOf}.
  */
 final class Rejections {
   private static final System.Logger LOG = System.getLogger(Rejections.class.getName());
@@ -29,7 +31,8 @@ final class Rejections {
   private static final int CHANGED_NAMES_MAX = 20;
 
   /** A rejection, with the properties behind it that have changed since it was last valid. */
-  private record Rejection(String target, String reason, List<String> changed) {
+  private record Rejection(
+      String target, String reason, List<String> changed, Set<String> madeFrom) {
     String published() {
       return "cannot apply the change"
           + (changed.isEmpty() ? "" : " of " + String.join(", ", changed))
@@ -38,7 +41,8 @@ final class Rejections {
   }
 
   /** By subject: two things may have the same title. */
-  private final Map<Object, Rejection> standing = new LinkedHashMap<>();
+  private final Map<Object, Rejection> standing =
+      Collections.synchronizedMap(new LinkedHashMap<>());
 
   private final Function<String, Optional<String>> values;
   private long revision;
@@ -72,14 +76,15 @@ final class Rejections {
       }
       return;
     }
-    Rejection former = standing.getOrDefault(subject, new Rejection(target, "", List.of()));
+    Rejection former =
+        standing.getOrDefault(subject, new Rejection(target, "", List.of(), Set.of()));
     List<String> changed =
         Stream.concat(former.changed().stream(), madeFrom.stream().filter(changedNames::contains))
             .distinct()
             .sorted()
             .limit(CHANGED_NAMES_MAX)
             .toList();
-    Rejection rejection = new Rejection(target, reason(failure.get(), madeFrom), changed);
+    Rejection rejection = new Rejection(target, reason(failure.get(), madeFrom), changed, madeFrom);
     standing.put(subject, rejection);
     if (!rejection.reason().equals(former.reason())) {
       LOG.log(
@@ -135,6 +140,18 @@ final class Rejections {
               : result.replace(text, HIDDEN);
     }
     return result;
+  }
+
+  /** What is made from a property, or is one of these values, and keeps a former value. */
+  List<String> targetsOf(String name, Set<ValuePoint> points) {
+    List<String> targets = new ArrayList<>();
+    standing.forEach(
+        (subject, rejection) -> {
+          if (rejection.madeFrom().contains(name) || points.contains(subject)) {
+            targets.add(rejection.target());
+          }
+        });
+    return targets;
   }
 
   /** What keeps a former value at present, each with the reason. */

@@ -2,6 +2,10 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
+import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.evidence.Site;
+import io.holdfast.config.internal.schema.RuntimeMappings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,22 +13,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Tracks the changed properties that something has read once and does not read again. A property
- * leaves the list when it has its former value again. Used by one thread at a time.
+ * leaves the list when it has its former value again. Updated by one thread at a time.
  */
 final class RestartRequired {
   private static final System.Logger LOG = System.getLogger(RestartRequired.class.getName());
-  private static final String RUNTIME = "the runtime";
+  private static final Reader RUNTIME = new Reader("the runtime", Optional.empty(), true, false);
 
   /**
-   * Something that has read a property.
+   * Something that reads a property once.
    *
    * @param defaultValue what it uses if the property is missing
+   * @param exists whether it may have done so by now
+   * @param observed whether it is known from its lookup, and not from a declaration
    */
-  private record Reader(String title, Optional<String> defaultValue) {
+  record Reader(String title, Optional<String> defaultValue, boolean exists, boolean observed) {
     boolean seesSame(Optional<String> one, Optional<String> other) {
       return one.or(() -> defaultValue).equals(other.or(() -> defaultValue));
     }
@@ -32,20 +39,34 @@ final class RestartRequired {
 
   private final LiveValues values;
   private final LiveBeans beans;
+  private final BeanCatalog catalog;
+  private final RuntimeMappings mappings;
+  private final Function<String, List<Reads.Reader>> lookups;
   private final Map<ValuePoint, List<BeanCatalog.FixedUse>> uses = new HashMap<>();
 
   /** The runtime's settings that contain an expression. */
-  private final Set<ValuePoint> expressions = new HashSet<>();
+  private final Set<ValuePoint> expressions = ConcurrentHashMap.newKeySet();
 
   /** For each property on the list: who has read it, with the value that it had then. */
-  private final Map<String, Map<Reader, Optional<String>>> stale = new HashMap<>();
+  private final Map<String, Map<Reader, Optional<String>>> stale = new ConcurrentHashMap<>();
 
   private boolean scanned;
 
-  RestartRequired(LiveValues values, LiveBeans beans, List<BeanCatalog.FixedUse> fixedUses) {
+  /**
+   * @param lookups gives the code that has looked up another value of a property once
+   */
+  RestartRequired(
+      LiveValues values,
+      LiveBeans beans,
+      BeanCatalog catalog,
+      RuntimeMappings mappings,
+      Function<String, List<Reads.Reader>> lookups) {
     this.values = values;
     this.beans = beans;
-    for (BeanCatalog.FixedUse use : fixedUses) {
+    this.catalog = catalog;
+    this.mappings = mappings;
+    this.lookups = lookups;
+    for (BeanCatalog.FixedUse use : catalog.fixedUses()) {
       use.points().forEach(point -> uses.computeIfAbsent(point, key -> new ArrayList<>()).add(use));
     }
   }
@@ -59,61 +80,111 @@ final class RestartRequired {
   }
 
   private void followExpression(String name) {
-    if (RuntimeSettings.isReadAtStart(name) && values.reader().hasExpression(name)) {
+    if (RuntimeSettings.isOne(name)
+        && !RuntimeSettings.isLogLevel(name)
+        && !RuntimeSettings.isReadBeforeStore(name)
+        && RawValues.hasExpression(values.reader().config(), name)) {
       ValuePoint point = ValuePoint.Property.anyValueOf(name);
       expressions.add(point);
-      values.add(point);
+      values.trace(point);
     }
   }
 
   /**
    * Takes a change into account.
    *
+   * @param changed the changed properties that are not ignored
    * @param changedInputs for each value that was read again, the changed properties it is made of
    */
   void update(Set<String> changed, Map<ValuePoint, Set<String>> changedInputs, StoreView before) {
-    Map<String, Set<Reader>> readers = new HashMap<>();
+    Map<String, Set<ValuePoint>> points = new HashMap<>();
+    changedInputs.forEach(
+        (point, names) ->
+            names.forEach(name -> points.computeIfAbsent(name, key -> new HashSet<>()).add(point)));
     for (String name : changed) {
-      if (RuntimeSettings.isReadAtStart(name)) {
-        readers
-            .computeIfAbsent(name, key -> new HashSet<>())
-            .add(new Reader(RUNTIME, Optional.empty()));
-        followExpression(name);
+      followExpression(name);
+      List<Reader> readers =
+          readersOf(name, points.getOrDefault(name, Set.of()), lookups.apply(name)).stream()
+              .filter(Reader::exists)
+              .toList();
+      if (!readers.isEmpty()) {
+        Optional<String> former = before.read(() -> values.reader().text(name));
+        Map<Reader, Optional<String>> read = new HashMap<>(stale.getOrDefault(name, Map.of()));
+        readers.forEach(reader -> read.putIfAbsent(reader, former));
+        keepStale(name, read);
       }
     }
-    changedInputs.forEach(
-        (point, names) -> {
-          for (String reader : readersOf(point)) {
-            names.forEach(
-                name ->
-                    readers
-                        .computeIfAbsent(name, key -> new HashSet<>())
-                        .add(new Reader(reader, defaultOf(point, name))));
-          }
-        });
-    readers.forEach(
-        (name, all) -> {
-          Optional<String> former = before.read(() -> values.reader().text(name));
-          Map<Reader, Optional<String>> read = stale.computeIfAbsent(name, key -> new HashMap<>());
-          all.forEach(reader -> read.putIfAbsent(reader, former));
-        });
     for (String name : List.copyOf(stale.keySet())) {
-      Optional<String> present = values.reader().text(name);
-      stale.get(name).entrySet().removeIf(read -> read.getKey().seesSame(read.getValue(), present));
-      if (stale.get(name).isEmpty()) {
-        stale.remove(name);
-      } else if (changed.contains(name)) {
+      keepStale(name, new HashMap<>(stale.get(name)));
+      if (stale.containsKey(name) && changed.contains(name)) {
         LOG.log(
             System.Logger.Level.WARNING,
             "restart required: {0} has changed, but is read only once by {1}",
             name,
-            stale.get(name).keySet().stream()
-                .map(Reader::title)
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining(", ")));
+            String.join(", ", staleReadersOf(name)));
       }
     }
+  }
+
+  /** Lists the property with those of the readers that do not have its present value. */
+  private void keepStale(String name, Map<Reader, Optional<String>> read) {
+    Optional<String> present = values.reader().text(name);
+    List<String> observed = lookups.apply(name).stream().map(Reads.Reader::title).toList();
+    read.entrySet().removeIf(one -> one.getKey().seesSame(one.getValue(), present));
+    read.keySet().removeIf(reader -> reader.observed() && !observed.contains(reader.title()));
+    if (read.isEmpty()) {
+      stale.remove(name);
+    } else {
+      stale.put(name, read);
+    }
+  }
+
+  /**
+   * Everything that reads a property once. Thread-safe.
+   *
+   * @param points the values that are made from it
+   * @param observed the code that has looked it up once
+   */
+  List<Reader> readersOf(String name, Set<ValuePoint> points, List<Reads.Reader> observed) {
+    List<Reader> readers = new ArrayList<>();
+    for (ValuePoint point : points) {
+      Optional<String> defaultValue = defaultOf(point, name);
+      beans
+          .rewrittenFields(point)
+          .forEach(title -> readers.add(new Reader(title, defaultValue, true, false)));
+      for (BeanCatalog.FixedUse use : uses.getOrDefault(point, List.of())) {
+        readers.add(new Reader(use.title(), defaultValue, use.exists().getAsBoolean(), false));
+      }
+      if (expressions.contains(point) || isOfFramework(point)) {
+        readers.add(RUNTIME);
+      }
+    }
+    StartupCode code = catalog.startupCode();
+    for (StartupCode.Use use : code.usesOf(name, points)) {
+      Optional<String> defaultValue = defaultOf(use.read().point(), name);
+      readers.add(new Reader(use.title(), defaultValue, use.exists().getAsBoolean(), false));
+    }
+    // The mappings of the application are built again.
+    boolean rebuilt = points.stream().anyMatch(ValuePoint.Group.class::isInstance);
+    observed.stream()
+        .filter(reader -> !(reader.mapping() && rebuilt))
+        .forEach(reader -> readers.add(new Reader(reader.title(), Optional.empty(), true, true)));
+    if (!RuntimeSettings.isLogLevel(name)) {
+      code.listersOf(name)
+          .forEach(title -> readers.add(new Reader(title, Optional.empty(), true, false)));
+      boolean mayBeMapped = points.isEmpty() || name.startsWith(RuntimeSettings.QUARKUS);
+      if (RuntimeSettings.isReserved(name) || (mayBeMapped && mappings.declares(name))) {
+        readers.add(RUNTIME);
+      }
+    }
+    return readers;
+  }
+
+  /** A mapping that a framework takes from the Config, and not by injection. */
+  private boolean isOfFramework(ValuePoint point) {
+    return point instanceof ValuePoint.Group group
+        && Site.isFramework(group.type().getName())
+        && !catalog.points().contains(point);
   }
 
   private static Optional<String> defaultOf(ValuePoint point, String name) {
@@ -122,15 +193,13 @@ final class RestartRequired {
         : Optional.empty();
   }
 
-  private List<String> readersOf(ValuePoint point) {
-    List<String> readers = new ArrayList<>(beans.rewrittenFields(point));
-    if (expressions.contains(point)) {
-      readers.add(RUNTIME);
-    }
-    uses.getOrDefault(point, List.of()).stream()
-        .filter(use -> use.exists().getAsBoolean())
-        .forEach(use -> readers.add(use.title()));
-    return readers;
+  /** What still has an earlier value of the property, sorted. Thread-safe. */
+  List<String> staleReadersOf(String name) {
+    return stale.getOrDefault(name, Map.of()).keySet().stream()
+        .map(Reader::title)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   Set<String> names() {

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.evidence.RawValues;
 import io.smallrye.config.ConfigValidator;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.Expressions;
@@ -7,6 +8,7 @@ import io.smallrye.config.SecretKeys;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.inject.ConfigProducerUtil;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.microprofile.config.Config;
@@ -44,15 +46,18 @@ final class SmallRyeValues implements ValueReader {
   }
 
   @Override
-  public ConfigValue lookUp(String name) {
-    return SecretKeys.doUnlocked(() -> config.getConfigValue(name));
+  public List<String> profiles() {
+    return config.getProfiles();
   }
 
   /** SmallRye has no method for this, but refuses the lookup. */
   @Override
   public boolean isDeclaredSecret(String name) {
     try {
-      SecretKeys.doLocked(() -> Expressions.withoutExpansion(() -> config.getConfigValue(name)));
+      RawValues.unnoticed(
+          () ->
+              SecretKeys.doLocked(
+                  () -> Expressions.withoutExpansion(() -> config.getConfigValue(name))));
       return false;
     } catch (SecurityException secret) {
       return true;
@@ -80,7 +85,7 @@ final class SmallRyeValues implements ValueReader {
     String defaultValue = property.defaultValue().orElse(null);
     if (org.eclipse.microprofile.config.ConfigValue.class.isAssignableFrom(
         ValuePoint.rawType(property.type()))) {
-      ConfigValue value = lookUp(property.name());
+      ConfigValue value = SecretKeys.doUnlocked(() -> config.getConfigValue(property.name()));
       return value.getRawValue() == null ? value.withValue(defaultValue) : value;
     }
     return ConfigProducerUtil.getValue(property.name(), property.type(), defaultValue, config);

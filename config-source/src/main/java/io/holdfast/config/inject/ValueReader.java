@@ -1,11 +1,10 @@
 package io.holdfast.config.inject;
 
-import java.util.NoSuchElementException;
-import java.util.Objects;
+import io.holdfast.config.internal.evidence.RawValues;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.microprofile.config.Config;
-import org.eclipse.microprofile.config.ConfigValue;
 
 /** Reads what an injection point would get at this moment, converted as the runtime does it. */
 interface ValueReader {
@@ -28,17 +27,17 @@ interface ValueReader {
     return Set.of();
   }
 
+  /** The active profiles, where the runtime shows them. */
+  default List<String> profiles() {
+    return List.of();
+  }
+
   /** Whether the Bean Validation constraints of a group are checked, as they are annotated. */
   default boolean validates(ValuePoint.Group group) {
     return !group.type().isInterface()
         && OptionalDependencies.hasValidation()
         && ClassRules.hasRules(group.type())
         && ClassRules.followsAnnotations();
-  }
-
-  /** A property without conversion, also a secret one. */
-  default ConfigValue lookUp(String name) {
-    return config().getConfigValue(name);
   }
 
   /** Whether the application has declared this property a secret. */
@@ -48,24 +47,7 @@ interface ValueReader {
 
   /** The value with its expressions expanded; empty if there is none, or if that fails. */
   default Optional<String> text(String name) {
-    try {
-      return Optional.ofNullable(lookUp(name).getValue());
-    } catch (IllegalArgumentException
-        | IllegalStateException
-        | NoSuchElementException notExpandable) {
-      return Optional.empty();
-    }
-  }
-
-  /** Whether the value refers to other properties. */
-  default boolean hasExpression(String name) {
-    try {
-      return Objects.toString(lookUp(name).getRawValue(), "").contains("${");
-    } catch (IllegalArgumentException
-        | IllegalStateException
-        | NoSuchElementException notExpandable) {
-      return true;
-    }
+    return RawValues.text(config(), name);
   }
 
   /** The reader for this kind of Config. */

@@ -1,7 +1,9 @@
 package io.holdfast.config.internal;
 
+import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
+import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,15 @@ public interface FollowedStores {
 
   /** Passes every change to the follower, beginning with those since the stores were first read. */
   void follow(Follower follower);
+
+  /** The last startup observer has run. */
+  void startupEnded();
+
+  /** The code that has looked up another value of a property, and will not do so again. */
+  List<Reads.Reader> onceReaders(String name);
+
+  /** The latest changes outside rollouts that were not applied. */
+  List<Evidence> evidence();
 
   /** Publishes the schema in the background, to each store whose settings ask for it. */
   void publishSchema(Supplier<Application> application);

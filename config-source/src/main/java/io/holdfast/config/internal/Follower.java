@@ -2,15 +2,22 @@ package io.holdfast.config.internal;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.internal.evidence.Readers;
 import java.util.Set;
 
 /**
- * Keeps the objects of an application up to date. The first three methods are called by one thread
- * at a time, the last two by the observers' thread.
+ * Keeps the objects of an application up to date. The last two methods are called by the observers'
+ * thread, the others by one thread at a time.
  */
 public interface Follower {
   /** The application has started with this view. */
   Outcome start(StoreView view);
+
+  /** Whether {@link #start} has left slow checks for a change without names. */
+  boolean hasDeferredChecks();
+
+  /** What the application declares; may be used by any thread. */
+  Readers readers();
 
   /** A change follows. Lookups and property names are still those of the view before it. */
   void prepare();
@@ -18,7 +25,7 @@ public interface Follower {
   /**
    * Applies a change. Lookups see the view after it.
    *
-   * @param names the properties that have changed
+   * @param names the properties that have changed; none to bring the outcome up to date
    */
   Outcome apply(Set<String> names, StoreView before, StoreView after);
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Tells the store which revision this instance runs, in a key that goes with a lease. All writing
@@ -73,7 +74,7 @@ public final class InstanceReport implements AutoCloseable {
    */
   private record Applied(Outcome outcome, Optional<Running> heldAt) {}
 
-  private record State(Running running, Outcome outcome) {}
+  private record State(Running running, Outcome outcome, List<Evidence> evidence) {}
 
   private record Content(State state, Participation participation) {}
 
@@ -85,6 +86,7 @@ public final class InstanceReport implements AutoCloseable {
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
   private volatile Participation participation = new Participation(Optional.empty(), List.of());
   private final BooleanSupplier settled;
+  private final Supplier<List<Evidence>> evidence;
 
   // The writer's own.
   private Optional<State> lastSettled = Optional.empty();
@@ -101,9 +103,16 @@ public final class InstanceReport implements AutoCloseable {
    * Begins to report once it is told a revision; {@code layers} are the prefixes that the
    * application reads. No new revision is reported while {@code settled} says that a change is
    * being applied.
+   *
+   * @param evidence the latest changes outside rollouts that were not applied
    */
   public InstanceReport(
-      Connection connection, Names names, Layers layers, BooleanSupplier settled) {
+      Connection connection,
+      Names names,
+      Layers layers,
+      BooleanSupplier settled,
+      Supplier<List<Evidence>> evidence) {
+    this.evidence = evidence;
     this.settled = settled;
     this.connection = connection;
     this.names = names;
@@ -173,7 +182,9 @@ public final class InstanceReport implements AutoCloseable {
     Optional<Running> seen = running;
     if (settled.getAsBoolean()) {
       Applied last = applied;
-      lastSettled = seen.map(latest -> new State(last.heldAt().orElse(latest), last.outcome()));
+      lastSettled =
+          seen.map(
+              latest -> new State(last.heldAt().orElse(latest), last.outcome(), evidence.get()));
     }
     return lastSettled.map(state -> new Content(state, participation));
   }
@@ -240,6 +251,9 @@ public final class InstanceReport implements AutoCloseable {
     json.put("prefixes", layers.prefixes().stream().map(Bytes::asUtf8).toList());
     putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
     putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
+    if (!now.evidence().isEmpty()) {
+      putEvidence(json, now.evidence());
+    }
     content.participation().id().ifPresent(id -> json.put("id", id));
     if (!names.labels().isEmpty()) {
       json.put("labels", names.labels());

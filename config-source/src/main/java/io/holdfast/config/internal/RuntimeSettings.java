@@ -1,12 +1,12 @@
 package io.holdfast.config.internal;
 
 import io.holdfast.formats.keys.SpecifiedNames;
-import java.util.List;
 import java.util.regex.Pattern;
 
 /** Recognizes the properties that the runtime reads, and not the application. */
 public final class RuntimeSettings {
-  private static final List<String> PREFIXES = List.of("quarkus.", "mp.", "smallrye.");
+  /** What the names of the settings of Quarkus start with. */
+  public static final String QUARKUS = "quarkus.";
 
   /** The first group is the owner of the setting, the second the category, possibly in quotes. */
   public static final Pattern LOG_LEVEL =
@@ -20,12 +20,12 @@ public final class RuntimeSettings {
 
   /** Whether the name starts as those of Quarkus, MicroProfile and SmallRye do. */
   public static boolean hasPrefix(String name) {
-    return PREFIXES.stream().anyMatch(name::startsWith);
+    return name.startsWith(QUARKUS) || name.startsWith("mp.") || name.startsWith("smallrye.");
   }
 
   /** Whether this is a setting of the runtime or of this library. */
   public static boolean isOne(String name) {
-    return hasPrefix(name) || isReadAtStart(name) || isReadBeforeStore(name);
+    return hasPrefix(name) || isReserved(name) || isReadBeforeStore(name);
   }
 
   /** Whether this property is read before the store is opened, since it says what to open. */
@@ -34,11 +34,20 @@ public final class RuntimeSettings {
         || (name.contains(".profile") && PROFILE.matcher(name).matches());
   }
 
-  /** Whether the runtime reads this property once, at startup. Log levels follow the store. */
-  public static boolean isReadAtStart(String name) {
-    return (hasPrefix(name) || SpecifiedNames.isOne(name) || name.equals(FOLLOW))
+  /**
+   * Whether MicroProfile or SmallRye reserves the name. Their implementations declare no mappings,
+   * and read a setting once, but often not before its first use.
+   */
+  public static boolean isReserved(String name) {
+    return ((hasPrefix(name) && !name.startsWith(QUARKUS))
+            || SpecifiedNames.isOne(name)
+            || name.equals(FOLLOW))
         && !isReadBeforeStore(name)
-        && !name.startsWith("%")
-        && !LOG_LEVEL.matcher(name).matches();
+        && !name.startsWith("%");
+  }
+
+  /** Whether this is a log level. This library applies them, so they need no restart. */
+  public static boolean isLogLevel(String name) {
+    return LOG_LEVEL.matcher(name).matches();
   }
 }

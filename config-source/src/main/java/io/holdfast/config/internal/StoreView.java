@@ -16,4 +16,7 @@ public interface StoreView {
 
   /** Whether {@link #names} contains this one. */
   boolean has(String name);
+
+  /** Whether the changes of a rollout are part of it. */
+  boolean isOverlaid();
 }

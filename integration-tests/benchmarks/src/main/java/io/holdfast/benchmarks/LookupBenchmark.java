@@ -48,7 +48,11 @@ public class LookupBenchmark {
         new SmallRyeConfigBuilder()
             .withSources(new PropertiesConfigSource(values, "map", 275))
             .build();
-    ofStore = new SmallRyeConfigBuilder().addDiscoveredSources().build();
+    ofStore =
+        new SmallRyeConfigBuilder()
+            .addDiscoveredSources()
+            .withSources(new PropertiesConfigSource(Map.of("shop.local", "value"), "file", 250))
+            .build();
   }
 
   /** Ends the store. */
@@ -67,5 +71,11 @@ public class LookupBenchmark {
   @Benchmark
   public String fromStore() {
     return ofStore.getValue("shop.setting500", String.class);
+  }
+
+  /** As it reads one from its files, after the store was asked for it. */
+  @Benchmark
+  public String pastStore() {
+    return ofStore.getValue("shop.local", String.class);
   }
 }

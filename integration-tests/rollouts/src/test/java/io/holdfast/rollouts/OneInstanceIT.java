@@ -93,6 +93,15 @@ class OneInstanceIT {
     }
   }
 
+  /** No test uses it. */
+  @Singleton
+  static class Mailer {
+    @Inject
+    Mailer(@ConfigProperty(name = "mail.port", defaultValue = "25") String port) {
+      assertTrue(Integer.parseInt(port) > 0);
+    }
+  }
+
   @BeforeAll
   static void startStore() {
     store = StoreProcess.start();
@@ -145,7 +154,8 @@ class OneInstanceIT {
   }
 
   private void startContainer() {
-    container = SeContainerInitializer.newInstance().addBeanClasses(Pool.class).initialize();
+    container =
+        SeContainerInitializer.newInstance().addBeanClasses(Pool.class, Mailer.class).initialize();
     pool = container.select(Pool.class, Readiness.Literal.INSTANCE).get();
   }
 
@@ -212,10 +222,39 @@ class OneInstanceIT {
     start("hidden", "config/application/", KeyChange.put("config/application/size", "0"));
     await(
         () -> run("hidden").reason().isPresent() || run("hidden").phase() == Rollout.Phase.BAKING);
-    assertEquals(
-        Optional.of(
-            "stage 1 (100%): it changes no property of any instance; publish it without stages"),
-        run("hidden").reason());
+    String reason = run("hidden").reason().orElseThrow();
+    assertTrue(reason.contains("size is overridden (config/shop/size)"), reason);
+  }
+
+  @Test
+  void anInstanceThatOverridesAPropertyOutsideTheStoreDoesNotCount() {
+    settings.add("size");
+    System.setProperty("size", "1");
+    startCandidate();
+
+    assertRolledBack("SysPropConfigSource", KeyChange.put("config/shop/size", "many"));
+  }
+
+  @Test
+  void theEvidenceFollowsExpressionsAndLookups() {
+    connection.put("config/shop/size", "${base:1}");
+    startCandidate();
+    bake(
+        "bigger",
+        "config/shop/",
+        KeyChange.put("config/shop/base", "2"),
+        KeyChange.put("config/shop/mail.yaml", "host: staged-host"));
+    assertEquals(List.of("base applied", "host unread", "size applied"), evidence("bigger"));
+
+    assertEquals(Optional.of("staged-host"), value("host"));
+    await(() -> evidence("bigger").contains("host applied"));
+  }
+
+  private List<String> evidence(String name) {
+    return rollouts.get(name).orElseThrow().findings().evidence().stream()
+        .map(one -> one.property() + " " + one.state())
+        .sorted()
+        .toList();
   }
 
   @Test
@@ -256,6 +295,8 @@ class OneInstanceIT {
     assertRolledBack("rejected size as int", KeyChange.put("config/shop/size", "many"));
     assertRolledBack("rejected config/shop/a.yaml", KeyChange.put("config/shop/a.yaml", "a: ["));
     assertRolledBack("restart is required for region", KeyChange.put("config/shop/region", "us"));
+    assertRolledBack(
+        "restart is required for mail.port", KeyChange.put("config/shop/mail/port", "smtp"));
     assertRolledBack(
         "more than 3 keys",
         KeyChange.put("config/shop/a", "1"),

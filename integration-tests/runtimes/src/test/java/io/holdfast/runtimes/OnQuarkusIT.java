@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +97,38 @@ class OnQuarkusIT extends MappingCases {
     assertEquals("10+1", application.read("particulars", "invoice"));
     put(OWN + name, "other");
     awaitRestartRequired(name);
+  }
+
+  @Test
+  void whatOnlyStartupCodeReadsNeedsARestart() {
+    assertEquals("[start, PT1S, 2, 1, {}]", application.read("beginnings", "all"));
+    String[] once = {
+      "broker.servers",
+      "pool.spare",
+      "pool.timeout",
+      "pool.workers",
+      "quarkus.datasource.\"x\".jdbc.min-size",
+      "queue.size"
+    };
+    Map<String, String> keys = new HashMap<>(Map.of(OWN + "pool.name", "new"));
+    Stream.of(once).forEach(name -> keys.put(OWN + name, "2"));
+
+    put(keys);
+
+    awaitRestartRequired(once);
+    application.await("beginnings", "all", "[new, PT1S, 2, 1, {}]");
+  }
+
+  @Test
+  void aPropertyThatOnlyTheBuildReadsIsReported() {
+    put(OWN + "quarkus/arc/remove-unused-beans", "none");
+
+    awaitRejection("quarkus.arc.remove-unused-beans");
+    Map<String, String> health = application.health();
+    assertEquals(
+        "it is fixed at build time; build the application with the new value",
+        health.get("quarkus.arc.remove-unused-beans"));
+    assertEquals(null, health.get(RESTART_REQUIRED));
   }
 
   @Test

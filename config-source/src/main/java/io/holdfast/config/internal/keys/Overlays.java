@@ -2,14 +2,20 @@ package io.holdfast.config.internal.keys;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredProperty;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The changes of the rollouts that this instance tries, on top of the stored keys. They give the
@@ -121,6 +127,53 @@ public final class Overlays {
     Map<String, Optional<StoredProperty>> updates = keys.updatesWith(claims);
     updates.replaceAll((name, property) -> property.map(Overlays::withoutRevision));
     return stored.with(stored.revision(), updates).above(stored);
+  }
+
+  /**
+   * The properties that the overlay of a run changes, and those that it would change but for a
+   * stronger key, each with that key.
+   */
+  public Map<String, Optional<String>> concerned(String run, ConfigSnapshot present) {
+    Map<Bytes, List<StoredClaim>> own =
+        overlays.containsKey(run) ? overlays.get(run).claims : Map.of();
+    Set<String> ownKeys = own.keySet().stream().map(Bytes::toString).collect(Collectors.toSet());
+    Set<String> rewritten = new HashSet<>();
+    Set<String> lists = new HashSet<>();
+    own.forEach(
+        (key, after) -> {
+          Set<List<String>> one = entries(keys.claimsOf(key));
+          Set<List<String>> other = entries(after);
+          for (List<String> entry : Stream.concat(one.stream(), other.stream()).toList()) {
+            lists.add(ListNames.root(entry.get(0)));
+            if (one.contains(entry) != other.contains(entry)) {
+              rewritten.add(entry.get(0));
+            }
+          }
+        });
+    Map<String, Optional<String>> concerned = new HashMap<>();
+    for (String name : rewritten) {
+      List<String> winners =
+          Stream.of(present, present.stored())
+              .flatMap(
+                  one -> one.property(name).or(() -> one.property(ListNames.root(name))).stream())
+              .map(StoredProperty::key)
+              .toList();
+      if (Collections.disjoint(winners, ownKeys)) {
+        concerned.put(name, Optional.of(winners.isEmpty() ? "a stronger layer" : winners.get(0)));
+      }
+    }
+    present.differences(present.stored()).stream()
+        .filter(name -> present.differsIn(name, present.stored()))
+        .filter(name -> lists.contains(ListNames.root(name)))
+        .forEach(name -> concerned.put(name, Optional.empty()));
+    return concerned;
+  }
+
+  /** The name and the value of each claim. */
+  private static Set<List<String>> entries(List<StoredClaim> claims) {
+    return claims.stream()
+        .map(claim -> List.of(claim.name(), claim.property().value()))
+        .collect(Collectors.toSet());
   }
 
   /** A value that is not stored yet has the revision 0. */

@@ -177,6 +177,11 @@ public final class StoredKeys {
         .forEach((name, claim) -> updates.put(name, Optional.of(claim.property())));
   }
 
+  /** What a key gives at present. */
+  List<StoredClaim> claimsOf(Bytes key) {
+    return claims.getOrDefault(key, List.of());
+  }
+
   /** What {@link #size} would be if these keys had these claims. */
   int sizeWith(Map<Bytes, List<StoredClaim>> replacing) {
     int size = size();

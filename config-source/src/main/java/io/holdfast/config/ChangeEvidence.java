@@ -1,0 +1,284 @@
+package io.holdfast.config;
+
+import io.holdfast.config.internal.evidence.Observation;
+import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.evidence.Readers;
+import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.SpecifiedNames;
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigValue;
+
+/**
+ * Works out what the application has done with the changed properties of one store, from its
+ * lookups and from what it declares. Thread-safe.
+ */
+final class ChangeEvidence {
+  private static final System.Logger LOG = System.getLogger(ChangeEvidence.class.getName());
+  private static final int RECENT_MAX = 100;
+
+  /**
+   * A property that a change concerns, with what stays the same until the next change.
+   *
+   * @param since the number of the change that gave it its value; 0 for the value at the start
+   * @param optional whether it is of interest only if something reads it
+   * @param override the stronger source or key that has it
+   */
+  private record Subject(
+      String name,
+      long since,
+      boolean derived,
+      boolean removed,
+      boolean optional,
+      Optional<String> override) {}
+
+  /** A change outside a rollout. It is examined when it is first asked for. */
+  private static final class Recent {
+    private final Optional<StoredProperty> former;
+    private volatile Optional<Subject> subject = Optional.empty();
+
+    Recent(Optional<StoredProperty> former) {
+      this.former = former;
+    }
+  }
+
+  /**
+   * @param readers weak, or this store would keep an application alive that is gone
+   */
+  private record Examined(
+      ConfigSnapshot snapshot, WeakReference<Readers> readers, List<Subject> subjects) {}
+
+  private final LiveStore store;
+  private final Reads reads;
+  private final Map<String, Examined> runs = new ConcurrentHashMap<>();
+
+  /** The latest changes that are not known to be applied. Guarded by itself. */
+  private final Map<String, Recent> recent = new LinkedHashMap<>();
+
+  ChangeEvidence(LiveStore store, Reads reads) {
+    this.store = store;
+    this.reads = reads;
+  }
+
+  /** Notes a change that the application can notice, before lookups see it. */
+  void changed(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+    reads.changed(next, names, ofRollout);
+    if (ofRollout) {
+      runs.clear();
+      return;
+    }
+    synchronized (recent) {
+      for (String name : names.subList(0, Math.min(names.size(), RECENT_MAX))) {
+        recent.remove(name);
+        recent.put(name, new Recent(former.property(name)));
+        if (recent.size() > RECENT_MAX) {
+          recent.remove(recent.keySet().iterator().next());
+        }
+      }
+    }
+  }
+
+  /** The evidence for the latest changes outside rollouts, without those that were applied. */
+  List<Evidence> ofRecentChanges() {
+    Map<String, Recent> changes;
+    synchronized (recent) {
+      changes = new TreeMap<>(recent);
+    }
+    if (changes.isEmpty()) {
+      return List.of();
+    }
+    List<Evidence> found = new ArrayList<>();
+    try {
+      source().ifPresent(source -> changes.forEach((name, one) -> add(source, name, one, found)));
+    } catch (IllegalStateException containerStopped) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot examine the latest changes", containerStopped);
+    }
+    return found;
+  }
+
+  private void add(HoldfastConfigSource source, String name, Recent change, List<Evidence> found) {
+    boolean quiet = source.isQuiet();
+    ConfigSnapshot present = store.snapshot();
+    if (change.subject.isEmpty()) {
+      ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
+      change.subject = Optional.of(subject(source, name, before, present));
+    }
+    Subject subject = change.subject.orElseThrow();
+    Optional<Evidence> open =
+        evidence(source, subject)
+            .filter(one -> one.state() != State.APPLIED)
+            .filter(one -> present.isListed(name) || one.state() == State.STARTUP);
+    open.ifPresent(found::add);
+    if (open.isEmpty() && quiet) {
+      synchronized (recent) {
+        recent.remove(name, change);
+      }
+    }
+  }
+
+  /**
+   * The evidence for the overlay of a run.
+   *
+   * @param concerned gives its properties in a snapshot, each with the key that overrides it
+   */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would take long.
+  List<Evidence> ofRun(
+      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
+    Optional<HoldfastConfigSource> source = source();
+    if (source.isEmpty()) {
+      return List.of();
+    }
+    ConfigSnapshot present = store.snapshot();
+    Readers readers = source.get().readers();
+    Examined known = runs.get(run);
+    if (known == null || known.snapshot != present || !known.readers.refersTo(readers)) {
+      known =
+          new Examined(
+              present,
+              new WeakReference<>(readers),
+              subjects(source.get(), concerned.apply(present), present));
+      runs.put(run, known);
+    }
+    return known.subjects.stream().flatMap(one -> evidence(source.get(), one).stream()).toList();
+  }
+
+  /** A runtime may build several Configs; the container's or the watch's is the application's. */
+  private Optional<HoldfastConfigSource> source() {
+    return store.sources().max(Comparator.comparing(HoldfastConfigSource::hasReaders));
+  }
+
+  private List<Subject> subjects(
+      HoldfastConfigSource source,
+      Map<String, Optional<String>> concerned,
+      ConfigSnapshot present) {
+    Map<String, Subject> subjects = new TreeMap<>();
+    Set<String> dottedTwins = new HashSet<>();
+    concerned.keySet().stream()
+        .filter(SpecifiedNames::isOne)
+        .forEach(name -> dottedTwins.add(name.replace('/', '.')));
+    concerned.forEach(
+        (name, layer) -> {
+          Subject one = subject(source, name, present.stored(), present);
+          boolean alias =
+              dottedTwins.contains(name) || (one.optional && (layer.isEmpty() || !one.removed));
+          subjects.put(
+              name,
+              new Subject(
+                  name, one.since, false, one.removed, alias, one.override.or(() -> layer)));
+        });
+    Config config = source.readers().config();
+    Set<String> names = present.listedNames();
+    RawValues.unnoticed(config::getPropertyNames).forEach(names::add);
+    for (String name : names) {
+      if (!name.startsWith("%") && !subjects.containsKey(name)) {
+        derived(source, name, concerned.keySet(), present)
+            .ifPresent(one -> subjects.put(name, one));
+      }
+    }
+    return List.copyOf(subjects.values());
+  }
+
+  private Subject subject(
+      HoldfastConfigSource source, String name, ConfigSnapshot before, ConfigSnapshot present) {
+    Config config = source.readers().config();
+    boolean same = text(config, name, before).equals(text(config, name, present));
+    return new Subject(
+        name,
+        same ? 0 : reads.changedAt(name),
+        false,
+        present.property(name).isEmpty(),
+        name.startsWith("%") || !(present.isListed(name) || before.isListed(name)),
+        override(source, name));
+  }
+
+  /** Present if the value of a property has changed because it refers to a changed one. */
+  private Optional<Subject> derived(
+      HoldfastConfigSource source, String name, Set<String> changed, ConfigSnapshot present) {
+    Config config = source.readers().config();
+    if (!RawValues.hasExpression(config, name)) {
+      return Optional.empty();
+    }
+    PropertyLookups<Optional<String>> lookup =
+        PropertyLookups.during(() -> text(config, name, present));
+    OptionalLong since =
+        lookup.names().stream().filter(changed::contains).mapToLong(reads::changedAt).max();
+    if (since.isEmpty() || lookup.result().equals(text(config, name, present.stored()))) {
+      return Optional.empty();
+    }
+    // Lookups of a name in a stronger source do not reach the store.
+    boolean hidden = override(source, name).isPresent();
+    return Optional.of(new Subject(name, since.getAsLong(), true, false, hidden, Optional.empty()));
+  }
+
+  private Optional<String> text(Config config, String name, ConfigSnapshot snapshot) {
+    try (ConfigPin pin = ConfigPin.at(Map.of(store, snapshot))) {
+      return RawValues.text(config, name);
+    }
+  }
+
+  private static Optional<String> override(HoldfastConfigSource source, String name) {
+    return RawValues.find(source.readers().config(), name)
+        .filter(value -> value.getSourceName() != null)
+        .filter(
+            value ->
+                value.getSourceOrdinal() > source.getOrdinal()
+                    || (value.getSourceOrdinal() == source.getOrdinal()
+                        && source.snapshot().isListed(name)
+                        && !value.getSourceName().startsWith(source.getName())))
+        .map(ConfigValue::getSourceName);
+  }
+
+  private Optional<Evidence> evidence(HoldfastConfigSource source, Subject subject) {
+    Optional<Evidence> ofBuild = source.readers().ofBuild(subject.name);
+    if (ofBuild.isPresent()) {
+      return ofBuild.filter(one -> !subject.derived);
+    }
+    Evidence evidence = atRuntime(source, subject);
+    boolean idle = evidence.state() == State.UNREAD || evidence.state() == State.OVERRIDDEN;
+    return Optional.of(evidence).filter(one -> !(idle && subject.optional));
+  }
+
+  private Evidence atRuntime(HoldfastConfigSource source, Subject subject) {
+    String name = subject.name;
+    Readers readers = source.readers();
+    if (store.outcome().published().containsKey(name) || source.logLevels().rejects(name)) {
+      return new Evidence(name, State.REJECTED, "");
+    }
+    if (subject.override.isPresent()) {
+      return new Evidence(name, State.OVERRIDDEN, subject.override.get());
+    }
+    Optional<String> failing = reads.failingLookup(readers.config(), name, subject.since);
+    if (failing.isPresent()) {
+      return new Evidence(name, State.REJECTED, failing.get());
+    }
+    boolean changed = subject.since > 0;
+    Observation seen =
+        new Observation(
+            name,
+            changed,
+            subject.derived,
+            subject.removed,
+            reads.isLookedUp(name, subject.since),
+            changed ? source.onceReaders(name, subject.since, subject.derived) : List.of());
+    boolean applied = seen.lookedUp() || source.logLevels().reads(name);
+    return readers
+        .of(seen)
+        .orElseGet(() -> seen.is(applied ? State.APPLIED : State.UNREAD, List.of()));
+  }
+}

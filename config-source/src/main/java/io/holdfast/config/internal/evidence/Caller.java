@@ -1,0 +1,218 @@
+package io.holdfast.config.internal.evidence;
+
+import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.AnnotatedElement;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.spi.ConfigSource;
+
+/**
+ * Who makes the lookup on the current thread, and why, as its stack shows.
+ *
+ * @param frames the first two frames outside the Config, the container and the JDK
+ * @param nested whether the name stands in an expression in the value that was asked for
+ */
+record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
+  /** Why a property is looked up. */
+  enum Purpose {
+    /** To validate or list it, or by this library. */
+    CHECK,
+    /** For an injection point, whose declaration shows whether it is read again. */
+    INJECTION,
+    /** To build a config mapping. */
+    MAPPING,
+    /** By code that runs once: a static initializer, or the creation of a long-lived object. */
+    ONCE,
+    /** By an observer of a change. */
+    RELOAD,
+    /** To create a bean that is recreated at a change. */
+    REFRESH,
+    OTHER
+  }
+
+  private static final int FRAMES_MAX = 1000;
+
+  /** The JDK, and the implementations of MicroProfile Config. */
+  private static final String[] MACHINERY = {
+    "java.",
+    "jdk.",
+    "kotlin.",
+    "org.eclipse.microprofile.config.",
+    "io.smallrye.config.",
+    "io.smallrye.common.",
+    "io.quarkus.runtime.configuration.",
+    "io.helidon.config.",
+    "io.helidon.microprofile.config.",
+    "io.openliberty.microprofile.config.",
+    "fish.payara.microprofile.config.",
+    "fish.payara.nucleus.microprofile.config.",
+    "io.holdfast.config.internal.evidence."
+  };
+
+  private static final String[] CONTAINERS = {"io.quarkus.arc.", "org.jboss.weld."};
+
+  private static final String[] CHECKS = {
+    "io.holdfast.config.inject.",
+    "io.holdfast.config.internal.",
+    "io.quarkus.runtime.configuration.ConfigRecorder",
+    "io.quarkus.runtime.configuration.ConfigDiagnostic"
+  };
+
+  private static final String[] INJECTORS = {
+    "io.quarkus.arc.impl.CurrentInjectionPointProvider",
+    "org.jboss.weld.injection.FieldInjectionPoint",
+    "org.jboss.weld.injection.ParameterInjectionPoint"
+  };
+
+  /** Where the containers create application-scoped beans and singletons. */
+  private static final String[] SHARED_CONTEXTS = {
+    "io.quarkus.arc.impl.AbstractSharedContext",
+    "org.jboss.weld.bean.ContextualInstanceStrategy$ApplicationScoped"
+  };
+
+  /** Walks the stack, which takes some microseconds. */
+  static Caller find() {
+    List<StackFrame> stack =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(frames -> frames.limit(FRAMES_MAX).toList());
+    // Above the outermost call of a Config are its interceptors, sources and converters.
+    int entry = stack.size() - 1;
+    while (entry > 0 && !Config.class.isAssignableFrom(stack.get(entry).getDeclaringClass())) {
+      entry--;
+    }
+    List<StackFrame> inner = stack.subList(0, entry + 1);
+    List<StackFrame> outer = stack.subList(entry, stack.size());
+    List<StackFrame> callers =
+        outer.stream()
+            .filter(frame -> !isMachinery(frame) && !isContainer(frame))
+            .limit(2)
+            .toList();
+    return new Caller(
+        purpose(inner, outer, callers),
+        callers,
+        inner.stream().anyMatch(frame -> isIn(frame, "io.smallrye.common.expression.")));
+  }
+
+  private static Purpose purpose(
+      List<StackFrame> inner, List<StackFrame> outer, List<StackFrame> callers) {
+    int caller = callers.isEmpty() ? outer.size() : outer.indexOf(callers.get(0));
+    List<StackFrame> between = outer.subList(0, caller);
+    if (callers.isEmpty()
+        || isIn(callers.get(0), CHECKS)
+        || inner.stream().anyMatch(Caller::lists)) {
+      return between.stream().anyMatch(Caller::injects) ? Purpose.INJECTION : Purpose.CHECK;
+    }
+    if (inner.stream().anyMatch(Caller::maps)) {
+      return Purpose.MAPPING;
+    }
+    boolean byContainer = false;
+    boolean byProvider = false;
+    for (StackFrame frame : between) {
+      if (frame.getMethodName().startsWith("validate") || isCheckOfQuarkus(frame)) {
+        return Purpose.CHECK;
+      }
+      if (!byProvider && injects(frame)) {
+        return Purpose.INJECTION;
+      }
+      byContainer |= isContainer(frame);
+      byProvider |= isContainer(frame) && frame.getClassName().endsWith(".InstanceImpl");
+    }
+    if (outer.get(0).getMethodName().equals("<init>")) {
+      // By another config source, while the Config is built.
+      return Purpose.ONCE;
+    }
+    return (byContainer && !byProvider) || isIn(callers.get(0), "io.quarkus.runtime.generated.")
+        ? Purpose.CHECK
+        : occasion(outer.subList(caller, outer.size()));
+  }
+
+  private static Purpose occasion(List<StackFrame> frames) {
+    for (StackFrame frame : frames) {
+      if (isIn(frame, "io.holdfast.config.inject.RefreshedBeans")) {
+        return Purpose.REFRESH;
+      }
+      if (isIn(frame, "io.holdfast.config.ChangeTeller")) {
+        return Purpose.RELOAD;
+      }
+      if (runsOnce(frame)) {
+        return Purpose.ONCE;
+      }
+    }
+    return Purpose.OTHER;
+  }
+
+  /** Runtimes go on starting after the CDI container has: servlets, listeners and EJBs follow. */
+  private static boolean runsOnce(StackFrame frame) {
+    String method = frame.getMethodName();
+    return method.equals("<clinit>")
+        || isIn(frame, SHARED_CONTEXTS)
+        || method.equals("contextInitialized")
+        || (method.equals("init") && isIn(frame, "jakarta.servlet.GenericServlet"))
+        || (method.equals("doStart") && isIn(frame, "io.quarkus.runner.ApplicationImpl"))
+        || initializesEjb(frame);
+  }
+
+  private static boolean initializesEjb(StackFrame frame) {
+    Class<?> type = frame.getDeclaringClass();
+    return !isMachinery(frame)
+        && !Site.isFramework(type.getName())
+        && has(type, "jakarta.ejb.Singleton")
+        && Stream.of(type.getDeclaredMethods())
+            .filter(method -> method.getName().equals(frame.getMethodName()))
+            .anyMatch(method -> has(method, "jakarta.annotation.PostConstruct"));
+  }
+
+  private static boolean has(AnnotatedElement element, String annotation) {
+    return Stream.of(element.getDeclaredAnnotations())
+        .anyMatch(one -> one.annotationType().getName().equals(annotation));
+  }
+
+  private static boolean isCheckOfQuarkus(StackFrame frame) {
+    return isIn(frame, "io.quarkus.") && isIn(frame, CHECKS);
+  }
+
+  private static boolean lists(StackFrame frame) {
+    return frame.getMethodName().equals("iterateNames")
+        || frame.getMethodName().equals("reportUnknown")
+        || frame.getMethodName().equals("getPropertyNames");
+  }
+
+  private static boolean maps(StackFrame frame) {
+    return isIn(frame, "io.smallrye.config.ConfigMappingContext");
+  }
+
+  private static boolean injects(StackFrame frame) {
+    return isIn(frame, INJECTORS);
+  }
+
+  private static boolean isMachinery(StackFrame frame) {
+    return isIn(frame, MACHINERY)
+        || Config.class.isAssignableFrom(frame.getDeclaringClass())
+        || ConfigSource.class.isAssignableFrom(frame.getDeclaringClass());
+  }
+
+  /** Quarkus generates a class for each bean, in the bean's package. */
+  private static boolean isContainer(StackFrame frame) {
+    return isIn(frame, CONTAINERS) || frame.getClassName().endsWith("_Bean");
+  }
+
+  private static boolean isIn(StackFrame frame, String... prefixes) {
+    String name = frame.getClassName();
+    for (String prefix : prefixes) {
+      if (name.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Equal for two lookups from the same place. */
+  String key() {
+    return frames.stream()
+            .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+            .collect(Collectors.joining(" "))
+        + (frames.size() > 1 ? "@" + frames.get(1).getByteCodeIndex() : "");
+  }
+}

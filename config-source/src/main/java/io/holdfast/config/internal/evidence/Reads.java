@@ -1,0 +1,343 @@
+package io.holdfast.config.internal.evidence;
+
+import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredProperty;
+import java.lang.ref.WeakReference;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * Records the lookups that reach one store, also of names that it does not have. Only the first
+ * lookups of a name after the start and after a change are examined; all others cost one read of a
+ * map. Thread-safe.
+ */
+public final class Reads {
+  /** For the names that the store does not have. Further ones are not recorded. */
+  private static final int ABSENT_BYTES_MAX = 2 << 20;
+
+  private static final int NAME_BYTES = 200;
+  private static final int WALKS = 32;
+  private static final int READINGS_MAX = 8;
+  private static final int SITES_MAX = 2000;
+  private static final int PURGE_MIN = 20_000;
+
+  private static final Site RUNTIME = new Site(List.of());
+
+  private enum Phase {
+    /** Nothing has announced an end of the start, so any lookup may be repeated later. */
+    UNKNOWN,
+    STARTING,
+    STARTED
+  }
+
+  private enum Time {
+    ONCE,
+    /** On the thread that starts the application. */
+    START,
+    /** On another thread during the start: it may have served a request. */
+    BESIDE_START
+  }
+
+  /** A lookup that is not expected to be repeated, with the stored value that it got. */
+  private record Reading(
+      Site site, Time time, boolean mapping, long version, Optional<String> value) {}
+
+  /**
+   * Code that has read a property once.
+   *
+   * @param mapping whether it has built a config mapping, which may be rebuilt at a change
+   */
+  public record Reader(String title, boolean framework, boolean mapping) {}
+
+  /** The values in effect, and a number that grows with each change. */
+  private record Version(long number, ConfigSnapshot snapshot) {}
+
+  private static final class Name {
+    /** Whether it counts against {@link #ABSENT_BYTES_MAX}. */
+    private final boolean absent;
+
+    /** How many more lookups are examined. */
+    private final AtomicInteger walks = new AtomicInteger(WALKS);
+
+    private volatile boolean examined = true;
+    private volatile long changedAt;
+    private volatile long seenAt;
+    private volatile Optional<Site> seenBy = Optional.empty();
+    private volatile List<Reading> readings = List.of();
+
+    Name(boolean absent) {
+      this.absent = absent;
+    }
+
+    void examineAgain() {
+      walks.set(WALKS);
+      examined = true;
+    }
+
+    synchronized void add(Reading reading) {
+      if (readings.size() < READINGS_MAX
+          && readings.stream()
+              .noneMatch(one -> one.site.equals(reading.site) && one.time == reading.time)) {
+        readings = Stream.concat(readings.stream(), Stream.of(reading)).toList();
+      }
+    }
+
+    synchronized boolean drop(Predicate<Reading> repeated) {
+      int before = readings.size();
+      readings = readings.stream().filter(repeated.negate()).toList();
+      return readings.size() < before;
+    }
+  }
+
+  private final Map<String, Name> names = new ConcurrentHashMap<>();
+  private final Map<String, Site> sites = new ConcurrentHashMap<>();
+  private final AtomicInteger absentBytes = new AtomicInteger();
+  private final boolean quarkus;
+  private final Runnable onRepeated;
+
+  private volatile Version version = new Version(1, ConfigSnapshot.EMPTY);
+  private volatile Phase phase = Phase.UNKNOWN;
+  private volatile WeakReference<Thread> starter = new WeakReference<>(Thread.currentThread());
+  private int purgeAt = PURGE_MIN;
+
+  /**
+   * Created on the thread that starts the application.
+   *
+   * @param onRepeated called when a changed property turns out not to be read only once
+   */
+  public Reads(boolean quarkus, Runnable onRepeated) {
+    this.quarkus = quarkus;
+    this.onRepeated = onRepeated;
+  }
+
+  /** Notes a lookup; {@code property} is null if the snapshot does not have it. */
+  public void note(String name, StoredProperty property, ConfigSnapshot snapshot) {
+    Name known = names.get(name);
+    if (known == null ? isWanted(name, property) : known.examined) {
+      examine(name, property, snapshot);
+    }
+  }
+
+  /** The store has the names of active profiles without their prefix. */
+  private boolean isWanted(String name, StoredProperty property) {
+    return !name.startsWith("%")
+        && (property != null || absentBytes.get() + bytes(name) <= ABSENT_BYTES_MAX);
+  }
+
+  private static int bytes(String name) {
+    return NAME_BYTES + 2 * Math.min(name.length(), ABSENT_BYTES_MAX);
+  }
+
+  private void examine(String name, StoredProperty property, ConfigSnapshot snapshot) {
+    Version present = version;
+    if (RawValues.isUnnoticed()) {
+      return;
+    }
+    Name known = entry(name, property == null);
+    // A pinned thread may still see an earlier value.
+    long number =
+        known.changedAt > 0 && snapshot.differsIn(name, present.snapshot) ? 0 : present.number;
+    Optional<String> value = Optional.ofNullable(property).map(StoredProperty::value);
+    if (quarkus && property == null && phase == Phase.UNKNOWN && name.startsWith("quarkus.")) {
+      // Thousands of these are looked up, and walking the stack for each would slow the start.
+      known.add(new Reading(RUNTIME, Time.START, false, number, value));
+      return;
+    }
+    Caller caller = Caller.find();
+    if (known.walks.decrementAndGet() <= 0) {
+      known.examined = false;
+    }
+    switch (caller.purpose()) {
+      case CHECK -> {}
+      case INJECTION, REFRESH -> seen(known, number, Optional.empty());
+      case MAPPING -> known.add(new Reading(site(caller), Time.ONCE, true, number, value));
+      case ONCE -> readOnce(name, known, caller, Time.ONCE, number, value);
+      case RELOAD -> repeated(name, known, caller, number);
+      case OTHER -> {
+        if (phase != Phase.STARTED) {
+          Time time = starter.refersTo(Thread.currentThread()) ? Time.START : Time.BESIDE_START;
+          readOnce(name, known, caller, time, number, value);
+        }
+        if (phase == Phase.STARTED || (phase == Phase.UNKNOWN && known.changedAt > 0)) {
+          repeated(name, known, caller, number);
+        }
+      }
+    }
+  }
+
+  private Name entry(String name, boolean absent) {
+    return names.computeIfAbsent(
+        name,
+        key -> {
+          absentBytes.addAndGet(absent ? bytes(name) : 0);
+          return new Name(absent);
+        });
+  }
+
+  private Site site(Caller caller) {
+    String key = caller.key();
+    Site site = sites.get(key);
+    if (site != null) {
+      return site;
+    }
+    return sites.size() < SITES_MAX
+        ? sites.computeIfAbsent(key, absent -> new Site(caller.frames()))
+        : RUNTIME;
+  }
+
+  private void readOnce(
+      String name, Name known, Caller caller, Time time, long number, Optional<String> value) {
+    Site site = site(caller);
+    if (!caller.nested() && (time == Time.ONCE || known.changedAt == 0)) {
+      site.hasRead(name);
+    }
+    known.add(new Reading(site, time, false, number, value));
+  }
+
+  private static void seen(Name known, long number, Optional<Site> site) {
+    if (number > 0) {
+      known.seenBy = site;
+      known.seenAt = number;
+    }
+  }
+
+  /** A lookup that follows changes. It may show that an earlier one does so too. */
+  private void repeated(String name, Name known, Caller caller, long number) {
+    Site site = site(caller);
+    if (number == 0 || site.onlyLists(name)) {
+      return;
+    }
+    seen(known, number, Optional.of(site));
+    boolean reload = caller.purpose() == Caller.Purpose.RELOAD;
+    if (phase == Phase.STARTED && !reload) {
+      known.examined = false;
+    }
+    boolean dropped =
+        known.drop(
+            earlier ->
+                reload
+                    ? earlier.site.sharesClassWith(site)
+                    : earlier.time == Time.BESIDE_START && earlier.site.equals(site));
+    if (dropped && known.changedAt > 0 && phase != Phase.UNKNOWN) {
+      onRepeated.run();
+    }
+  }
+
+  /** A container starts the application on this thread, and will call {@link #started}. */
+  public void starting() {
+    starter = new WeakReference<>(Thread.currentThread());
+    phase = Phase.STARTING;
+    names.values().forEach(Name::examineAgain);
+  }
+
+  /** An application observes changes itself; without a container, that ends its start. */
+  public void watched() {
+    if (phase == Phase.UNKNOWN) {
+      started();
+    }
+  }
+
+  /** From now on a lookup is expected to be repeated, unless its stack shows otherwise. */
+  public void started() {
+    phase = Phase.STARTED;
+    names.values().forEach(Name::examineAgain);
+  }
+
+  /**
+   * Notes a change, before lookups can see it.
+   *
+   * @param all whether to examine the next lookup of every name: any may refer to a changed one
+   */
+  public synchronized void changed(ConfigSnapshot next, Collection<String> changed, boolean all) {
+    Version present = new Version(version.number + 1, next);
+    version = present;
+    if (names.size() > purgeAt) {
+      names
+          .entrySet()
+          .removeIf(
+              one ->
+                  !one.getValue().absent
+                      && one.getValue().readings.isEmpty()
+                      && next.property(one.getKey()).isEmpty());
+      purgeAt = Math.max(PURGE_MIN, 2 * names.size());
+    }
+    for (String name : changed) {
+      if (!name.startsWith("%")) {
+        Name known = entry(name, false);
+        known.changedAt = present.number;
+        known.examineAgain();
+      }
+    }
+    if (all) {
+      names.values().forEach(Name::examineAgain);
+    }
+  }
+
+  /** The number of the last change of a property; 0 if it is as it was at the start. */
+  public long changedAt(String name) {
+    Name known = names.get(name);
+    return known == null ? 0 : known.changedAt;
+  }
+
+  /** Whether the application has looked up the property, or its list, since a change. */
+  public boolean isLookedUp(String name, long since) {
+    return entries(name).anyMatch(known -> known.seenAt > 0 && known.seenAt >= since)
+        || entries(name)
+            .flatMap(known -> known.readings.stream())
+            .anyMatch(reading -> reading.version >= since && !reading.site.onlyLists(name));
+  }
+
+  /** The lookup since a change that fails with the present value, if that can be known. */
+  public Optional<String> failingLookup(Config config, String name, long since) {
+    String list = ListNames.root(name);
+    return Optional.ofNullable(names.get(list))
+        .filter(known -> known.seenAt >= since)
+        .flatMap(known -> known.seenBy)
+        .flatMap(site -> site.failingLookup(config, list));
+  }
+
+  /**
+   * The code that has read the property once, before a change, or would have if it had existed.
+   *
+   * @param anyValue whether to include code that got the stored value that is in effect
+   */
+  public List<Reader> readersOf(String name, long since, boolean anyValue) {
+    Optional<String> value = version.snapshot.property(name).map(StoredProperty::value);
+    List<Reading> own =
+        Optional.ofNullable(names.get(name)).map(one -> one.readings).orElse(List.of());
+    Stream<Reader> readers =
+        entries(name)
+            .flatMap(known -> known.readings.stream())
+            .filter(reading -> reading.time == Time.ONCE || phase != Phase.UNKNOWN)
+            .filter(reading -> reading.version < since && !reading.site.onlyLists(name))
+            .filter(reading -> anyValue || !own.contains(reading) || !reading.value.equals(value))
+            .map(reading -> reader(reading.site, reading.mapping));
+    Stream<Reader> listers =
+        sites.values().stream()
+            .filter(site -> phase != Phase.UNKNOWN && site.wouldHaveRead(name))
+            .filter(site -> own.stream().noneMatch(reading -> reading.site.equals(site)))
+            .map(site -> reader(site, false));
+    return Stream.concat(readers, listers).distinct().toList();
+  }
+
+  private static Reader reader(Site site, boolean mapping) {
+    boolean framework = site.isOfFramework();
+    return new Reader(framework && mapping ? RUNTIME.title() : site.title(), framework, mapping);
+  }
+
+  private Stream<Name> entries(String name) {
+    return Stream.of(name, ListNames.root(name))
+        .distinct()
+        .map(names::get)
+        .filter(Objects::nonNull);
+  }
+}

@@ -1,0 +1,175 @@
+package io.holdfast.config.internal.evidence;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * A place in the code that looks up properties: the method that calls the Config, and the call of
+ * that method. Holds its classes weakly. Thread-safe.
+ */
+public final class Site {
+  private static final Pattern FRAMEWORK =
+      Pattern.compile(
+          "(?!.*\\.(examples?|guides|quickstarts?|samples?|workshop)\\.)"
+              + "(io\\.(quarkus|quarkiverse|smallrye|helidon|openliberty)|com\\.ibm\\.(ws|websphere)"
+              + "|fish\\.payara|org\\.(jboss|wildfly|glassfish|apache\\.camel|eclipse\\.microprofile))"
+              + "\\..*");
+
+  private record Frame(WeakReference<Class<?>> type, String className, String method) {}
+
+  /**
+   * What the class files show.
+   *
+   * @param lists whether the code iterates over the property names
+   * @param prefixes the constants by which it selects among them
+   */
+  private record Code(boolean lists, List<String> prefixes, List<ClassFile.Lookup> lookups) {}
+
+  private final List<Frame> frames;
+  private final String title;
+
+  // Guarded by this.
+  private Optional<Code> code = Optional.empty();
+  private Optional<String> commonPrefix = Optional.empty();
+
+  Site(List<StackWalker.StackFrame> callers) {
+    frames =
+        callers.stream()
+            .map(
+                frame ->
+                    new Frame(
+                        new WeakReference<>(frame.getDeclaringClass()),
+                        frame.getClassName(),
+                        frame.getMethodName()))
+            .toList();
+    title = frames.isEmpty() ? "the runtime" : title(frames.get(0).className, frames.get(0).method);
+  }
+
+  /** Whether a class belongs to a runtime or a framework, and not to the application. */
+  public static boolean isFramework(String className) {
+    return FRAMEWORK.matcher(className).matches();
+  }
+
+  /** What a method is called in messages. */
+  public static String title(String className, String method) {
+    String simple =
+        className.substring(Math.max(className.lastIndexOf('.'), className.lastIndexOf('$')) + 1);
+    String type =
+        simple.isEmpty() || Character.isDigit(simple.charAt(0))
+            ? className.substring(className.lastIndexOf('.') + 1)
+            : simple;
+    String name = ClassFile.enclosing(method);
+    return switch (name) {
+      case "<clinit>" -> "the static initializer of " + type;
+      case "<init>" -> "the constructor of " + type;
+      default -> type + "." + name + "()";
+    };
+  }
+
+  String title() {
+    return title;
+  }
+
+  boolean isOfFramework() {
+    return frames.isEmpty() || isFramework(frames.get(0).className);
+  }
+
+  /** Whether both places are in one class of the application. */
+  boolean sharesClassWith(Site other) {
+    return !Collections.disjoint(ownClasses(), other.ownClasses());
+  }
+
+  private List<String> ownClasses() {
+    return frames.stream().map(Frame::className).filter(name -> !isFramework(name)).toList();
+  }
+
+  /** Notes a name that this place has read once. */
+  synchronized void hasRead(String name) {
+    String prefix = commonPrefix.orElseGet(() -> name.substring(0, name.lastIndexOf('.') + 1));
+    while (!name.startsWith(prefix)) {
+      prefix = prefix.substring(0, prefix.lastIndexOf('.', prefix.length() - 2) + 1);
+    }
+    commonPrefix = Optional.of(prefix);
+  }
+
+  /** Whether it came to the name only by listing all properties, as for a log or a diagnostic. */
+  synchronized boolean onlyLists(String name) {
+    return code().lists()
+        && code().prefixes().isEmpty()
+        && commonPrefix.orElse("").isEmpty()
+        && code().lookups().stream().noneMatch(lookup -> lookup.name().equals(name));
+  }
+
+  /** Whether it has read all properties under a prefix once, and this name is under it. */
+  synchronized boolean wouldHaveRead(String name) {
+    if (commonPrefix.isEmpty() || !code().lists()) {
+      return false;
+    }
+    return code().prefixes().isEmpty()
+        ? !commonPrefix.get().isEmpty() && name.startsWith(commonPrefix.get())
+        : code().prefixes().stream().anyMatch(name::startsWith);
+  }
+
+  /**
+   * Repeats its lookups of a name, as far as the class file shows their types.
+   *
+   * @return the name and type of one that throws an exception which the code does not catch
+   */
+  Optional<String> failingLookup(Config config, String name) {
+    Class<?> owner = frames.isEmpty() ? null : frames.get(0).type.get();
+    for (ClassFile.Lookup lookup : code().lookups()) {
+      if (owner != null
+          && lookup.name().equals(name)
+          && lookup.type().isPresent()
+          && !lookup.call().guarded()) {
+        try {
+          Class<?> type = Class.forName(lookup.type().get(), false, owner.getClassLoader());
+          if (fails(config, lookup, type)) {
+            return Optional.of(name + " as " + type.getSimpleName() + " in " + title);
+          }
+        } catch (ClassNotFoundException ofOtherFrame) {
+          return Optional.empty();
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean fails(Config config, ClassFile.Lookup lookup, Class<?> type) {
+    String method = lookup.call().name();
+    try {
+      Optional<?> value =
+          RawValues.unnoticed(
+              () ->
+                  method.endsWith("s")
+                      ? config.getOptionalValues(lookup.name(), type)
+                      : config.getOptionalValue(lookup.name(), type));
+      return value.isEmpty() && !method.contains("Optional");
+    } catch (RuntimeException ofConverter) {
+      return true;
+    }
+  }
+
+  private synchronized Code code() {
+    if (code.isEmpty()) {
+      List<ClassFile.Code> methods = new ArrayList<>();
+      for (Frame frame : frames) {
+        Optional.ofNullable(frame.type.get())
+            .flatMap(ClassFile::of)
+            .ifPresent(file -> methods.addAll(file.family(frame.method)));
+      }
+      code =
+          Optional.of(
+              new Code(
+                  methods.stream().anyMatch(ClassFile.Code::listsNames),
+                  methods.stream().flatMap(method -> method.prefixes().stream()).toList(),
+                  methods.stream().flatMap(method -> method.lookups().stream()).toList()));
+    }
+    return code.get();
+  }
+}
