@@ -9,11 +9,18 @@ import java.util.Optional;
  * @param revision of the store that it was compared with; the earliest if it took several requests
  * @param applications those with a change, a problem or a suggestion
  * @param notes what was left out, and why
+ * @param schemaFree whether it is known that no schema applies to the changes
  */
-public record Plan(long revision, List<Application> applications, List<String> notes) {
+public record Plan(
+    long revision, List<Application> applications, List<String> notes, boolean schemaFree) {
   public Plan {
     applications = List.copyOf(applications);
     notes = List.copyOf(notes);
+  }
+
+  /** Creates a plan to whose changes a schema may apply. */
+  public Plan(long revision, List<Application> applications, List<String> notes) {
+    this(revision, applications, notes, false);
   }
 
   /** Returns whether any property changes. */
@@ -58,7 +65,13 @@ public record Plan(long revision, List<Application> applications, List<String> n
       Optional<Value> after,
       boolean secret,
       boolean restartRequired,
-      Optional<String> problem) {}
+      Optional<String> problem) {
+    /** Plans are grouped by their changes, which mostly differ in the name. */
+    @Override
+    public int hashCode() {
+      return name.hashCode();
+    }
+  }
 
   /**
    * One side of a change.

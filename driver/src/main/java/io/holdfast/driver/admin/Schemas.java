@@ -128,4 +128,12 @@ public interface Schemas {
   default Plan planSteps(List<List<KeyChange>> steps, Plan.Options options) {
     throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
   }
+
+  /**
+   * Returns the layers under a prefix that have a key which the user may read, such as {@code
+   * config/orders,prod/}.
+   */
+  default List<String> layers(String prefix) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation lists no layers");
+  }
 }

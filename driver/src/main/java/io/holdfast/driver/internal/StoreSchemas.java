@@ -3,6 +3,7 @@ package io.holdfast.driver.internal;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
+import io.holdfast.api.holdfastpb.LayersRequest;
 import io.holdfast.api.holdfastpb.PlanRequest;
 import io.holdfast.api.holdfastpb.PlanStep;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
@@ -204,6 +205,13 @@ final class StoreSchemas implements Schemas {
         page ->
             calls.read(
                 "schemas.plan", SchemasGrpc.getPlanMethod(), request.setOptions(page).build()));
+  }
+
+  @Override
+  public List<String> layers(String prefix) {
+    LayersRequest request = LayersRequest.newBuilder().setPrefix(prefix).build();
+    return List.copyOf(
+        calls.read("schemas.layers", SchemasGrpc.getLayersMethod(), request).getLayersList());
   }
 
   @Override

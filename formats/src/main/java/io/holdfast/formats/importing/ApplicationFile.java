@@ -1,7 +1,6 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
-import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
@@ -12,7 +11,7 @@ import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,7 +35,8 @@ public final class ApplicationFile {
   private final String text;
   private final List<Section> sections;
   private final Warnings warnings = new Warnings();
-  private final Map<String, Map<Octets, StoredValue>> keys = new TreeMap<>();
+  private final boolean document;
+  private final Map<String, Map<String, Octets>> keys = new TreeMap<>();
 
   /**
    * Parses the whole file.
@@ -49,7 +49,8 @@ public final class ApplicationFile {
     syntax = Syntax.ofName(source.path()).orElseThrow();
     text = normalized(FileText.detect(content, syntax == Syntax.PROPERTIES));
     sections = syntax == Syntax.PROPERTIES ? syntax.sections(text, warnings) : treeSections();
-    if (isDocument()) {
+    document = needsDocument(sections);
+    if (document) {
       sections.forEach(section -> section.checkPlatform(warnings));
     } else {
       place();
@@ -100,26 +101,24 @@ public final class ApplicationFile {
 
   private void place() {
     Map<String, Entry> properties = ApplicationProperties.merge(sections, warnings);
-    Map<String, Octets> paths = new HashMap<>();
-    if (syntax == Syntax.PROPERTIES) {
-      properties
-          .values()
-          .forEach(one -> paths.put(ApplicationProperties.path(one, false), one.value()));
-    } else {
-      paths.putAll(ApplicationProperties.nestedKeys(properties));
-    }
-    FileKeys file = FileKeys.of("", Kind.PROPERTIES, paths);
+    Map<String, Octets> paths =
+        syntax == Syntax.PROPERTIES
+            ? ApplicationProperties.flatKeys(properties)
+            : ApplicationProperties.nestedKeys(properties);
     if (!source.profile().isEmpty()
         || paths.keySet().stream().noneMatch(one -> one.startsWith("%"))) {
-      keys.put(source.profile(), file.keys());
+      keys.put(source.profile(), paths);
       return;
     }
+    FileKeys file = FileKeys.of("", Kind.PROPERTIES, paths);
     new Placement(file, STEM + "/", new ImportOptions(""), warnings)
         .folders()
         .forEach(
             (folder, some) -> {
               int end = folder.length() - 1;
-              keys.put(folder.substring(Math.min(STEM.length() + 1, end), end), some);
+              Map<String, Octets> layer = new LinkedHashMap<>();
+              some.forEach((path, held) -> layer.put(path.toString(), held.value()));
+              keys.put(folder.substring(Math.min(STEM.length() + 1, end), end), layer);
             });
   }
 
@@ -142,7 +141,7 @@ public final class ApplicationFile {
 
   /** Whether only a stored document gives its properties. */
   public boolean isDocument() {
-    return needsDocument(sections);
+    return document;
   }
 
   boolean isSpring() {
@@ -150,7 +149,7 @@ public final class ApplicationFile {
   }
 
   /** By profile, and then by their names within the layer; none for a document. */
-  Map<String, Map<Octets, StoredValue>> keys() {
+  Map<String, Map<String, Octets>> keys() {
     return keys;
   }
 

@@ -3,7 +3,6 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
-import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,16 +65,14 @@ public final class ApplicationFiles {
     return path.substring(path.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
   }
 
-  private static Map<String, Setting> settings(
-      Map<Octets, StoredValue> keys, ApplicationFile file) {
+  private static Map<String, Setting> settings(Map<String, Octets> keys, ApplicationFile file) {
     Map<String, Setting> settings = new HashMap<>();
     keys.forEach(
-        (key, held) -> {
-          String path = key.toString();
+        (path, value) -> {
           // The key a/mp-rest/url also gives a.mp-rest.url, but not the other way round.
           settings.merge(
               PropertyName.of(path).orElseThrow(),
-              new Setting(path, held.value(), file.source()),
+              new Setting(path, value, file.source()),
               (one, other) -> SpecifiedNames.isOne(one.path()) ? one : other);
         });
     return settings;

@@ -12,6 +12,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -99,21 +100,32 @@ final class ApplicationProperties {
                 derived.add(list);
               }
             });
-    Map<String, Octets> keys = new HashMap<>();
-    properties.values().stream()
-        .filter(entry -> !derived.contains(entry.name()))
-        .forEach(entry -> keys.put(path(entry, true), entry.value()));
+    Map<String, Octets> keys = new LinkedHashMap<>();
+    properties.forEach(
+        (name, entry) -> {
+          if (!derived.contains(name)) {
+            keys.put(path(entry, true), entry.value());
+          }
+        });
+    return keys;
+  }
+
+  /** The keys for the properties of a properties file. */
+  static Map<String, Octets> flatKeys(Map<String, Entry> properties) {
+    Map<String, Octets> keys = new LinkedHashMap<>();
+    properties.forEach((name, entry) -> keys.put(path(entry, false), entry.value()));
     return keys;
   }
 
   /** The key of a property, within its folder. */
   static String path(Entry entry, boolean nested) {
-    return PropertyName.toPath(entry.name(), nested)
-        .orElseThrow(
-            () ->
-                new InvalidFileException(
-                    entry.position(),
-                    "no key can have this name (it is empty, or has \\/); use --document to store"
-                        + " the file whole, or --names keys"));
+    Optional<String> path = PropertyName.toPath(entry.name(), nested);
+    if (path.isEmpty()) {
+      throw new InvalidFileException(
+          entry.position(),
+          "no key can have this name (it is empty, or has \\/); use --document to store"
+              + " the file whole, or --names keys");
+    }
+    return path.get();
   }
 }

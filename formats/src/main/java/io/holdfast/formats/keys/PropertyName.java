@@ -22,12 +22,22 @@ public final class PropertyName {
    * @return empty for a key that ends with a slash: tools keep such keys as folders
    */
   public static Optional<String> of(String path) {
-    return read(path, false);
+    return isSimple(path, '/') ? Optional.of(path.replace('/', '.')) : read(path, false);
+  }
+
+  /** Whether it has no quote, no backslash and no empty segment, as most names and paths. */
+  private static boolean isSimple(String text, char separator) {
+    return !text.isEmpty()
+        && text.indexOf('"') < 0
+        && text.indexOf('\\') < 0
+        && text.charAt(0) != separator
+        && text.charAt(text.length() - 1) != separator
+        && !text.contains(separator == '/' ? "//" : "..");
   }
 
   /** The name with {@code \/} left as it is, which earlier releases gave; empty if the same. */
   static Optional<String> withEscapes(String path) {
-    return path.contains("\\/")
+    return path.indexOf('\\') >= 0 && path.contains("\\/")
         ? read(path, true).filter(name -> !of(path).equals(Optional.of(name)))
         : Optional.empty();
   }
@@ -39,6 +49,9 @@ public final class PropertyName {
    * @return empty if there is none, as for a name with a backslash before a slash
    */
   public static Optional<String> toPath(String name, boolean nested) {
+    if (name.indexOf('/') < 0 && isSimple(name, '.')) {
+      return Optional.of(nested ? name.replace('.', '/') : name);
+    }
     if (SpecifiedNames.of(name).equals(Optional.of(name))) {
       return Optional.of(name);
     }

@@ -38,7 +38,7 @@ public final class SpecifiedNames {
    * with slashes.
    */
   public static Optional<String> of(String path) {
-    if (path.indexOf('/') < 0) {
+    if (!mayBeOne(path)) {
       return Optional.empty();
     }
     List<String> parts = Stream.of(path.split("/", -1)).filter(part -> !part.isEmpty()).toList();
@@ -52,6 +52,16 @@ public final class SpecifiedNames {
     }
     boolean method = annotation > 1 && isMethod(parts.get(annotation - 1));
     return Optional.of(joined(parts, method ? annotation - 1 : annotation));
+  }
+
+  /** Rules out most paths without splitting them: each annotation starts with a capital. */
+  private static boolean mayBeOne(String path) {
+    for (int start = 0, slash; (slash = path.indexOf('/', start)) >= 0; start = slash + 1) {
+      if (Character.isUpperCase(path.charAt(start)) || path.startsWith(REST_CLIENT, start)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isMethod(String part) {

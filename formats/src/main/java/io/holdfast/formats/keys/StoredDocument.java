@@ -34,7 +34,9 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
    * @return empty for a plain value
    */
   public static Optional<StoredDocument> of(String path, Optional<String> contentType) {
-    if (contentType.filter(StoredValue.VERBATIM::equals).isPresent()) {
+    if (contentType.isEmpty()
+        ? path.indexOf('.') < 0
+        : contentType.get().equals(StoredValue.VERBATIM)) {
       return Optional.empty();
     }
     String file = path.substring(path.lastIndexOf('/') + 1);

@@ -68,8 +68,9 @@ public final class StoredKey {
     this.path = key.dropFirst(layerLength).text();
     this.stored = stored;
     this.document =
-        path.filter(text -> documents)
-            .flatMap(text -> StoredDocument.of(text, stored.contentType()));
+        documents && path.isPresent()
+            ? StoredDocument.of(path.get(), stored.contentType())
+            : Optional.empty();
   }
 
   /** Whether a key with this path and no content type gives an application exactly this value. */

@@ -23,13 +23,15 @@ final class StoredText {
    * @return empty if it is neither UTF-8 nor UTF-16 with its mark
    */
   static Optional<String> value(Octets bytes) {
-    Optional<String> text =
-        bytes.startsWith(LITTLE_ENDIAN) || bytes.startsWith(BIG_ENDIAN)
-            ? utf16(bytes)
-            : bytes
-                .text()
-                .map(all -> all.isEmpty() || all.charAt(0) != MARK ? all : all.substring(1));
-    return text.map(StoredText::withoutLineEnd);
+    Optional<String> utf8 = bytes.text();
+    if (utf8.isPresent()) {
+      String text = utf8.get();
+      return Optional.of(
+          withoutLineEnd(text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1)));
+    }
+    return bytes.startsWith(LITTLE_ENDIAN) || bytes.startsWith(BIG_ENDIAN)
+        ? utf16(bytes).map(StoredText::withoutLineEnd)
+        : Optional.empty();
   }
 
   /** What PowerShell and Windows editors save; its marks never occur in UTF-8. */

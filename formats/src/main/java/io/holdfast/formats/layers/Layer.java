@@ -25,11 +25,15 @@ public record Layer(String root, String application, Optional<String> profile) {
     if (slash < 0) {
       return Optional.empty();
     }
-    String[] parts = key.substring(folder.length(), slash).split(",", 2);
-    Optional<String> profile = parts.length == 1 ? Optional.empty() : Optional.of(parts[1]);
-    return parts[0].isEmpty() || profile.filter(String::isEmpty).isPresent()
-        ? Optional.empty()
-        : Optional.of(new Layer(folder, parts[0], profile));
+    String name = key.substring(folder.length(), slash);
+    int comma = name.indexOf(',');
+    if (name.isEmpty() || comma == 0 || comma == name.length() - 1) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        comma < 0
+            ? new Layer(folder, name, Optional.empty())
+            : new Layer(folder, name.substring(0, comma), Optional.of(name.substring(comma + 1))));
   }
 
   /** What its keys start with. */

@@ -41,10 +41,12 @@ public final class PropertiesParser {
     int next = 0;
     while (next < lines.size()) {
       int first = next++;
-      if (SECTION_BREAK.matcher(lines.get(first)).matches()) {
+      String line = lines.get(first);
+      boolean startsWithName = !line.isEmpty() && Character.isLetter(line.charAt(0));
+      if (!startsWithName && SECTION_BREAK.matcher(line).matches()) {
         sections.add(new Section(entries));
         entries = new LinkedHashMap<>();
-      } else if (!BLANK_OR_COMMENT.matcher(lines.get(first)).lookingAt()) {
+      } else if (startsWithName || !BLANK_OR_COMMENT.matcher(line).lookingAt()) {
         while (next < lines.size() && continues(lines.get(next - 1))) {
           next++;
         }

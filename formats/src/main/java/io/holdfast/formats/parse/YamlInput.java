@@ -24,7 +24,7 @@ final class YamlInput extends StreamReader {
   YamlInput(String source) {
     super("");
     WorkMeter.hold(2L * Integer.BYTES * source.length());
-    text = source.codePoints().toArray();
+    text = codePoints(source);
     for (int at = 0; at < text.length; at++) {
       if (!isPrintable(text[at])) {
         throw new InvalidFileException(
@@ -32,6 +32,15 @@ final class YamlInput extends StreamReader {
             String.format("control character U+%04X; remove or escape it", text[at]));
       }
     }
+  }
+
+  private static int[] codePoints(String source) {
+    int[] all = new int[source.codePointCount(0, source.length())];
+    for (int at = 0, next = 0; at < all.length; at++) {
+      all[at] = source.codePointAt(next);
+      next += Character.charCount(all[at]);
+    }
+    return all;
   }
 
   @Override

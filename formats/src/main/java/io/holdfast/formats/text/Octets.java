@@ -10,6 +10,9 @@ public final class Octets implements Comparable<Octets> {
 
   private final byte[] bytes;
 
+  /** 0 until it is needed, as in {@link String}. */
+  private int hash;
+
   private Octets(byte[] bytes) {
     this.bytes = bytes;
   }
@@ -41,7 +44,7 @@ public final class Octets implements Comparable<Octets> {
   }
 
   public Octets dropFirst(int count) {
-    return new Octets(Arrays.copyOfRange(bytes, count, bytes.length));
+    return count == 0 ? this : new Octets(Arrays.copyOfRange(bytes, count, bytes.length));
   }
 
   public Octets concat(Octets other) {
@@ -62,7 +65,12 @@ public final class Octets implements Comparable<Octets> {
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bytes);
+    int known = hash;
+    if (known == 0) {
+      known = Arrays.hashCode(bytes);
+      hash = known;
+    }
+    return known;
   }
 
   /** As UTF-8, with U+FFFD in place of invalid bytes. */

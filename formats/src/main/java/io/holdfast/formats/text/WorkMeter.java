@@ -30,6 +30,9 @@ public final class WorkMeter {
   private static final ThreadLocal<WorkMeter> CURRENT = new ThreadLocal<>();
   private static final int NOTIFY_STEPS = 32 << 10;
 
+  /** Spares applications and the command line a thread-local lookup for each count. */
+  private static volatile boolean used;
+
   private final long bytesMax;
   private final Listener listener;
   private long stepsMax = Long.MAX_VALUE;
@@ -47,6 +50,7 @@ public final class WorkMeter {
 
   /** Runs work that may hold this many bytes at once; throws {@link Exceeded} beyond that. */
   public static <T> T run(long bytesMax, Listener listener, Supplier<T> work) {
+    used = true;
     WorkMeter outer = CURRENT.get();
     CURRENT.set(new WorkMeter(bytesMax, listener));
     try {
@@ -103,7 +107,7 @@ public final class WorkMeter {
   }
 
   private static void count(long bytes, long steps) {
-    WorkMeter meter = CURRENT.get();
+    WorkMeter meter = used ? CURRENT.get() : null;
     if (meter == null) {
       return;
     }

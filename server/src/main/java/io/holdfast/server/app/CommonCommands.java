@@ -1,5 +1,8 @@
 package io.holdfast.server.app;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -16,6 +19,9 @@ public final class CommonCommands {
           "get --prefix trial/ -w json",
           "get trial/key --limit 1",
           "del trial/key",
+          "put trial/trial/pool/size 0",
+          "plan DIR --prefix trial/",
+          "del trial/trial/pool/size",
           "member list",
           "endpoint status",
           "endpoint status -w table",
@@ -25,11 +31,23 @@ public final class CommonCommands {
 
   /** The one argument is the trial member's address for clients. */
   public static void main(String... arguments) throws Exception {
-    for (String line : LINES) {
-      int exitCode = Main.ask((line + " --endpoints " + arguments[0]).split(" ", -1));
-      if (exitCode != 0) {
-        System.exit(exitCode);
+    Path folder = Files.createTempDirectory("holdfast-trial");
+    Path yaml = Files.writeString(folder.resolve("trial.yaml"), "pool:\n  size: 1\n");
+    Path properties = Files.writeString(folder.resolve("trial-prod.properties"), "pool.size=2\n");
+    int exitCode = 0;
+    try {
+      for (String line : LINES) {
+        String[] words = (line + " --endpoints " + arguments[0]).split(" ", -1);
+        Arrays.asList(words).replaceAll(word -> word.equals("DIR") ? folder.toString() : word);
+        exitCode = exitCode == 0 ? Main.ask(words) : exitCode;
       }
+    } finally {
+      for (Path file : List.of(yaml, properties, folder)) {
+        Files.delete(file);
+      }
+    }
+    if (exitCode != 0) {
+      System.exit(exitCode);
     }
   }
 }

@@ -59,6 +59,7 @@ public final class PlanMessages {
         .addAllApplications(plan.applications().stream().map(PlanMessages::application).toList())
         .addAllNotes(plan.notes())
         .setNext(plan.next().orElse(""))
+        .setSchemaFree(plan.schemaFree())
         .build();
   }
 

@@ -145,7 +145,7 @@ final class Restoration {
   private Plan.Application compared(
       SortedMap<Octets, StoredValue> before, SortedMap<Octets, StoredValue> after) {
     Plan plan = reader.plan(scope, before, after, false);
-    if (plan.notes().stream().anyMatch(note -> note.startsWith(scope.base() + " is left out"))) {
+    if (plan.oversized()) {
       throw EtcdError.TOO_LARGE_TO_PROCESS.asException();
     }
     return HistoryReader.applicationOf(scope, plan);

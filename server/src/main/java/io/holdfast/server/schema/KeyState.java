@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import java.util.HashMap;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -12,6 +13,7 @@ import io.holdfast.server.reserved.CompanionKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -99,14 +101,21 @@ final class KeyState {
   SortedMap<Octets, StoredValue> values() {
     WorkMeter.hold(2L * BYTES_PER_KEY * versions.size());
     SortedMap<Octets, StoredValue> values = new TreeMap<>();
+    // A content type sorts after its key.
     versions.forEach(
         (key, version) -> {
-          if (CompanionKey.owner(key.toByteArray()).isEmpty()) {
-            Optional<String> type =
-                Optional.ofNullable(versions.get(key.concat(TYPE_SUFFIX)))
-                    .filter(companion -> companion.modRevision() == version.modRevision())
-                    .map(companion -> companion.value().toString().strip());
-            values.put(key, new StoredValue(version.value(), type, version.modRevision()));
+          Optional<byte[]> owner = CompanionKey.owner(key.toByteArray());
+          if (owner.isEmpty()) {
+            values.put(
+                key, new StoredValue(version.value(), Optional.empty(), version.modRevision()));
+          } else {
+            Optional<String> type = Optional.of(version.value().toString().strip());
+            values.computeIfPresent(
+                Octets.of(owner.get()),
+                (same, held) ->
+                    held.modRevision() == version.modRevision()
+                        ? new StoredValue(held.value(), type, held.modRevision())
+                        : held);
           }
         });
     return values;
@@ -114,9 +123,15 @@ final class KeyState {
 
   /** The keys that were written or deleted between two results of {@link #values}. */
   static Set<Octets> differences(Map<Octets, StoredValue> before, Map<Octets, StoredValue> after) {
-    Set<Octets> changed = new TreeSet<>(before.keySet());
-    changed.addAll(after.keySet());
-    changed.removeIf(key -> before.containsKey(key) && before.get(key).equals(after.get(key)));
+    Map<Octets, StoredValue> left = new HashMap<>(before);
+    Set<Octets> changed = new TreeSet<>();
+    after.forEach(
+        (key, value) -> {
+          if (!Objects.equals(left.remove(key), value)) {
+            changed.add(key);
+          }
+        });
+    changed.addAll(left.keySet());
     return changed;
   }
 }

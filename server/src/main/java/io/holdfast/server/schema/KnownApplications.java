@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The applications that one caller can see by their keys, schemas or instances. */
-final class KnownApplications {
+public final class KnownApplications {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int LAYERS_MAX = 64;
@@ -52,7 +52,7 @@ final class KnownApplications {
   private final Viewer viewer;
   private final Map<String, SortedSet<String>> byRoot = new HashMap<>();
 
-  KnownApplications(StoreView store, Viewer viewer) {
+  public KnownApplications(StoreView store, Viewer viewer) {
     this.store = store;
     this.readable = viewer.restrict(store);
     this.viewer = viewer;
@@ -61,6 +61,20 @@ final class KnownApplications {
   /** Their names, without that of the shared layer. Reads one key of each folder. */
   SortedSet<String> under(String root) {
     return byRoot.computeIfAbsent(root, this::find);
+  }
+
+  /** The layers that have a readable key. */
+  public List<String> layers(String root) {
+    List<String> layers = new ArrayList<>();
+    forEachFolder(
+        readable,
+        root,
+        folder -> {
+          if (Layer.of(root + folder, root).isPresent() && !Planner.isInternal(root + folder)) {
+            layers.add(root + folder);
+          }
+        });
+    return layers;
   }
 
   private SortedSet<String> find(String root) {

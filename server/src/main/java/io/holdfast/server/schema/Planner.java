@@ -15,6 +15,7 @@ import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService.Options;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,8 @@ public final class Planner {
   private final Set<String> notes = new LinkedHashSet<>();
   private long resultBytes;
   private long readBytes;
+  private boolean oversized;
+  private boolean schemaFree;
 
   public Planner(StoreView store, SchemaCache cache, Viewer viewer, Options options) {
     this.store = store;
@@ -68,6 +71,8 @@ public final class Planner {
   /** What some writes do to the store; each step is one revision, and an empty value deletes. */
   public Plan ofChanges(List<Map<Octets, Optional<StoredValue>>> steps) {
     Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes = byOwner(steps);
+    schemaFree =
+        steps.stream().allMatch(step -> step.keySet().stream().allMatch(this::isSchemaFree));
     List<ApplicationKeys> reached =
         List.copyOf(reachedBy(writes.keySet()).tailMap(options.after(), false).values());
     for (int index = 0; index < reached.size(); index++) {
@@ -89,7 +94,7 @@ public final class Planner {
         place,
         () -> {
           for (Octets key : KeyState.differences(before, after)) {
-            layerOf(place, key).ifPresent(layer -> admits(key, layer));
+            layerOf(place, key).ifPresent(layer -> admits(key, () -> layer));
           }
           return compare(place, readable(place, before), readable(place, after));
         });
@@ -111,21 +116,26 @@ public final class Planner {
     return values;
   }
 
+  private boolean isSchemaFree(Octets key) {
+    KeyRange range = KeyRange.single(key.toByteArray());
+    return viewer.mayRead(range) && !cache.index().concerns(range);
+  }
+
   private boolean mayRead(Octets key) {
     return viewer.mayRead(KeyRange.single(key.toByteArray()));
   }
 
   /** Whether a changed key can be read; notes it if not. */
-  private boolean admits(Octets key, String layer) {
+  private boolean admits(Octets key, Supplier<String> layer) {
     boolean readable = mayRead(key);
     if (!readable) {
-      note("changes to keys in " + layer + " that you may not read are left out");
+      note("changes to keys in " + layer.get() + " that you may not read are left out");
     }
     return readable;
   }
 
   private Plan page(Optional<String> next) {
-    return new Plan(List.copyOf(applications), List.copyOf(notes), next);
+    return new Plan(List.copyOf(applications), List.copyOf(notes), next, oversized, schemaFree);
   }
 
   private void note(String text) {
@@ -142,23 +152,17 @@ public final class Planner {
     Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes = new HashMap<>();
     for (int step = 0; step < steps.size(); step++) {
       long revision = store.revision() + step + 1;
-      steps
-          .get(step)
-          .forEach(
-              (key, value) -> {
-                Optional<Layer> layer = layerOf(key).filter(one -> admits(key, one.prefix()));
-                if (layer.isPresent()) {
-                  WorkMeter.hold(WRITE_BYTES);
-                  writes
-                      .computeIfAbsent(
-                          new ApplicationKeys(layer.get().root(), layer.get().application()),
-                          first -> new HashMap<>())
-                      .put(
-                          key,
-                          value.map(
-                              one -> new StoredValue(one.value(), one.contentType(), revision)));
-                }
-              });
+      for (Map.Entry<Octets, Optional<StoredValue>> write : steps.get(step).entrySet()) {
+        Optional<Layer> layer = layerOf(write.getKey());
+        if (layer.isPresent() && admits(write.getKey(), layer.get()::prefix)) {
+          WorkMeter.hold(WRITE_BYTES);
+          writes
+              .computeIfAbsent(
+                  new ApplicationKeys(layer.get().root(), layer.get().application()),
+                  first -> new LinkedHashMap<>())
+              .put(write.getKey(), write.getValue().map(one -> one.at(revision)));
+        }
+      }
     }
     return writes;
   }
@@ -215,13 +219,15 @@ public final class Planner {
             tooLarge -> {
               note(place.target() + " is left out: " + tooLarge);
               readBytes += PAGE_READ_BYTES + 1;
+              oversized = true;
             });
     for (Plan.Application one : done) {
-      long bytes =
-          one.profiles().stream()
-              .flatMap(profile -> profile.changes().stream())
-              .mapToLong(Comparison::heapBytes)
-              .sum();
+      long bytes = 0;
+      for (Plan.Profile profile : one.profiles()) {
+        for (Plan.Change change : profile.changes()) {
+          bytes += Comparison.heapBytes(change);
+        }
+      }
       if (bytes > 0 || !one.problems().isEmpty() || one.suggestion().isPresent()) {
         bytes += WRITE_BYTES * (one.profiles().size() + one.problems().size());
         WorkMeter.hold(bytes);

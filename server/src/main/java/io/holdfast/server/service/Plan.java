@@ -10,8 +10,19 @@ import java.util.Optional;
  * @param applications those with a change, a problem or a suggestion
  * @param notes what was left out, and why
  * @param next where the next page starts
+ * @param oversized whether an application was left out because it exceeds a limit
+ * @param schemaFree whether it is known that no schema applies to the changes
  */
-public record Plan(List<Application> applications, List<String> notes, Optional<String> next) {
+public record Plan(
+    List<Application> applications,
+    List<String> notes,
+    Optional<String> next,
+    boolean oversized,
+    boolean schemaFree) {
+  public Plan(List<Application> applications, List<String> notes, Optional<String> next) {
+    this(applications, notes, next, false, false);
+  }
+
   /**
    * One application.
    *
@@ -37,6 +48,12 @@ public record Plan(List<Application> applications, List<String> notes, Optional<
       boolean secret,
       boolean restartRequired,
       Optional<String> problem) {
+    /** Plans are grouped by their changes, which mostly differ in the name. */
+    @Override
+    public int hashCode() {
+      return name.hashCode();
+    }
+
     /** The same as a secret, without its values. */
     public Change masked() {
       return new Change(

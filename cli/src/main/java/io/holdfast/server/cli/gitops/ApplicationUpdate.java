@@ -20,6 +20,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -106,12 +107,13 @@ final class ApplicationUpdate {
     String mark = "%" + profile + ".";
     Set<String> inBase =
         roots(stored.layer("").names().values().stream().filter(one -> one.startsWith(mark)));
-    Set<String> inLayer = roots(stored.layer(profile).names().values().stream());
+
     boolean exposed =
         encrypted.test(stored.prefix("") + mark) && !encrypted.test(stored.prefix(profile));
     if (inBase.isEmpty() && !exposed) {
       return;
     }
+    Set<String> inLayer = roots(stored.layer(profile).names().values().stream());
     for (Map.Entry<String, Setting> entry : List.copyOf(settings(profile).entrySet())) {
       String root = ListNames.root(entry.getKey());
       Setting setting = entry.getValue();
@@ -170,13 +172,10 @@ final class ApplicationUpdate {
     Map<Octets, StoredValue> source = wanted(profile);
     properties.forEach(
         (name, setting) -> {
+          Octets spelled = Octets.utf8(setting.path());
+          Octets present = layer.keyOf(name).orElse(spelled);
           Octets key =
-              layer
-                  .keyOf(name)
-                  .filter(
-                      one ->
-                          one.toString().equals(setting.path()) || givesSpecifiedName(one, setting))
-                  .orElseGet(() -> Octets.utf8(setting.path()));
+              present.equals(spelled) || givesSpecifiedName(present, setting) ? present : spelled;
           source.put(key, value(key, setting.value(), layer.all().get(key)));
         });
     SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
@@ -191,9 +190,8 @@ final class ApplicationUpdate {
     } else {
       merge(profile, changes);
     }
-    for (Octets key : List.copyOf(changes.keySet())) {
-      if (stored.isLeased(profile, key)) {
-        changes.remove(key);
+    for (Octets key : stored.leased(profile)) {
+      if (changes.remove(key) != null) {
         notes.add(stored.prefix(profile) + key + " has a lease and is left alone");
       }
     }
@@ -310,10 +308,11 @@ final class ApplicationUpdate {
     changes.forEach(
         (key, value) -> {
           String path = key.toString();
+          if (value.isEmpty() || (profile.isEmpty() && !path.startsWith("%"))) {
+            return;
+          }
           String whole = stored.prefix(profile) + path;
-          if (value.isEmpty()
-              || (profile.isEmpty() && !path.startsWith("%"))
-              || encrypted.test(whole)) {
+          if (encrypted.test(whole)) {
             return;
           }
           String name = PropertyName.of(path).orElseThrow();
@@ -352,15 +351,14 @@ final class ApplicationUpdate {
 
   /** Whether a key stays that the files do not stand for. */
   boolean leavesOtherKeys() {
-    return wanted.keySet().stream()
-        .anyMatch(
-            profile ->
-                stored.layer(profile).all().keySet().stream()
-                    .anyMatch(
-                        key ->
-                            !wanted.get(profile).containsKey(key)
-                                && !(writes.containsKey(profile)
-                                    && writes.get(profile).containsKey(key))));
+    for (Map.Entry<String, Map<Octets, StoredValue>> layer : wanted.entrySet()) {
+      Map<Octets, ?> written = writes.getOrDefault(layer.getKey(), Collections.emptySortedMap());
+      if (stored.layer(layer.getKey()).all().keySet().stream()
+          .anyMatch(key -> !layer.getValue().containsKey(key) && !written.containsKey(key))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The names of the properties whose keys are deleted. */

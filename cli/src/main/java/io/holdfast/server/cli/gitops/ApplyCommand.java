@@ -102,7 +102,7 @@ public final class ApplyCommand implements Callable<Integer> {
         Folder.of(options.root()).action("read", "read"),
         override,
         store -> {
-          apply(store, new Planner(store, access, folder, options, prune), saved);
+          apply(store, new Planner(store, access, folder, options, prune, true), saved);
           return 0;
         });
   }

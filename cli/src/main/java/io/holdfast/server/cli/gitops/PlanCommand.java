@@ -62,7 +62,8 @@ public final class PlanCommand implements Callable<Integer> {
     return access.use(
         Folder.of(options.root()).action("read", "read"),
         store -> {
-          Planner planner = new Planner(store, access, folder, options, planOptions.prune());
+          Planner planner =
+              new Planner(store, access, folder, options, planOptions.prune(), out != null);
           PlanReport report =
               new PlanReport(store, spec, form, options.root(), planOptions.reveal());
           WriteChecks checks = new WriteChecks(store);

@@ -133,6 +133,9 @@ final class PlanReport {
 
   /** The deleted keys that give none of the changed properties, such as a hidden spelling. */
   private static String otherDeletions(Comparison one, Plan plan) {
+    if (one.changes().all().stream().allMatch(change -> change.after().isPresent())) {
+      return "";
+    }
     Set<String> shown =
         plan.applications().stream()
             .flatMap(application -> application.profiles().stream())

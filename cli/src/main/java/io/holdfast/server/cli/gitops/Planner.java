@@ -51,6 +51,10 @@ final class Planner {
   private final ConfigurationFolder folder;
   private final FolderOptions options;
   private final boolean prune;
+
+  /** Whether to hash what was read, for a later comparison with it. */
+  private final boolean hashes;
+
   private final Optional<List<KeyRange>> encrypted;
 
   private final SortedMap<String, String> versions = new TreeMap<>();
@@ -70,12 +74,14 @@ final class Planner {
       Access access,
       ConfigurationFolder folder,
       FolderOptions options,
-      boolean prune) {
+      boolean prune,
+      boolean hashes) {
     this.store = store;
     this.access = access;
     this.folder = folder;
     this.options = options;
     this.prune = prune;
+    this.hashes = hashes;
     encrypted = encryptedRanges(store);
   }
 
@@ -139,8 +145,12 @@ final class Planner {
         name -> {
           Comparison one = compare(name);
           List<String> notes = notes(one, shared);
-          SchemaPreview schemas = checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
-          return new Examined(one, report.fetch(one, ofShared, Set.of()), schemas, notes);
+          Optional<Plan> plan = report.fetch(one, ofShared, Set.of());
+          SchemaPreview schemas =
+              one.changes().isEmpty() || plan.filter(Plan::schemaFree).isPresent()
+                  ? new SchemaPreview(List.of(), false)
+                  : checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
+          return new Examined(one, plan, schemas, notes);
         },
         next -> {
           record(next.one, check);
@@ -189,14 +199,17 @@ final class Planner {
   }
 
   private void record(Comparison one, Consumer<Comparison> check) {
-    versions.put(one.name(), one.stored().version());
-    one.files().forEach(file -> files.add(file.source().path()).add(file.text()));
+    if (hashes) {
+      versions.put(one.name(), one.stored().version());
+      one.files().forEach(file -> files.add(file.source().path()).add(file.text()));
+    }
     if (!one.changes().isEmpty()) {
-      changed.put(one.name(), one.digestOfChanges());
+      changed.put(one.name(), hashes ? one.digestOfChanges() : "");
       Bytes profiles = Bytes.utf8(options.root() + one.name() + ",");
-      writesProfiles |=
-          one.changes().all().stream()
-              .anyMatch(key -> key.after().isPresent() && key.key().startsWith(profiles));
+      writesProfiles =
+          writesProfiles
+              || one.changes().all().stream()
+                  .anyMatch(key -> key.after().isPresent() && key.key().startsWith(profiles));
       check.accept(one);
     }
   }
@@ -342,7 +355,7 @@ final class Planner {
     }
   }
 
-  /** The {@link Comparison#digestOfChanges} of each application that changes. */
+  /** The {@link Comparison#digestOfChanges} of each application that changes, if it is hashed. */
   SortedMap<String, String> changed() {
     return changed;
   }

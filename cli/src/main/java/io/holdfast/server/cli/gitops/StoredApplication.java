@@ -7,6 +7,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
@@ -15,9 +16,11 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.plan.Plans;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +39,6 @@ final class StoredApplication {
   private final String name;
   private final SortedMap<String, Map<Octets, KeyContent>> contents = new TreeMap<>();
   private final SortedMap<String, StoredLayer> layers = new TreeMap<>();
-  private final Digest versions = new Digest();
 
   private StoredApplication(String root, String name) {
     this.root = root;
@@ -92,14 +94,27 @@ final class StoredApplication {
     return stored;
   }
 
-  /** The applications that have a key under a prefix. */
+  /**
+   * The applications that have a key under a prefix which the user may read. With etcd and earlier
+   * releases, the user must be permitted to read all of it.
+   */
   static SortedSet<String> names(Connection store, String root) {
-    SortedSet<String> names = new TreeSet<>();
-    try (Stream<KeyValue> keys = store.stream(RangeRequest.of(KeyRange.prefix(root)).keysOnly())) {
-      keys.map(key -> key.key().asUtf8())
-          .filter(key -> !key.startsWith(RESERVED))
-          .forEach(key -> Layer.of(key, root).ifPresent(layer -> names.add(layer.application())));
+    try {
+      return names(Administration.of(store).schemas().layers(root).stream(), root);
+    } catch (HoldfastException failed) {
+      if (!Plans.isUnavailable(failed)) {
+        throw failed;
+      }
     }
+    try (Stream<KeyValue> keys = store.stream(RangeRequest.of(KeyRange.prefix(root)).keysOnly())) {
+      return names(keys.map(key -> key.key().asUtf8()), root);
+    }
+  }
+
+  private static SortedSet<String> names(Stream<String> keys, String root) {
+    SortedSet<String> names = new TreeSet<>();
+    keys.filter(key -> !key.startsWith(RESERVED))
+        .forEach(key -> Layer.of(key, root).ifPresent(layer -> names.add(layer.application())));
     return names;
   }
 
@@ -109,8 +124,6 @@ final class StoredApplication {
     String fixed = own.length() > 2 ? own.substring(1, own.length() - 1) : "";
     keys.forEach(
         (key, held) -> {
-          versions.add(own).add(key.toByteArray()).add(held.modRevision());
-          held.contentType().ifPresent(type -> versions.add(type.toByteArray()));
           Octets path = Octets.of(key.toByteArray());
           String profile = fixed;
           if (ofProfiles) {
@@ -122,7 +135,7 @@ final class StoredApplication {
             }
             path = path.dropFirst(start.length());
           }
-          contents.computeIfAbsent(profile, any -> new HashMap<>()).put(path, held);
+          contents.computeIfAbsent(profile, any -> new LinkedHashMap<>()).put(path, held);
         });
   }
 
@@ -144,7 +157,7 @@ final class StoredApplication {
     StoredApplication copy = new StoredApplication(root, name);
     contents.forEach(
         (profile, keys) -> {
-          Map<Octets, KeyContent> kept = new HashMap<>(keys);
+          Map<Octets, KeyContent> kept = new LinkedHashMap<>(keys);
           kept.keySet().removeIf(key -> dropped.test(profile, key));
           if (!kept.isEmpty()) {
             copy.contents.put(profile, kept);
@@ -177,6 +190,20 @@ final class StoredApplication {
     return content(profile, key).filter(KeyContent::hasLeaseHolder).isPresent();
   }
 
+  /** The keys of a layer that a running program keeps alive, in order. */
+  List<Octets> leased(String profile) {
+    List<Octets> leased = new ArrayList<>(0);
+    contents
+        .getOrDefault(profile, Map.of())
+        .forEach(
+            (key, held) -> {
+              if (held.hasLeaseHolder()) {
+                leased.add(key);
+              }
+            });
+    return leased;
+  }
+
   private Optional<KeyContent> content(String profile, Octets key) {
     return Optional.ofNullable(contents.getOrDefault(profile, Map.of()).get(key));
   }
@@ -200,6 +227,14 @@ final class StoredApplication {
 
   /** Changes when a key is added, written or deleted. It does not depend on any value. */
   String version() {
+    Digest versions = new Digest();
+    contents.forEach(
+        (profile, keys) ->
+            keys.forEach(
+                (key, held) -> {
+                  versions.add(profile).add(key.toByteArray()).add(held.modRevision());
+                  held.contentType().ifPresent(type -> versions.add(type.toByteArray()));
+                }));
     return versions.text();
   }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /** A plan for people. */
 public final class PlanText {
   private static final String MASK = "***";
+  private static final int LINE_CHARS = 128;
 
   /**
    * Changes that are the same in several applications and profiles. The texts are not escaped.
@@ -28,7 +29,14 @@ public final class PlanText {
     }
   }
 
-  private record Content(String profiles, List<Plan.Change> changes) {}
+  private record Content(String profiles, List<Plan.Change> changes) {
+    /** Applications often change the same names, but under their own keys. */
+    @Override
+    public int hashCode() {
+      Plan.Change first = changes.get(0);
+      return first.after().or(first::before).orElseThrow().key().hashCode();
+    }
+  }
 
   private PlanText() {}
 
@@ -48,9 +56,7 @@ public final class PlanText {
     StringBuilder text = new StringBuilder();
     for (Group group : groups(applications)) {
       text.append(TerminalText.line(group.heading())).append(":\n");
-      group
-          .changes()
-          .forEach(one -> text.append("  ").append(TerminalText.line(line(one))).append('\n'));
+      group.changes().forEach(one -> text.append(TerminalText.line(line(one))).append('\n'));
     }
     return text.toString();
   }
@@ -122,30 +128,30 @@ public final class PlanText {
   private static String line(Plan.Change change) {
     Optional<Plan.Value> before = change.before();
     Optional<Plan.Value> after = change.after();
-    String key = after.or(() -> before).orElseThrow().key();
-    String values;
-    if (before.isPresent() && after.isPresent()) {
-      values = "~ " + change.name() + ": " + value(before.get()) + " -> " + value(after.get());
-      key = before.get().key().equals(key) ? key : before.get().key() + " -> " + key;
-    } else {
-      values =
-          (after.isPresent() ? "+ " : "- ")
-              + change.name()
-              + ": "
-              + value(after.or(() -> before).orElseThrow());
+    Plan.Value last = (after.isPresent() ? after : before).orElseThrow();
+    boolean both = before.isPresent() && after.isPresent();
+    StringBuilder line = new StringBuilder(LINE_CHARS);
+    line.append(both ? "  ~ " : after.isPresent() ? "  + " : "  - ")
+        .append(change.name())
+        .append(": ");
+    if (both) {
+      line.append(value(before.get())).append(" -> ");
     }
-    return values
-        + "  ("
-        + key
-        + ")"
-        + (change.restartRequired() ? "  restart required" : "")
-        + change.problem().map(problem -> "  problem: " + problem).orElse("");
+    line.append(value(last)).append("  (");
+    if (both && !before.get().key().equals(last.key())) {
+      line.append(before.get().key()).append(" -> ");
+    }
+    line.append(last.key()).append(change.restartRequired() ? ")  restart required" : ")");
+    if (change.problem().isPresent()) {
+      line.append("  problem: ").append(change.problem().get());
+    }
+    return line.toString();
   }
 
   /** With its expansion, or a mask; not escaped. */
   public static String value(Plan.Value value) {
-    return value.value().map(PlanText::quoted).orElse(MASK)
-        + value.expanded().map(text -> " [" + quoted(text) + "]").orElse("");
+    String raw = value.value().isPresent() ? quoted(value.value().get()) : MASK;
+    return value.expanded().isEmpty() ? raw : raw + " [" + quoted(value.expanded().get()) + "]";
   }
 
   /** Quotes what would be invisible or ambiguous. */

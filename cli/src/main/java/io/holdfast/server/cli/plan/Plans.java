@@ -99,25 +99,24 @@ public final class Plans {
     try {
       return Optional.of(call.get());
     } catch (HoldfastException failed) {
-      if (failed.errorState() == ErrorState.NOT_SUPPORTED
-          || failed.errorState() == ErrorState.INVALID_AUTHORISATION) {
+      if (isUnavailable(failed)) {
         return Optional.empty();
       }
       throw failed;
     }
   }
 
+  /** Whether a call failed because the store lacks it, or because the user is a guest. */
+  public static boolean isUnavailable(HoldfastException failed) {
+    return failed.errorState() == ErrorState.NOT_SUPPORTED
+        || failed.errorState() == ErrorState.INVALID_AUTHORISATION;
+  }
+
   private Plan fetch(List<List<KeyChange>> steps) {
+    boolean complete = true;
     for (int step = 0; step < steps.size(); step++) {
       for (KeyChange change : steps.get(step)) {
-        Write write = new Write(step, change);
-        layerOf(change.key().asUtf8())
-            .ifPresent(
-                layer ->
-                    writes
-                        .computeIfAbsent(layer.root(), first -> new TreeMap<>())
-                        .computeIfAbsent(layer.application(), first -> new ArrayList<>())
-                        .add(write));
+        complete &= add(new Write(step, change));
       }
     }
     List<Request> requests = new ArrayList<>();
@@ -134,16 +133,28 @@ public final class Plans {
                 Comparator.comparing(Plan.Application::prefix)
                     .thenComparing(Plan.Application::application))
             .toList(),
-        parts.stream().flatMap(part -> part.notes().stream()).distinct().toList());
+        parts.stream().flatMap(part -> part.notes().stream()).distinct().toList(),
+        complete && parts.stream().allMatch(Plan::schemaFree));
+  }
+
+  /** Returns false for a key that is not sent. */
+  private boolean add(Write write) {
+    Optional<Layer> layer = layerOf(write.change.key().asUtf8());
+    if (layer.isEmpty()) {
+      return false;
+    }
+    writes
+        .computeIfAbsent(layer.get().root(), first -> new TreeMap<>())
+        .computeIfAbsent(layer.get().application(), first -> new ArrayList<>())
+        .add(write);
+    return layer.get().isShared() || isWantedApplication(layer.get().application());
   }
 
   /** As the store decides it. */
   private Optional<Layer> layerOf(String key) {
-    return options
-        .prefix()
-        .flatMap(root -> Layer.of(key, root))
-        .or(() -> schemaLayerOf(key))
-        .or(() -> Layer.of(key));
+    Optional<Layer> given =
+        options.prefix().isEmpty() ? Optional.empty() : Layer.of(key, options.prefix().get());
+    return given.isPresent() ? given : schemaLayerOf(key).or(() -> Layer.of(key));
   }
 
   private Optional<Layer> schemaLayerOf(String key) {

@@ -29,14 +29,16 @@ public final class PlanMessages {
     List<Plan.Application> applications = new ArrayList<>();
     Set<String> notes = new LinkedHashSet<>();
     long revision = Long.MAX_VALUE;
+    boolean schemaFree = true;
     do {
       PlanResponse page = call.apply(request.build());
       page.getApplicationsList().forEach(one -> applications.add(application(one)));
       notes.addAll(page.getNotesList());
       revision = Math.min(revision, page.getHeader().getRevision());
+      schemaFree &= page.getSchemaFree();
       request.setAfter(page.getNext());
     } while (!request.getAfter().isEmpty());
-    return new Plan(revision, applications, List.copyOf(notes));
+    return new Plan(revision, applications, List.copyOf(notes), schemaFree);
   }
 
   /** Decodes one application. */

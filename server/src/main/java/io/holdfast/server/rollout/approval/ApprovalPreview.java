@@ -17,10 +17,19 @@ import java.util.OptionalLong;
 
 /** Tells a dry run that the store would refuse its changes for lack of an approval. */
 public final class ApprovalPreview implements DryRunCheck {
+  /** Read once: a command asks for each application, and has one store. */
+  private List<ApprovalRule> rules;
+
   /** One for each rule that covers a change. */
   @Override
   public List<String> warnings(Connection store, List<Change> changes) {
-    return new Coverage(new ApprovalRules(rules(store), 0), Optional.empty(), key -> true)
+    if (rules == null) {
+      rules = rules(store);
+    }
+    if (rules.isEmpty()) {
+      return List.of();
+    }
+    return new Coverage(new ApprovalRules(rules, 0), Optional.empty(), key -> true)
             .addAll(
                 changes.stream()
                     .map(

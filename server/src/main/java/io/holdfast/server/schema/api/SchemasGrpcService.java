@@ -8,6 +8,8 @@ import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.api.holdfastpb.KeyChange;
+import io.holdfast.api.holdfastpb.LayersRequest;
+import io.holdfast.api.holdfastpb.LayersResponse;
 import io.holdfast.api.holdfastpb.PlanRequest;
 import io.holdfast.api.holdfastpb.PlanResponse;
 import io.holdfast.api.holdfastpb.PlanStep;
@@ -27,6 +29,7 @@ import io.holdfast.api.holdfastpb.SchemaSetResponse;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.TypedValue;
+import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
@@ -48,7 +51,7 @@ import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -250,7 +253,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   }
 
   private static Map<Octets, Optional<StoredValue>> writes(PlanStep step) {
-    Map<Octets, Optional<StoredValue>> writes = new HashMap<>();
+    Map<Octets, Optional<StoredValue>> writes = new LinkedHashMap<>();
     for (KeyChange change : step.getChangesList()) {
       byte[] key = change.getKey().toByteArray();
       if (CompanionKey.owner(key).isPresent()) {
@@ -266,6 +269,15 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
     return StoredValue.of(
         Octets.of(put.getValue().toByteArray()),
         Optional.of(put.getContentType().toStringUtf8().strip()).filter(type -> !type.isEmpty()));
+  }
+
+  @Override
+  public void layers(LayersRequest request, StreamObserver<LayersResponse> observer) {
+    Answers.send(
+        observer,
+        () -> schemas().layers(caller(), ProfileLayers.asFolder(request.getPrefix())),
+        (header, layers) ->
+            LayersResponse.newBuilder().setHeader(header).addAllLayers(layers).build());
   }
 
   @Override

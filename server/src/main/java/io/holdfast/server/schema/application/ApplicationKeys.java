@@ -60,7 +60,11 @@ public record ApplicationKeys(String root, String application) {
 
   /** Whether no other application reads the key. */
   public boolean isOwn(String key) {
-    return key.startsWith(target()) || key.startsWith(root + application + ",");
+    int end = root.length() + application.length();
+    return key.length() > end
+        && (key.charAt(end) == '/' || key.charAt(end) == ',')
+        && key.startsWith(root)
+        && key.startsWith(application, root.length());
   }
 
   /** The profile in the name of one of the application's own layers. */

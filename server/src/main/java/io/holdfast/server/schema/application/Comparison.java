@@ -71,7 +71,7 @@ public final class Comparison {
       Function<List<String>, List<Declarations>> schemas) {
     this.before = before;
     this.after = after;
-    this.changed = changed;
+    this.changed = new HashSet<>(changed);
     this.schemas = schemas;
   }
 
@@ -131,11 +131,10 @@ public final class Comparison {
       Collection<List<String>> further, Consumer<String> notes) {
     Set<List<String>> found = new LinkedHashSet<>(List.of(List.of()));
     NamedProfiles named = new NamedProfiles(found);
-    named.addFrom(before, changed);
-    named.addFrom(after, changed);
+    named.addFrom(before, changed::contains);
+    named.addFrom(after, changed::contains);
     found.addAll(further);
-    named.addFrom(
-        after, after.values().keySet().stream().filter(key -> !changed.contains(key)).toList());
+    named.addFrom(after, key -> !changed.contains(key));
     if (found.size() > PROFILE_LISTS_MAX) {
       notes.accept(
           "only 100 of the "
@@ -164,8 +163,9 @@ public final class Comparison {
   private List<Plan.Change> compare(Side former, Side next, List<String> profiles) {
     Map<String, String> invalid = next.resolution.problems();
     Map<String, String> unreadable = unreadableKeys(next.config);
-    Set<String> names = new TreeSet<>(former.config.names());
-    names.addAll(next.config.names());
+    List<String> names = new ArrayList<>(former.config.names());
+    next.config.names().stream().filter(name -> former.listed(name).isEmpty()).forEach(names::add);
+    names.sort(null);
     List<Plan.Change> changes = new ArrayList<>();
     for (String name : names) {
       Optional<Plan.Value> from = former.valueOf(name);
@@ -184,8 +184,10 @@ public final class Comparison {
                 to,
                 false,
                 next.resolution.has(name, Trait.RESTART_REQUIRED),
-                Optional.ofNullable(invalid.remove(name))
-                    .or(() -> from.map(value -> unreadable.get(value.key())))));
+                Optional.ofNullable(
+                    invalid.containsKey(name) || from.isEmpty()
+                        ? invalid.remove(name)
+                        : unreadable.get(from.get().key()))));
       }
     }
     if (!invalid.isEmpty()) {
@@ -248,18 +250,15 @@ public final class Comparison {
     if (!secrets.contains(change.name())) {
       return change;
     }
-    Function<Plan.Value, Plan.Value> shown =
-        value ->
-            reveal
-                ? value
-                : new Plan.Value(Optional.empty(), Optional.empty(), value.key(), value.layer());
-    return new Plan.Change(
-        change.name(),
-        change.before().map(shown),
-        change.after().map(shown),
-        true,
-        change.restartRequired(),
-        change.problem());
+    return reveal
+        ? new Plan.Change(
+            change.name(),
+            change.before(),
+            change.after(),
+            true,
+            change.restartRequired(),
+            change.problem())
+        : change.masked();
   }
 
   /** What it takes until the response is sent, about. */
@@ -269,13 +268,14 @@ public final class Comparison {
   }
 
   private static long chars(Optional<Plan.Value> side) {
-    return side.map(
-            one ->
-                (long) one.key().length()
-                    + one.layer().length()
-                    + one.value().orElse("").length()
-                    + one.expanded().orElse("").length())
-        .orElse(0L);
+    if (side.isEmpty()) {
+      return 0;
+    }
+    Plan.Value one = side.get();
+    return (long) one.key().length()
+        + one.layer().length()
+        + one.value().orElse("").length()
+        + one.expanded().orElse("").length();
   }
 
   /** One of the states under one list of profiles. */
@@ -302,16 +302,20 @@ public final class Comparison {
     }
 
     Optional<Plan.Value> valueOf(String name) {
-      return listed(name)
-          .map(
-              claim -> {
-                String raw = claim.property().value();
-                return new Plan.Value(
-                    Optional.of(raw),
-                    expanded(raw).map(Expansion.Text::value).filter(text -> !text.equals(raw)),
-                    claim.property().key(),
-                    config.layers().get(claim.rank().layer()));
-              });
+      Optional<StoredClaim> listed = listed(name);
+      if (listed.isEmpty()) {
+        return Optional.empty();
+      }
+      StoredClaim claim = listed.get();
+      String raw = claim.property().value();
+      return Optional.of(
+          new Plan.Value(
+              Optional.of(raw),
+              raw.indexOf('$') < 0
+                  ? Optional.empty()
+                  : expanded(raw).map(Expansion.Text::value).filter(text -> !text.equals(raw)),
+              claim.property().key(),
+              config.layers().get(claim.rank().layer())));
     }
 
     private Optional<StoredClaim> listed(String name) {
@@ -343,22 +347,20 @@ public final class Comparison {
     }
 
     private boolean holdsSecret(String name) {
-      return referenced.contains(name)
-          || resolution.isSecret(name)
-          || config.elementsOf(name).stream()
-              .anyMatch(one -> referenced.contains(one) || resolution.isSecret(one));
+      boolean secret = referenced.contains(name) || resolution.isSecret(name);
+      for (String element : config.elementsOf(name)) {
+        secret = secret || referenced.contains(element) || resolution.isSecret(element);
+      }
+      return secret;
     }
 
     boolean isSecret(String name) {
-      return config
-          .winner(name)
-          .filter(
-              claim ->
-                  holdsSecret(name)
-                      || expanded(claim.property().value())
-                          .filter(text -> text.secret() || Secrets.isIn(text.value()))
-                          .isPresent())
-          .isPresent();
+      Optional<StoredClaim> winner = config.winner(name);
+      return winner.isPresent()
+          && (holdsSecret(name)
+              || expanded(winner.get().property().value())
+                  .filter(text -> text.secret() || Secrets.isIn(text.value()))
+                  .isPresent());
     }
   }
 }

@@ -9,11 +9,14 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** The properties that the store gives an application under one list of profiles. */
@@ -25,9 +28,11 @@ final class EffectiveConfig {
   /** How many of the strongest layers were read in full. */
   private final int knownLayers;
 
-  private final boolean hasLists;
+  /** The names that end with an index. */
+  private final SortedSet<String> indexed = new TreeSet<>();
+
   private final List<StoredClaim> claims = new ArrayList<>();
-  private final SortedMap<String, StoredClaim> winners = new TreeMap<>();
+  private final Map<String, StoredClaim> winners = new LinkedHashMap<>();
   private final SortedMap<Octets, String> unreadable = new TreeMap<>();
 
   EffectiveConfig(StoredLayers stored, StoredKey.Profiles active, boolean documents) {
@@ -37,22 +42,36 @@ final class EffectiveConfig {
       ranks.putIfAbsent(layers.get(rank), rank);
     }
     knownLayers = (int) layers.stream().takeWhile(layer -> !stored.isUnread(layer)).count();
-    for (Octets key : stored.values().keySet()) {
-      int layer = stored.place().layerOf(key.toString()).map(ranks::get).orElse(-1);
-      Optional<StoredKey> parsed = layer < 0 ? Optional.empty() : stored.parse(key, documents);
-      if (parsed.isPresent()) {
-        StoredKey.Reading reading = parsed.get().read(layer, active, List::of);
-        claims.addAll(reading.claims());
-        reading.problem().ifPresent(problem -> unreadable.put(key, problem));
+    Map<String, List<StoredClaim>> byRoot = new LinkedHashMap<>();
+    stored.forEach(
+        documents,
+        parsed -> {
+          Integer layer = ranks.get(parsed.layer());
+          if (layer != null) {
+            add(parsed.key(), parsed.key().read(layer, active, List::of), byRoot);
+          }
+        });
+    byRoot.forEach((root, rivals) -> Precedence.winners(rivals).forEach(this::addWinner));
+  }
+
+  private void add(
+      StoredKey key, StoredKey.Reading reading, Map<String, List<StoredClaim>> byRoot) {
+    if (reading.problem().isPresent()) {
+      unreadable.put(key.key(), reading.problem().get());
+    }
+    for (StoredClaim claim : reading.claims()) {
+      if (claim.property().visibility() != Visibility.EVENTS_ONLY) {
+        claims.add(claim);
+        byRoot.computeIfAbsent(ListNames.root(claim.name()), root -> new ArrayList<>(1)).add(claim);
       }
     }
-    claims.removeIf(claim -> claim.property().visibility() == Visibility.EVENTS_ONLY);
-    Map<String, List<StoredClaim>> byRoot = new HashMap<>();
-    for (StoredClaim claim : claims) {
-      byRoot.computeIfAbsent(ListNames.root(claim.name()), root -> new ArrayList<>(1)).add(claim);
+  }
+
+  private void addWinner(String name, StoredClaim claim) {
+    winners.put(name, claim);
+    if (name.endsWith("]")) {
+      indexed.add(name);
     }
-    hasLists = claims.stream().anyMatch(claim -> claim.name().endsWith("]"));
-    byRoot.values().forEach(rivals -> winners.putAll(Precedence.winners(rivals)));
   }
 
   /** The prefixes, the strongest first. */
@@ -76,18 +95,23 @@ final class EffectiveConfig {
 
   /** The property names, as the application lists them. */
   List<String> names() {
-    return winners.values().stream()
-        .filter(claim -> claim.property().isListed() && !claim.name().startsWith("%"))
-        .map(StoredClaim::name)
-        .toList();
+    List<String> names = new ArrayList<>(winners.size());
+    winners.forEach(
+        (name, claim) -> {
+          if (claim.property().isListed() && !name.startsWith("%")) {
+            names.add(name);
+          }
+        });
+    names.sort(null);
+    return names;
   }
 
   /** The names of a list's indexed elements. */
   List<String> elementsOf(String list) {
-    if (!hasLists) {
+    if (indexed.isEmpty()) {
       return List.of();
     }
-    return winners.subMap(list + "[", list + "\\").keySet().stream()
+    return indexed.subSet(list + "[", list + "\\").stream()
         .filter(name -> isElement(name, list))
         .toList();
   }

@@ -27,34 +27,29 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
 
   static IndependentKeys of(StoredLayers before, StoredLayers after, Set<Octets> changed) {
     Finder finder = new Finder(after.place());
-    after.values().keySet().forEach(key -> finder.add(after, key));
-    changed.stream()
-        .filter(key -> before.values().containsKey(key))
-        .forEach(key -> finder.add(before, key));
+    after.forEach(true, finder::add);
+    before.only(changed::contains).forEach(true, finder::add);
     return finder.result(changed);
   }
 
   /** Names compete if they have the same root: that of their outermost list, or the whole name. */
   private static final class Finder {
-    private final Octets ownLayer;
-    private final Octets sharedLayer;
+    private final String ownLayer;
+    private final String sharedLayer;
     private final Map<Octets, String> rootsOfPlainKeys = new HashMap<>();
     private final Set<String> dependentRoots = new HashSet<>();
     private final Set<Octets> dependentKeys = new HashSet<>();
     private final Dependencies references = new Dependencies();
 
     Finder(ApplicationKeys place) {
-      ownLayer = Octets.utf8(place.target());
-      sharedLayer = Octets.utf8(place.sharedLayer());
+      ownLayer = place.target();
+      sharedLayer = place.sharedLayer();
     }
 
-    void add(StoredLayers stored, Octets key) {
-      stored.parse(key, true).ifPresent(this::add);
-    }
-
-    private void add(StoredKey key) {
+    void add(StoredLayers.Parsed parsed) {
+      StoredKey key = parsed.key();
       List<StoredClaim> claims = key.read(0, StoredKey.Profiles.NONE, List::of).claims();
-      if (claims.size() == 1 && isPlain(key, claims.get(0))) {
+      if (claims.size() == 1 && isPlain(parsed, claims.get(0))) {
         rootsOfPlainKeys.put(key.key(), ListNames.root(claims.get(0).name()));
         return;
       }
@@ -76,10 +71,10 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
     }
 
     /** Whether {@code a.value} is a secret depends on {@code a.name}. */
-    private boolean isPlain(StoredKey key, StoredClaim claim) {
+    private boolean isPlain(StoredLayers.Parsed parsed, StoredClaim claim) {
       String name = claim.name();
-      return key.document().isEmpty()
-          && (key.key().startsWith(ownLayer) || key.key().startsWith(sharedLayer))
+      return parsed.key().document().isEmpty()
+          && (parsed.layer().equals(ownLayer) || parsed.layer().equals(sharedLayer))
           && !name.startsWith("%")
           && !name.endsWith(".name")
           && !name.endsWith(".value")

@@ -11,9 +11,9 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.input.CommaList;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Finds the lists of profiles that make a difference to an application's layers. */
@@ -24,23 +24,24 @@ record NamedProfiles(Set<List<String>> found) {
   private static final int COMBINED_MAX = 6;
 
   /** Adds those that these keys name, and parses their documents. */
-  void addFrom(StoredLayers stored, Collection<Octets> keys) {
-    Octets base = Octets.utf8(stored.place().target());
-    for (Octets key : keys) {
-      if (stored.values().containsKey(key)) {
-        if (!key.startsWith(base)) {
-          Layer.of(key.toString(), stored.place().root())
-              .flatMap(Layer::profile)
-              .ifPresent(this::add);
-        }
-        stored.parse(key, true).ifPresent(this::addFrom);
-      }
-    }
+  void addFrom(StoredLayers stored, Predicate<Octets> keys) {
+    String base = stored.place().target();
+    stored.forEach(
+        true,
+        parsed -> {
+          if (keys.test(parsed.key().key())) {
+            if (!parsed.layer().equals(base)) {
+              Layer.of(parsed.layer(), stored.place().root())
+                  .flatMap(Layer::profile)
+                  .ifPresent(this::add);
+            }
+            addFrom(parsed.key());
+          }
+        });
   }
 
   private void addFrom(StoredKey key) {
-    List<String> ofFile = key.document().flatMap(StoredDocument::profile).stream().toList();
-    ofFile.forEach(this::add);
+    key.document().flatMap(StoredDocument::profile).ifPresent(this::add);
     if (key.document().isEmpty() && key.key().toString().contains("%")) {
       key.read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
           .map(StoredClaim::name)

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -111,27 +112,30 @@ final class Resolution {
 
   /** By its name, its declaration or one of its values. */
   boolean isSecret(String name) {
-    List<String> values = valuesOf(name);
-    values.forEach(value -> WorkMeter.spend(SCAN_STEPS * value.length()));
+    for (String value : valuesOf(name)) {
+      WorkMeter.spend(SCAN_STEPS * value.length());
+      if (Secrets.isIn(value)) {
+        return true;
+      }
+    }
     // As in a list of environment variables: {name: DB_PASSWORD, value: ...}.
     boolean labeled =
         name.endsWith(VALUE)
             && valuesOf(name.substring(0, name.length() - VALUE.length()) + ".name").stream()
                 .anyMatch(Secrets::isName);
-    return Secrets.isName(name)
-        || labeled
-        || values.stream().anyMatch(Secrets::isIn)
-        || has(name, Trait.SECRET);
+    return Secrets.isName(name) || labeled || has(name, Trait.SECRET);
   }
 
   private List<String> valuesOf(String name) {
     List<String> values = new ArrayList<>(2);
-    claimsOn(name).forEach(claim -> values.add(claim.property().value()));
-    config
-        .winner(name)
-        .map(claim -> claim.property().value())
-        .filter(joined -> !values.contains(joined))
-        .ifPresent(values::add);
+    for (StoredClaim claim : claimsOn(name)) {
+      values.add(claim.property().value());
+    }
+    // That of a list may be joined from its elements.
+    Optional<StoredClaim> winner = config.winner(name);
+    if (winner.isPresent() && !values.contains(winner.get().property().value())) {
+      values.add(winner.get().property().value());
+    }
     return values;
   }
 

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,11 +25,19 @@ public final class StoredLayers {
 
   private static final long ENTRY_BYTES = 40;
 
-  private record Parsing(Octets key, StoredValue value, boolean documents) {}
+  private record Parsing(Octets key, StoredValue value, boolean documents) {
+    @Override
+    public int hashCode() {
+      return key.hashCode();
+    }
+  }
+
+  /** A key with the prefix of its layer. */
+  record Parsed(String layer, StoredKey key) {}
 
   private final ApplicationKeys place;
   private final SortedMap<Octets, StoredValue> values;
-  private final Map<Parsing, StoredKey> parsed;
+  private final Map<Parsing, Optional<Parsed>> parsed;
 
   private final Predicate<String> unread;
   private final Map<String, Dependencies> dependencies = new HashMap<>();
@@ -53,7 +62,7 @@ public final class StoredLayers {
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
       Predicate<String> unread,
-      Map<Parsing, StoredKey> parsed) {
+      Map<Parsing, Optional<Parsed>> parsed) {
     this.place = place;
     this.values = values;
     this.unread = unread;
@@ -113,14 +122,24 @@ public final class StoredLayers {
 
   /** Empty for a key that belongs to no layer. */
   Optional<StoredKey> parse(Octets key, boolean documents) {
-    return place
-        .layerOf(key.toString())
-        .map(layer -> Octets.utf8(layer).length())
-        .filter(length -> length < key.length())
-        .map(
-            length ->
-                parsed.computeIfAbsent(
-                    new Parsing(key, values.get(key), documents),
-                    one -> new StoredKey(key, length, one.value(), documents)));
+    return parse(key, values.get(key), documents).map(Parsed::key);
+  }
+
+  /** Visits the keys that belong to a layer, in order. */
+  void forEach(boolean documents, Consumer<Parsed> visitor) {
+    values.forEach((key, value) -> parse(key, value, documents).ifPresent(visitor));
+  }
+
+  private Optional<Parsed> parse(Octets key, StoredValue value, boolean documents) {
+    return parsed.computeIfAbsent(new Parsing(key, value, documents), this::parse);
+  }
+
+  private Optional<Parsed> parse(Parsing one) {
+    Optional<String> layer = place.layerOf(one.key.toString());
+    int length = layer.isEmpty() ? one.key.length() : Octets.utf8(layer.get()).length();
+    return length < one.key.length()
+        ? Optional.of(
+            new Parsed(layer.get(), new StoredKey(one.key, length, one.value, one.documents)))
+        : Optional.empty();
   }
 }

@@ -20,6 +20,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Catalog;
 import io.holdfast.server.schema.FullCheck;
+import io.holdfast.server.schema.KnownApplications;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
@@ -354,6 +355,11 @@ public record SchemaUseCases(
                   .toList(),
               catalog.mode());
         });
+  }
+
+  /** The layers under a root that have a key which the caller may read. */
+  public CompletionStage<Response<List<String>>> layers(Caller caller, String root) {
+    return read(caller, check -> new KnownApplications(check.store(), check.viewer()).layers(root));
   }
 
   /** One page of what some writes would change; each step is one revision. */
