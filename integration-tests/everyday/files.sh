@@ -25,6 +25,10 @@ folders_as_files() {
   grep -q 'greeting: mine' "$(sed -n 's/.*saved in \(.*\)\.$/\1/p' <<<"$said")"
 
   expect '^revision [0-9]+, 20[0-9-]+T[0-9:.]+Z$' "$(hold history config/shop/greeting)"
+  hold put config/vault/word hunter2 >/dev/null
+  hold put config/vault,prod/password "\${word}" >/dev/null
+  expect '^\+ \*\*\*$' "$(hold history config/vault/word)"
+  hold del --prefix config/vault >/dev/null
   expect 'deleted$' "$(hold history config/shop/db/host)"
   hold rollback config/shop/ "$before" --dry-run
   expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"

@@ -8,11 +8,11 @@ public final class TerminalText {
 
   /** A line stays one, and a terminal is not told to do anything, whatever a key holds. */
   public static String line(String text) {
-    int plain = 0;
-    while (plain < text.length() && !Character.isISOControl(text.charAt(plain))) {
-      plain++;
+    boolean plain = true;
+    for (char one : text.toCharArray()) {
+      plain &= !Character.isISOControl(one);
     }
-    if (plain == text.length()) {
+    if (plain) {
       return text;
     }
     return text.codePoints()

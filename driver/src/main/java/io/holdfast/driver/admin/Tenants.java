@@ -1,5 +1,6 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.Bytes;
 import java.util.List;
 
 /**
@@ -10,6 +11,14 @@ import java.util.List;
 public interface Tenants {
   /** Returns the tenants, sorted by name. Users other than root see only those that they own. */
   List<TenantUse> list();
+
+  /**
+   * Like {@link #list()}, and includes the tenant of a key that the user may write. Its usage then
+   * has only keys and bytes.
+   */
+  default List<TenantUse> list(Bytes key) {
+    return list();
+  }
 
   /**
    * Adds a tenant, or updates the one with the same name. Fails with state {@code 55000} if the

@@ -23,8 +23,15 @@ final class StoreTenants implements Tenants {
 
   @Override
   public List<TenantUse> list() {
+    return list(Bytes.EMPTY);
+  }
+
+  @Override
+  public List<TenantUse> list(Bytes key) {
+    TenantListRequest request =
+        TenantListRequest.newBuilder().setKey(ByteString.copyFrom(key.toByteArray())).build();
     return calls
-        .read("tenants.list", TenantsGrpc.getListMethod(), TenantListRequest.getDefaultInstance())
+        .read("tenants.list", TenantsGrpc.getListMethod(), request)
         .getTenantsList()
         .stream()
         .map(StoreTenants::use)

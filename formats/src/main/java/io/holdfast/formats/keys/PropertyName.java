@@ -27,12 +27,17 @@ public final class PropertyName {
 
   /** Whether it has no quote, no backslash and no empty segment, as most names and paths. */
   private static boolean isSimple(String text, char separator) {
-    return !text.isEmpty()
-        && text.indexOf('"') < 0
-        && text.indexOf('\\') < 0
-        && text.charAt(0) != separator
-        && text.charAt(text.length() - 1) != separator
-        && !text.contains(separator == '/' ? "//" : "..");
+    char previous = separator;
+    for (int index = 0; index < text.length(); index++) {
+      char character = text.charAt(index);
+      if (character == '"'
+          || character == '\\'
+          || (character == separator && previous == separator)) {
+        return false;
+      }
+      previous = character;
+    }
+    return previous != separator;
   }
 
   /** The name with {@code \/} left as it is, which earlier releases gave; empty if the same. */

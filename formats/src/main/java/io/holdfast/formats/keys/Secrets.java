@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 public final class Secrets {
   private static final Pattern NAME =
       Pattern.compile(
-          "password|passwd|passphrase|pwd|secret|token|credential|api.?key|private.?key|access.?key"
+          "password|passwd|passphrase|pwd|secret|token(?![._/-]?(?:uri|url|endpoint)(?![a-z]))"
+              + "|credential|api.?key|private.?key|access.?key"
               + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
               + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])");
 
@@ -57,10 +58,10 @@ public final class Secrets {
   public static boolean isIn(String value) {
     String text = value.toLowerCase(Locale.ROOT);
     // In a document a blank is enough between a name and its value.
-    return (text.contains("\n")
+    return (text.indexOf('\n') >= 0
             ? NAME.matcher(text).find()
-            : (text.contains(":") || text.contains("=")) && ENTRY.matcher(text).find())
+            : (text.indexOf(':') >= 0 || text.indexOf('=') >= 0) && ENTRY.matcher(text).find())
         || text.startsWith("bearer ")
-        || (text.contains("@") && USER_INFO.matcher(text).find());
+        || (text.indexOf('@') >= 0 && USER_INFO.matcher(text).find());
   }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Parses properties with the JDK, one entry at a time so that each has its line number. */
@@ -70,9 +71,13 @@ public final class PropertiesParser {
     return (line.length() - end) % 2 == 1;
   }
 
-  private static void add(
-      Map<String, Entry> entries, List<String> lines, int line, Warnings warnings) {
-    Position position = new Position(line, 1);
+  /** The entry of one logical line, if it has one. */
+  private static Set<? extends Map.Entry<?, ?>> load(List<String> lines, int line) {
+    String first = lines.get(0);
+    int equals = plainSeparator(first);
+    if (equals > 0) {
+      return Set.of(Map.entry(first.substring(0, equals), first.substring(equals + 1)));
+    }
     WorkMeter.spend(ENTRY_STEPS);
     Properties one = new Properties();
     try {
@@ -81,11 +86,32 @@ public final class PropertiesParser {
       throw new UncheckedIOException(impossible);
     } catch (IllegalArgumentException malformed) {
       throw new InvalidFileException(
-          new Position(line, Math.max(0, lines.get(0).indexOf("\\u")) + 1),
+          new Position(line, Math.max(0, first.indexOf("\\u")) + 1),
           "\\u is not followed by four hexadecimal digits; write a backslash as \\\\");
     }
-    for (String name : one.stringPropertyNames()) {
-      String value = one.getProperty(name);
+    return one.entrySet();
+  }
+
+  /** The position of {@code =} in a line that has no escapes or blanks to remove; otherwise -1. */
+  private static int plainSeparator(String line) {
+    int equals = line.indexOf('=');
+    if (equals < 0 || line.indexOf('\\') >= 0) {
+      return -1;
+    }
+    for (int index = 0; index <= Math.min(equals + 1, line.length() - 1); index++) {
+      if (line.charAt(index) <= ' ' || line.charAt(index) == ':') {
+        return -1;
+      }
+    }
+    return equals;
+  }
+
+  private static void add(
+      Map<String, Entry> entries, List<String> lines, int line, Warnings warnings) {
+    Position position = new Position(line, 1);
+    for (Map.Entry<?, ?> one : load(lines, line)) {
+      String name = (String) one.getKey();
+      String value = (String) one.getValue();
       if (value.endsWith(" ") || value.endsWith("\t")) {
         warnings.add(position, "trailing whitespace is part of the value in a properties file");
       }

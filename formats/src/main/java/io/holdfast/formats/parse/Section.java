@@ -2,6 +2,7 @@ package io.holdfast.formats.parse;
 
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,10 +27,13 @@ public record Section(Map<String, Entry> entries, List<Entry> aliases) {
 
   /** The Spring profile expression that the section applies under. */
   public Optional<Entry> condition() {
-    List<Entry> parts =
-        entries.values().stream()
-            .filter(entry -> isCondition(entry.name()) && !entry.value().toString().isBlank())
-            .toList();
+    List<Entry> parts = new ArrayList<>(0);
+    entries.forEach(
+        (name, entry) -> {
+          if (isCondition(name) && !entry.value().toString().isBlank()) {
+            parts.add(entry);
+          }
+        });
     Optional<Entry> whole = parts.stream().filter(part -> !part.name().endsWith("]")).findFirst();
     if (whole.isPresent() || parts.isEmpty()) {
       return whole;
@@ -48,18 +52,25 @@ public record Section(Map<String, Entry> entries, List<Entry> aliases) {
   /** Whether the name is that of a section's condition, or of one of its elements. */
   public static boolean isCondition(String name) {
     // YAML names with dots are quoted.
-    return name.contains("profile")
+    return isOfSpring(name)
+        && name.contains("profile")
         && CONDITIONS.contains(name.replace("\"", "").replaceFirst("\\[\\d+]$", ""));
+  }
+
+  /** A quick test that most other names fail. */
+  private static boolean isOfSpring(String name) {
+    return name.startsWith("spring") || name.startsWith("\"");
   }
 
   /** Warns of a Spring condition that only the application can evaluate. */
   public void checkPlatform(Warnings warnings) {
-    entries.values().stream()
-        .filter(entry -> entry.name().replace("\"", "").equals(PLATFORM))
-        .forEach(
-            entry ->
-                warnings.add(
-                    entry.position(),
-                    "on-cloud-platform is not evaluated; this section applies on every platform"));
+    entries.forEach(
+        (name, entry) -> {
+          if (isOfSpring(name) && name.replace("\"", "").equals(PLATFORM)) {
+            warnings.add(
+                entry.position(),
+                "on-cloud-platform is not evaluated; this section applies on every platform");
+          }
+        });
   }
 }

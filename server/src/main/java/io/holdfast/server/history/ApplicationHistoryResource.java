@@ -54,7 +54,8 @@ public class ApplicationHistoryResource {
       String message,
       @Schema(description = "Such as a rollout, or the end of a lease.") String origin,
       @Schema(description = "The first 20 keys whose value changed.") List<String> keys,
-      List<Plan.Profile> profiles) {}
+      List<Plan.Profile> profiles,
+      @Schema(description = "Such as a document that became invalid.") List<String> problems) {}
 
   /** What restores the properties of a revision. */
   public record ApplicationRollback(
@@ -145,7 +146,8 @@ public class ApplicationHistoryResource {
         emptyToNull(entry.getMessage()),
         emptyToNull(entry.getOrigin()),
         List.copyOf(entry.getKeysList()),
-        Plan.Application.of(entry.getChanges()).profiles());
+        Plan.Application.of(entry.getChanges()).profiles(),
+        List.copyOf(entry.getChanges().getProblemsList()));
   }
 
   private static ApplicationRollback rollback(RollbackResponse plan) {

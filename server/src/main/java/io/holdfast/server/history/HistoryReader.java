@@ -198,12 +198,11 @@ final class HistoryReader {
 
   /** The one application of a plan; without profiles if no property changes. */
   static Plan.Application applicationOf(Scope scope, Plan plan) {
-    return plan.applications().stream().findFirst().orElseGet(() -> withProfiles(scope, List.of()));
-  }
-
-  static Plan.Application withProfiles(Scope scope, List<Plan.Profile> profiles) {
-    return new Plan.Application(
-        scope.root(), scope.application(), Optional.empty(), profiles, List.of());
+    return plan.applications().stream()
+        .findFirst()
+        .orElse(
+            new Plan.Application(
+                scope.root(), scope.application(), Optional.empty(), List.of(), List.of()));
   }
 
   /** A profile that no key names reads what is read without any. */

@@ -153,7 +153,12 @@ final class Listing {
     } else {
       profiles.removeIf(one -> one.profiles().stream().anyMatch(unknownProfiles::contains));
     }
-    return HistoryReader.withProfiles(scope, profiles.stream().map(this::masked).toList());
+    return new Plan.Application(
+        all.prefix(),
+        all.application(),
+        Optional.empty(),
+        profiles.stream().map(this::masked).toList(),
+        all.problems());
   }
 
   private Plan noteSecrets(Plan plan) {

@@ -40,6 +40,7 @@ final class ApplicationCheck {
   /** Less for a write to a shared layer, which is checked for every application. */
   private static final long SHARED_STEPS_MAX = 50_000_000;
 
+  private final StoreView store;
   private final StoreView values;
   private final Viewer viewer;
   private final SchemaCache cache;
@@ -52,6 +53,7 @@ final class ApplicationCheck {
 
   ApplicationCheck(
       StoreView store, Viewer viewer, SchemaCache cache, Catalog catalog, ApplicationKeys place) {
+    this.store = store;
     this.values = viewer.restrict(store);
     this.viewer = viewer;
     this.cache = cache;
@@ -167,7 +169,11 @@ final class ApplicationCheck {
         place.layers(profiles).stream()
             .collect(Collectors.partitioningBy(layer -> viewer.admits(layer, false)));
     return PropertyTable.of(
-        new StoredLayers(place, read(readable.get(true)).values(), Set.copyOf(readable.get(false))),
+        new StoredLayers(
+            place,
+            read(readable.get(true)).values(),
+            readable.get(false)::contains,
+            cache.sharedSecrets(store, place.root())),
         profiles,
         catalog.versions().stream()
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))

@@ -273,7 +273,11 @@ public final class Planner {
     }
     profiles.addAll(known.reportedProfiles(place));
     StoredLayers stored =
-        new StoredLayers(place, before, layer -> !viewer.mayRead(KeyRange.prefix(layer)));
+        new StoredLayers(
+            place,
+            before,
+            layer -> !viewer.mayRead(KeyRange.prefix(layer)),
+            cache.sharedSecrets(store, place.root()));
     Set<Octets> changed = KeyState.differences(before, after);
     Comparison comparison =
         new Comparison(

@@ -1,13 +1,20 @@
 package io.holdfast.server.schema;
 
+import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Dependencies;
+import io.holdfast.server.schema.application.SecretNames;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps what checks have parsed, within a fixed amount of memory. What it evicts is parsed again
@@ -15,6 +22,7 @@ import java.util.Optional;
  */
 public final class SchemaCache {
   private static final long ENTRY_BYTES = 300;
+  private static final long SECRETS_STEPS_MAX = 500_000_000;
 
   private record Cached<T>(T value, long revision, long heapBytes, Runnable release) {
     Cached(T value, long revision, long heapBytes) {
@@ -28,8 +36,11 @@ public final class SchemaCache {
   private final Cache<String, Cached<Dependencies>> layers;
   private final SharedSections sections;
 
+  private final Cache<String, Cached<Predicate<String>>> secrets;
+
   public SchemaCache(long bytesMax) {
-    catalogs = cache(bytesMax / 4);
+    catalogs = cache(bytesMax / 16 * 3);
+    secrets = cache(bytesMax / 16);
     sections = new SharedSections(bytesMax / 16);
     schemas = cache(bytesMax / 16 * 9);
     layers = cache(bytesMax / 8);
@@ -54,6 +65,7 @@ public final class SchemaCache {
     catalogs.invalidateAll();
     schemas.invalidateAll();
     layers.invalidateAll();
+    secrets.invalidateAll();
   }
 
   /** Reads the names from the store, and parses only the schemas that have changed. */
@@ -106,6 +118,39 @@ public final class SchemaCache {
     return Optional.ofNullable(catalogs.getIfPresent(target))
         .filter(one -> index.isUnchanged(SchemaKey.prefixOf(target), one.revision))
         .map(Cached::value);
+  }
+
+  /**
+   * Tests whether any application under a root declares a property a secret, also one that the
+   * caller may not see. Reads the schemas at the first test.
+   */
+  Predicate<String> sharedSecrets(StoreView store, String root) {
+    Supplier<Predicate<String>> names = Suppliers.memoize(() -> secretsUnder(store, root));
+    return name -> names.get().test(name);
+  }
+
+  private Predicate<String> secretsUnder(StoreView store, String root) {
+    Cached<Predicate<String>> known = secrets.getIfPresent(root);
+    if (known != null && index.isUnchanged(SchemaKey.PREFIX, known.revision)) {
+      return known.value;
+    }
+    SecretNames names = new SecretNames();
+    BiConsumer<SchemaKey, Long> add =
+        (name, revision) -> {
+          if (name.kind() == SchemaKey.Kind.APPLICATION
+              && ApplicationKeys.ofTarget(name.target())
+                  .filter(place -> place.root().equals(root))
+                  .isPresent()) {
+            parsed(store, name, revision).declarations().ifPresent(names::addFrom);
+          }
+        };
+    KeyRange keys = KeyRange.prefix(SchemaKey.PREFIX + root);
+    if (Limit.attempt(SECRETS_STEPS_MAX, () -> Catalog.forEachName(store, keys, add)).isPresent()) {
+      // The schemas that were not read could declare any name.
+      return name -> true;
+    }
+    secrets.put(root, new Cached<>(names, store.revision(), names.heapBytes()));
+    return names;
   }
 
   /** Takes what was found in a whole layer. */

@@ -101,7 +101,9 @@ public final class SchemaIndex {
     if (Catalog.KEYS.contains(key)) {
       Optional<SchemaKey> name = Catalog.nameOf(key);
       name.ifPresent(one -> changed(SchemaKey.prefixOf(one.target()), revision));
-      return name.filter(one -> one.kind() != SchemaKey.Kind.RUNNING).map(SchemaKey::target);
+      Optional<SchemaKey> lasting = name.filter(one -> one.kind() != SchemaKey.Kind.RUNNING);
+      lasting.ifPresent(one -> changed(SchemaKey.PREFIX, revision));
+      return lasting.map(SchemaKey::target);
     }
     List<byte[]> prefixes = byPrefix.prefixesOf(key);
     if (!prefixes.isEmpty() && mayAddDependencies(key, value)) {
@@ -125,7 +127,10 @@ public final class SchemaIndex {
     changes.accumulateAndGet(Math.floorMod(prefix.hashCode(), SLOTS), revision, Math::max);
   }
 
-  /** Whether a target's schemas, or a layer's dependencies, are as they were at a revision. */
+  /**
+   * Whether all schemas, those of a target, or a layer's dependencies, are as they were at a
+   * revision.
+   */
   boolean isUnchanged(String prefix, long revision) {
     return revision >= allChanged.get()
         && revision >= changes.get(Math.floorMod(prefix.hashCode(), SLOTS));

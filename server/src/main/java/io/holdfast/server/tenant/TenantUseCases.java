@@ -1,6 +1,7 @@
 package io.holdfast.server.tenant;
 
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Tenant;
@@ -9,9 +10,12 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.member.usecase.AuthChanges;
 import io.holdfast.server.member.usecase.OtherMembers;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Changes tenants through the Raft log, and lists them. */
 public final class TenantUseCases {
@@ -47,6 +51,11 @@ public final class TenantUseCases {
 
   /** Lists tenants by name. Users other than root see those that they own. */
   public CompletionStage<Response<List<TenantStats>>> list(Caller caller) {
+    return list(caller, new byte[0]);
+  }
+
+  /** The same, and how much room the tenant of a key has, if the caller may write that key. */
+  public CompletionStage<Response<List<TenantStats>>> list(Caller caller, byte[] key) {
     return reads.read(
         true,
         false,
@@ -56,9 +65,23 @@ public final class TenantUseCases {
           return new Response<>(
               member.header(store.currentRevision()),
               quotas.stats().stream()
-                  .filter(stats -> maySee(state, caller, stats.tenant()))
+                  .flatMap(
+                      stats ->
+                          maySee(state, caller, stats.tenant())
+                              ? Stream.of(stats)
+                              : room(state, caller, stats, key).stream())
                   .toList());
         });
+  }
+
+  private static Optional<TenantStats> room(
+      AuthState state, Caller caller, TenantStats stats, byte[] key) {
+    return Optional.of(key)
+        .filter(given -> given.length > 0)
+        .map(KeyRange::single)
+        .filter(
+            range -> stats.tenant().owns(range) && state.allows(caller, range, AccessKind.WRITE))
+        .map(any -> new TenantStats(stats.tenant(), stats.keys(), stats.bytes(), 0, 0, 0, 0));
   }
 
   private static boolean maySee(AuthState state, Caller caller, Tenant tenant) {

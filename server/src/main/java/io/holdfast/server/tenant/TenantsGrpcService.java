@@ -52,7 +52,7 @@ final class TenantsGrpcService extends TenantsGrpc.TenantsImplBase {
   public void list(TenantListRequest request, StreamObserver<TenantListResponse> observer) {
     Answers.send(
         observer,
-        () -> tenants.list(caller()),
+        () -> tenants.list(caller(), request.getKey().toByteArray()),
         (header, all) -> {
           TenantListResponse.Builder response = TenantListResponse.newBuilder().setHeader(header);
           all.forEach(stats -> response.addTenants(message(stats)));

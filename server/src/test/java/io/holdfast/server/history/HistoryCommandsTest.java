@@ -332,6 +332,19 @@ class HistoryCommandsTest {
     config("history", "orders").says("once-in-the-clear -> encrypted");
   }
 
+  @Test
+  void aDryRunWarnsOfAnApprovalRuleAndTheHistoryOfAnInvalidDocument() {
+    put("orders,prod/size", "1");
+    long first = latest;
+    put("orders,prod/size", "2");
+    put("orders/broken.yaml", "a: [");
+    config("history", "orders").says("problem: " + prefix + "orders/broken.yaml: invalid YAML");
+    config("rollback", "orders", "" + first, "--dry-run").exits(0).omits("approval");
+    admin.rollouts().requireApproval(new ApprovalRule(prefix + "orders,prod/", Optional.empty()));
+    config("rollback", "orders", "" + first, "--dry-run").exits(0).says("requires approval");
+    config("rollback", "orders", "999999").says("does not exist yet").omits("--rev");
+  }
+
   private Bytes key(String name) {
     return Bytes.utf8(prefix + name);
   }

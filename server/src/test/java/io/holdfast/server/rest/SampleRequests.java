@@ -239,7 +239,7 @@ final class SampleRequests {
     add("holdfastpb.Encryption", "{}", "Status", "Change");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
-    add("holdfastpb.Schemas", "{}", "Check", "Plan");
+    add("holdfastpb.Schemas", "{}", "Check", "Plan", "Layers");
     String version = "{\"target\":\"own/none/\",\"document\":\"" + base64(VERSION) + "\"}";
     add("holdfastpb.Schemas", version, "SetNext", "CheckVersion");
     add("holdfastpb.Schemas", "{\"application\":\"none\"}", "Properties");

@@ -191,9 +191,8 @@ record Explanation(Access access, Action action) {
                   ? "Run holdfast tenant list to see the tenant's usage and quotas."
                   : "Delete keys and compact (holdfast compaction REVISION), then run holdfast"
                       + " alarm disarm; or raise --quota-backend-bytes.";
-          case COMPACTED ->
-              "That revision has been compacted. Omit --rev, or specify a later revision.";
-          case FUTURE_REVISION -> "That revision does not exist yet. Check --rev.";
+          case COMPACTED -> "That revision has been compacted. Specify a later revision.";
+          case FUTURE_REVISION -> "That revision does not exist yet. Specify an earlier revision.";
           case LEASE_LOST ->
               action.permission().isEmpty()
                   ? "The lease has already expired or been revoked, and its keys are deleted."

@@ -96,19 +96,32 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         entry.message().map(message -> TerminalText.line('"' + message + '"') + "\n").orElse("")
             + (changes.isEmpty()
                 ? TerminalText.line("no property changed: " + String.join(", ", entry.keys()))
-                : changes);
+                    + "\n"
+                : changes)
+            + entry.changes().problems().stream()
+                .map(problem -> TerminalText.line("problem: " + problem) + "\n")
+                .collect(Collectors.joining());
     return TerminalText.line(heading) + "\n" + body.indent(2);
   }
 
   private static Map<String, Object> json(History.Entry entry) {
     return JsonText.object(
-        "revision", entry.revision(),
-        "time", entry.time().map(Instant::toString).orElse(null),
-        "user", entry.user().orElse(null),
-        "message", entry.message().orElse(null),
-        "origin", entry.origin().orElse(null),
-        "keys", entry.keys(),
-        "profiles", entry.changes().profiles().stream().map(PlanJson::of).toList());
+        "revision",
+        entry.revision(),
+        "time",
+        entry.time().map(Instant::toString).orElse(null),
+        "user",
+        entry.user().orElse(null),
+        "message",
+        entry.message().orElse(null),
+        "origin",
+        entry.origin().orElse(null),
+        "keys",
+        entry.keys(),
+        "problems",
+        entry.changes().problems(),
+        "profiles",
+        entry.changes().profiles().stream().map(PlanJson::of).toList());
   }
 
   @Command(

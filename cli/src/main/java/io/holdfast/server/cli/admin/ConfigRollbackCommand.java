@@ -10,16 +10,26 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.DryRunCheck;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.KeyContent;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.error.EtcdError;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -109,7 +119,36 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       }
     }
     print(rollback, written, null);
+    if (dryRun && !override.isEmergency()) {
+      warnOfApproval(connection, rollback);
+    }
     return 0;
+  }
+
+  /** A rule also covers the entries of a document, so the present values count. */
+  private void warnOfApproval(Connection connection, History.Rollback rollback) {
+    Map<String, SortedMap<Bytes, KeyContent>> layers = new HashMap<>();
+    List<Change> changes = new ArrayList<>();
+    for (KeyChange one : rollback.steps().stream().flatMap(List::stream).toList()) {
+      String layer = Layer.of(one.key().asUtf8(), options.scope().prefix()).orElseThrow().prefix();
+      KeyContent before =
+          layers
+              .computeIfAbsent(layer, first -> Folder.of(layer).read(connection, 0))
+              .get(one.key().dropFirst(Bytes.utf8(layer).length()));
+      changes.add(
+          new Change(
+              one.key(),
+              Optional.ofNullable(before),
+              one.value()
+                  .map(held -> KeyContent.of(held.bytes()).withContentType(held.contentType()))));
+    }
+    for (DryRunCheck check : ServiceLoader.load(DryRunCheck.class)) {
+      for (String warning : check.warnings(connection, changes)) {
+        store.complain(
+            TerminalText.line(
+                warning.replace("use holdfast draft create", "the rollback then becomes a draft")));
+      }
+    }
   }
 
   private static long apply(Rollouts rollouts, List<KeyChange> changes) {

@@ -4,11 +4,13 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberHttpClient;
+import io.holdfast.server.cli.plan.SecretKeys;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -63,9 +65,9 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    MemberHttpClient pages =
-        new MemberHttpClient(
-            connection.access(), new Action("read", "the history of " + key, "read " + key));
+    Access access = connection.access();
+    Action action = new Action("read", "the history of " + key, "read " + key);
+    MemberHttpClient pages = new MemberHttpClient(access, action);
     List<JsonObject> versions = new ArrayList<>();
     String next =
         "/api/v1/history/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
@@ -83,19 +85,32 @@ public final class HistoryCommand implements Callable<Integer> {
       Output.print(answer.encode() + "\n");
       return 0;
     }
+    return access.use(
+        action,
+        store -> {
+          print(
+              versions,
+              !reveal
+                  && SecretKeys.among(store, List.of(Bytes.utf8(key)), Optional.empty())
+                      .contains(key));
+          return 0;
+        });
+  }
+
+  private void print(List<JsonObject> versions, boolean secret) {
     for (int i = 0; i < versions.size(); i++) {
       JsonObject version = versions.get(i);
       Optional<Bytes> before =
           i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
       Optional<Bytes> after = value(version);
-      boolean masked = !reveal && LineDifference.isSecret(key, Layers.DEFAULT, before, after);
+      boolean masked =
+          secret || (!reveal && LineDifference.isSecret(key, Layers.DEFAULT, before, after));
       Output.print(
           title(version)
               + (masked && !before.equals(after)
                   ? LineDifference.masked(before, after)
                   : LineDifference.of(before, after)));
     }
-    return 0;
   }
 
   private static String title(JsonObject version) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan;
@@ -7,6 +8,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -37,16 +39,7 @@ public final class PreviewOptions {
 
   void show(Connection store, Changes changes) {
     Optional<Plan> plan = changes.isEmpty() ? Optional.empty() : plan(store, changes);
-    // The store also knows the secrets that a schema declares, and those that a secret refers to.
-    Set<String> secrets =
-        plan.stream()
-            .flatMap(one -> one.applications().stream())
-            .flatMap(one -> one.profiles().stream())
-            .flatMap(one -> one.changes().stream())
-            .filter(Plan.Change::secret)
-            .flatMap(one -> Stream.concat(one.before().stream(), one.after().stream()))
-            .map(Plan.Value::key)
-            .collect(Collectors.toSet());
+    Set<String> secrets = reveal || plan.isEmpty() ? Set.of() : secrets(store, changes, plan.get());
     changes.show(one -> !reveal && (secrets.contains(one.key().asUtf8()) || isSecret(one)));
     changes.order().notes().forEach(note -> Notes.print(spec, note));
     if (plan.filter(
@@ -56,6 +49,30 @@ public final class PreviewOptions {
       err.print(PlanText.of(plan.orElseThrow()));
       err.flush();
     }
+  }
+
+  /** The plan decides on the keys that it names. */
+  private Set<String> secrets(Connection store, Changes changes, Plan plan) {
+    Set<String> secrets = SecretKeys.in(plan);
+    Set<String> named =
+        plan.applications().stream()
+            .flatMap(one -> one.profiles().stream())
+            .flatMap(one -> one.changes().stream())
+            .flatMap(one -> Stream.concat(one.before().stream(), one.after().stream()))
+            .map(Plan.Value::key)
+            .collect(Collectors.toSet());
+    List<Bytes> open =
+        Stream.concat(changes.all().stream(), changes.spared().stream())
+            .filter(one -> !named.contains(one.key().asUtf8()) && !isSecret(one))
+            .map(Change::key)
+            .toList();
+    try {
+      secrets.addAll(SecretKeys.among(store, open, root()));
+    } catch (HoldfastException failed) {
+      Notes.print(spec, "cannot tell which values are secrets: " + failed.getMessage());
+      open.forEach(key -> secrets.add(key.asUtf8()));
+    }
+    return secrets;
   }
 
   private boolean touchesLayer(Changes changes) {

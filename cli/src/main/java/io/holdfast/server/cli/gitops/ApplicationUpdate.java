@@ -84,7 +84,17 @@ final class ApplicationUpdate {
     if (!writes.isEmpty() && keepsAllProperties()) {
       writes.clear();
     }
+    if (prune && files.layers().isEmpty()) {
+      // The application is deleted.
+      stored.layers().keySet().forEach(this::deleteMarks);
+    }
     writes.forEach(this::checkEncryption);
+  }
+
+  private void deleteMarks(String profile) {
+    for (Octets mark : stored.marks(profile)) {
+      writes.computeIfAbsent(profile, any -> new TreeMap<>()).put(mark, Optional.empty());
+    }
   }
 
   private Map<String, Setting> settings(String profile) {

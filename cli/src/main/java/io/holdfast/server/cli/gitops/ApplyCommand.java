@@ -45,8 +45,8 @@ import picocli.CommandLine.Spec;
       "  holdfast apply config-repo --prune --draft release-42",
       "  holdfast apply reviewed.plan                       # from holdfast plan --out",
       "",
-      "Files, schemas, permissions and approval rules are checked for all applications before the"
-          + " first is written. A key that another client modifies meanwhile is not overwritten."
+      "Files, schemas, permissions, approval rules and quotas are checked for all applications"
+          + " before the first is written. A key that another client modifies meanwhile is not overwritten."
     })
 public final class ApplyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -102,6 +102,12 @@ public final class ApplyCommand implements Callable<Integer> {
         Folder.of(options.root()).action("read", "read"),
         override,
         store -> {
+          if (saved.isPresent()) {
+            // Before anything is printed that nobody has reviewed.
+            Planner verifier = new Planner(store, access, folder, options, prune, true);
+            saved.get().checkCluster(verifier.cluster());
+            saved.get().checkSameAs(verifier.inputs());
+          }
           apply(store, new Planner(store, access, folder, options, prune, true), saved);
           return 0;
         });
@@ -126,7 +132,7 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private void apply(Connection store, Planner planner, Optional<SavedPlan> saved) {
-    saved.ifPresent(plan -> plan.checkCluster(planner.cluster()));
+
     Optional<ApplicationDrafts> drafts =
         Optional.ofNullable(draft)
             .map(
@@ -139,7 +145,14 @@ public final class ApplyCommand implements Callable<Integer> {
     PlanReport report =
         new PlanReport(store, spec, PlanReport.Form.simple, options.root(), planOptions.reveal());
     WriteChecks checks = new WriteChecks(store);
-    planner.plan(report, drafts.isPresent(), one -> check(checks, drafts, one));
+    QuotaCheck quotas = new QuotaCheck(store, options.root());
+    planner.plan(
+        report,
+        drafts.isPresent(),
+        one -> {
+          check(checks, drafts, one);
+          quotas.add(one);
+        });
     saved.ifPresent(plan -> plan.checkSameAs(planner.saved()));
     if (!override.isGiven()) {
       planner.checkValid();
@@ -147,6 +160,9 @@ public final class ApplyCommand implements Callable<Integer> {
     List<List<String>> revisions = planner.revisions();
     if (!revisions.isEmpty()) {
       checkSize(String.join(", ", revisions.get(0)), planner.withShared());
+    }
+    if (drafts.isEmpty()) {
+      quotas.check(revisions);
     }
     int done = 0;
     for (List<String> names : revisions) {
@@ -187,8 +203,14 @@ public final class ApplyCommand implements Callable<Integer> {
         checks.checkDirectWrite(changes);
       }
     } catch (HoldfastException failed) {
-      CommandFailure reason = access.explain(writing(changes), failed);
       boolean unapproved = failed.getMessage().startsWith(EtcdError.APPROVAL_REQUIRED.text());
+      // The store's message names the protected layer, which need not be all that change.
+      CommandFailure reason =
+          access.explain(
+              unapproved
+                  ? Action.ofUser("change", TerminalText.line(one.name()))
+                  : writing(changes),
+              failed);
       throw new CommandFailure(
           reason.exitCode(),
           reason.getMessage(),

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -56,6 +55,7 @@ final class Planner {
   private final boolean hashes;
 
   private final Optional<List<KeyRange>> encrypted;
+  private final SpringPrecedence spring;
 
   private final SortedMap<String, String> versions = new TreeMap<>();
   private final SortedMap<String, String> changed = new TreeMap<>();
@@ -83,6 +83,12 @@ final class Planner {
     this.prune = prune;
     this.hashes = hashes;
     encrypted = encryptedRanges(store);
+    spring =
+        new SpringPrecedence(
+            folder.files(SHARED).stream()
+                .filter(file -> !file.profile().isEmpty())
+                .map(folder::read)
+                .toList());
   }
 
   /** Empty if the user may not know. */
@@ -109,12 +115,21 @@ final class Planner {
 
   /** Reads an application's files and keys, as they are now. */
   Comparison compare(String name) {
+    return compare(name, false);
+  }
+
+  /** {@code absent}: whether the application is known to have no keys. */
+  private Comparison compare(String name, boolean absent) {
     List<ApplicationFile> parsed = folder.files(name).stream().map(folder::read).toList();
     ApplicationFiles merged = ConfigurationFolder.merge(parsed);
+    if (!name.equals(SHARED)) {
+      spring.check(name, merged);
+    }
     // Pruning has to know every profile's layer.
     StoredApplication stored =
-        StoredApplication.read(
-            store, access, options, name, prune ? List.of() : merged.layers().keySet());
+        absent
+            ? StoredApplication.empty(options.root(), name)
+            : StoredApplication.read(store, access, options, name, merged.layers().keySet(), prune);
     ApplicationUpdate update =
         new ApplicationUpdate(merged, stored, options, prune, this::isEncrypted);
     return new Comparison(parsed, merged, stored, update, update.changes());
@@ -140,10 +155,12 @@ final class Planner {
           record(one, check);
         });
     List<Change> ofShared = withShared.all();
+    Optional<SortedSet<String>> present = storedApplications(report);
+    boolean complete = present.isPresent() && StoredApplication.mayRead(store, options.root());
     Lookahead.forEach(
         names,
         name -> {
-          Comparison one = compare(name);
+          Comparison one = compare(name, complete && !present.orElseThrow().contains(name));
           List<String> notes = notes(one, shared);
           Optional<Plan> plan = report.fetch(one, ofShared, Set.of());
           SchemaPreview schemas =
@@ -168,13 +185,25 @@ final class Planner {
           shown.remove(SHARED);
           report.add(one, report.fetch(one, List.of(), shown), notes);
         });
-    noteAbsent(report);
+    present.ifPresent(all -> noteAbsent(all, report));
     if (writesProfiles && encrypted.isEmpty()) {
       report.note(
           "only administrators see which prefixes are encrypted at rest; a rule for a base layer"
               + " does not cover the layers of its profiles");
     }
     report.end(violations);
+  }
+
+  /**
+   * What {@link #saved} gives after a plan, without making one; for a planner that has made none.
+   */
+  SavedPlan inputs() {
+    SortedSet<String> names = selected();
+    if (names.remove(SHARED)) {
+      record(compare(SHARED), one -> {});
+    }
+    Lookahead.forEach(names, this::compare, one -> record(one, changing -> {}));
+    return saved();
   }
 
   private SortedSet<String> selected() {
@@ -257,36 +286,8 @@ final class Planner {
     if (!prune && one.update().leavesOtherKeys()) {
       notes.add(one.name() + " keeps stored keys that its files lack; see --prune");
     }
-    shared.ifPresent(all -> notes.addAll(differencesFromSpring(one, all.merged())));
-    return notes;
-  }
 
-  /** Spring Cloud Config prefers application-prod.yml to orders.yml. */
-  private static List<String> differencesFromSpring(Comparison one, ApplicationFiles shared) {
-    Map<String, ApplicationFiles.Setting> base =
-        one.merged().layers().getOrDefault("", new TreeMap<>());
-    List<String> notes = new ArrayList<>();
-    shared
-        .layers()
-        .forEach(
-            (profile, settings) ->
-                settings.forEach(
-                    (name, weaker) -> {
-                      ApplicationFiles.Setting own = base.get(name);
-                      if (own != null
-                          && own.file().spring()
-                          && !weaker.file().profile().isEmpty()
-                          && !own.value().equals(weaker.value())
-                          && !one.merged()
-                              .layers()
-                              .getOrDefault(profile, new TreeMap<>())
-                              .containsKey(name)) {
-                        notes.add(
-                            "warning: %s wins over %s for %s, unlike in Spring Cloud Config"
-                                .formatted(own.file().path(), weaker.file().path(), name));
-                      }
-                    }));
-    return bounded(notes);
+    return notes;
   }
 
   /** Changes that violate a schema alone may be valid after the earlier ones. */
@@ -309,19 +310,24 @@ final class Planner {
     violations += (int) preview.findings().stream().filter(SchemaFinding::violation).count();
   }
 
-  private void noteAbsent(PlanReport report) {
+  private void noteAbsent(SortedSet<String> present, PlanReport report) {
+    SortedSet<String> absent = new TreeSet<>(present);
+    absent.removeAll(folder.applications());
+    if (!absent.isEmpty()) {
+      report.note(
+          "in the store, but not in the folder: "
+              + some(absent)
+              + "; --prune deletes an application only if --application names it");
+    }
+  }
+
+  /** Those that the user may read; empty if some are selected, or the user may not list them. */
+  private Optional<SortedSet<String>> storedApplications(PlanReport report) {
     if (!options.applications().isEmpty()) {
-      return;
+      return Optional.empty();
     }
     try {
-      SortedSet<String> absent = StoredApplication.names(store, options.root());
-      absent.removeAll(folder.applications());
-      if (!absent.isEmpty()) {
-        report.note(
-            "in the store, but not in the folder: "
-                + some(absent)
-                + "; --prune deletes an application only if --application names it");
-      }
+      return Optional.of(StoredApplication.names(store, options.root()));
     } catch (HoldfastException failed) {
       if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
         throw failed;
@@ -329,6 +335,7 @@ final class Planner {
       if (prune) {
         report.note("this user may not list the other applications under " + options.root());
       }
+      return Optional.empty();
     }
   }
 
@@ -399,7 +406,7 @@ final class Planner {
   /** The shared layer decides the reviewed values too, also if the folder does not change it. */
   private String versionIfReadable(String name) {
     try {
-      return StoredApplication.read(store, access, options, name, List.of("")).version();
+      return StoredApplication.read(store, access, options, name, Set.of(""), false).version();
     } catch (CommandFailure failed) {
       if (failed.exitCode() != ExitCodes.REFUSED) {
         throw failed;

@@ -1,11 +1,13 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.parse.Syntax;
@@ -19,9 +21,11 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -58,6 +62,14 @@ public final class PullCommand implements Callable<Integer> {
   private static final Pattern FILE_NAME =
       Pattern.compile(
           "(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?$|[. ])[^\\\\/:*?\"<>|,\\p{Cntrl}]{1,100}(?<![. ])");
+
+  /** A reference without a default value, which discloses nothing. */
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]++:?}");
+
+  /** A line of a document that has only such a value. */
+  private static final Pattern PLACEHOLDER_LINE =
+      Pattern.compile(
+          "(?m)^[ \\t]*+[\\w.%-]++[ \\t]*+[:=][ \\t]*+[\"']?" + PLACEHOLDER + "[\"']?[ \\t]*+$");
 
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
@@ -108,13 +120,29 @@ public final class PullCommand implements Callable<Integer> {
             note("there is no application under " + options.root());
           }
           for (String name : names) {
-            StoredApplication stored =
-                StoredApplication.read(store, access, options, name, List.of());
-            secretKeys = secretKeys(store, stored);
-            pull(folder, stored);
+            read(store, access, name)
+                .ifPresent(
+                    stored -> {
+                      secretKeys = secretKeys(store, stored);
+                      pull(folder, stored);
+                    });
           }
           return incomplete ? ExitCodes.FAILED : 0;
         });
+  }
+
+  /** Empty for an application that the user has not named, and may read only in part. */
+  private Optional<StoredApplication> read(Connection store, Access access, String name) {
+    try {
+      return Optional.of(StoredApplication.read(store, access, options, name, Set.of(), true));
+    } catch (CommandFailure failed) {
+      if (failed.exitCode() != ExitCodes.REFUSED || !options.applications().isEmpty()) {
+        throw failed;
+      }
+      note("error: " + name + " is not written: " + failed.getMessage() + ". " + failed.remedy());
+      incomplete = true;
+      return Optional.empty();
+    }
   }
 
   private SortedSet<String> applications(Connection store) {
@@ -141,11 +169,12 @@ public final class PullCommand implements Callable<Integer> {
       try {
         Administration.of(store)
             .schemas()
-            .properties(options.root(), stored.name(), active, false)
+            .properties(options.root(), stored.name(), active, true)
             .properties()
             .stream()
             .filter(property -> property.secret())
             .flatMap(one -> Stream.concat(one.source().stream(), one.hidden().stream()))
+            .filter(source -> source.value().filter(PullCommand::isPlaceholder).isEmpty())
             .forEach(source -> keys.add(source.key()));
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
@@ -157,7 +186,25 @@ public final class PullCommand implements Callable<Integer> {
         }
       }
     }
+    if (stored.name().equals(LayerNames.SHARED)) {
+      // A secret of any application may refer to them.
+      List<Bytes> shared = new ArrayList<>();
+      stored
+          .layers()
+          .forEach(
+              (profile, layer) ->
+                  Stream.concat(
+                          layer.names().keySet().stream(), layer.documents().keySet().stream())
+                      .forEach(key -> shared.add(Bytes.utf8(stored.prefix(profile) + key))));
+      SecretKeys.of(store, shared, options.root())
+          .filter(value -> value.value().filter(PullCommand::isPlaceholder).isEmpty())
+          .forEach(value -> keys.add(value.key()));
+    }
     return keys;
+  }
+
+  private static boolean isPlaceholder(String value) {
+    return PLACEHOLDER.matcher(value).matches();
   }
 
   private void pull(ConfigurationFolder folder, StoredApplication all) {
@@ -219,6 +266,9 @@ public final class PullCommand implements Callable<Integer> {
   private boolean isSecret(StoredApplication stored, String profile, Octets key) {
     StoredLayer layer = stored.layer(profile);
     return layer.names().containsKey(key)
+        && StoredLayer.valueOf(key, layer.all().get(key))
+            .filter(PullCommand::isPlaceholder)
+            .isEmpty()
         && (secretKeys.contains(stored.prefix(profile) + key)
             || Secrets.isName(layer.names().get(key))
             || StoredLayer.valueOf(key, layer.all().get(key)).filter(Secrets::isIn).isPresent());
@@ -227,7 +277,8 @@ public final class PullCommand implements Callable<Integer> {
   private boolean hasSecret(StoredApplication stored, String profile, StoredKey document) {
     return secretKeys.contains(stored.prefix(profile) + document.key())
         || Secrets.isName(document.key().toString())
-        || Secrets.isIn(stored.layer(profile).textOf(document));
+        || Secrets.isIn(
+            PLACEHOLDER_LINE.matcher(stored.layer(profile).textOf(document)).replaceAll(""));
   }
 
   private List<String> secretDocuments(StoredApplication stored) {

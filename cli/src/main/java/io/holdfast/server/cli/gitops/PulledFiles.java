@@ -72,7 +72,7 @@ record PulledFiles(StoredApplication stored, FolderOptions options) {
       own = Syntax.PROPERTIES;
       stem = ofDocument == own ? stored.name() : stem;
     }
-    if (!keys.isEmpty()) {
+    if (!keys.isEmpty() || document.isEmpty()) {
       Export export = new Export(stored.prefix(profile), Export.Style.APPLICATION, own, false);
       files.add(file(stem, profile, own, export.write(keys)));
     }

@@ -8,9 +8,11 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.content.Change;
@@ -24,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,41 +48,44 @@ final class StoredApplication {
     this.name = name;
   }
 
+  /** One without keys. */
+  static StoredApplication empty(String root, String name) {
+    if ((root + name + "/").startsWith(RESERVED)) {
+      throw CommandFailure.usage(
+          "the keys under " + RESERVED + " belong to the store", "Use another --prefix.");
+    }
+    return new StoredApplication(root, name);
+  }
+
   /**
    * Reads the selected layers.
    *
-   * @param fallback the layers to read if the user may not read those of all profiles; empty to
-   *     fail then
+   * @param wanted the layers that have files
+   * @param all whether to fail if the user may read these, but not those of all profiles
    */
   static StoredApplication read(
       Connection store,
       Access access,
       FolderOptions options,
       String name,
-      Collection<String> fallback) {
-    StoredApplication stored = new StoredApplication(options.root(), name);
-    if ((options.root() + name + "/").startsWith(RESERVED)) {
-      throw CommandFailure.usage(
-          "the keys under " + RESERVED + " belong to the store", "Use another --prefix.");
-    }
+      Set<String> wanted,
+      boolean all) {
+    StoredApplication stored = empty(options.root(), name);
     Collection<String> profiles = options.profiles();
     if (profiles.isEmpty()) {
       profiles = List.of("");
-      Folder all = Folder.startingWith(options.root() + name + ",");
+      Folder others = Folder.startingWith(options.root() + name + ",");
       try {
-        stored.add(all, all.read(store, 0));
+        stored.add(others, others.read(store, 0));
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
           throw failed;
         }
-        if (fallback.isEmpty()) {
-          CommandFailure denied = access.explain(all.action("read", "read"), failed);
-          throw new CommandFailure(
-              denied.exitCode(),
-              denied.getMessage(),
-              "Select the layers with --profile. " + denied.remedy());
+        if (all || wanted.isEmpty()) {
+          throw stored.advised(
+              store, access.explain(others.action("read", "read"), failed), wanted);
         }
-        profiles = fallback;
+        profiles = wanted;
       }
     }
     for (String profile : new TreeSet<>(profiles)) {
@@ -87,11 +93,50 @@ final class StoredApplication {
       try {
         stored.add(layer, layer.read(store, 0));
       } catch (HoldfastException failed) {
-        throw access.explain(layer.action("read", "read"), failed);
+        CommandFailure reason = access.explain(layer.action("read", "read"), failed);
+        throw failed.errorState() == ErrorState.PERMISSION_DENIED && options.profiles().isEmpty()
+            ? stored.advised(store, reason, wanted)
+            : reason;
       }
     }
     stored.contents.forEach((profile, keys) -> stored.layers.put(profile, layerOf(keys)));
     return stored;
+  }
+
+  /** A user with a role for one profile needs an option, not more permissions. */
+  private CommandFailure advised(Connection store, CommandFailure denied, Set<String> wanted) {
+    SortedSet<String> profiles = new TreeSet<>(wanted);
+    layers(store, root).stream()
+        .flatMap(List::stream)
+        .flatMap(prefix -> Layer.of(prefix, root).stream())
+        .filter(layer -> layer.application().equals(name))
+        .forEach(layer -> layer.profile().ifPresent(profiles::add));
+    profiles.removeIf(profile -> profile.isEmpty() || !mayRead(store, prefix(profile)));
+    return new CommandFailure(
+        denied.exitCode(),
+        denied.getMessage(),
+        profiles.isEmpty()
+            ? "Select the layers with --profile. " + denied.remedy()
+            : TerminalText.line(
+                "Select the layers that this user may read: --profile "
+                    + String.join(",", profiles)));
+  }
+
+  static boolean mayRead(Connection store, String prefix) {
+    try {
+      store.range(RangeRequest.of(KeyRange.prefix(prefix)).keysOnly().limit(1));
+      return true;
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failed;
+      }
+      return false;
+    }
+  }
+
+  /** Those with a readable key; empty if the store cannot list them. */
+  private static Optional<List<String>> layers(Connection store, String root) {
+    return Plans.ifAvailable(() -> Administration.of(store).schemas().layers(root));
   }
 
   /**
@@ -99,12 +144,9 @@ final class StoredApplication {
    * releases, the user must be permitted to read all of it.
    */
   static SortedSet<String> names(Connection store, String root) {
-    try {
-      return names(Administration.of(store).schemas().layers(root).stream(), root);
-    } catch (HoldfastException failed) {
-      if (!Plans.isUnavailable(failed)) {
-        throw failed;
-      }
+    Optional<List<String>> layers = layers(store, root);
+    if (layers.isPresent()) {
+      return names(layers.get().stream(), root);
     }
     try (Stream<KeyValue> keys = store.stream(RangeRequest.of(KeyRange.prefix(root)).keysOnly())) {
       return names(keys.map(key -> key.key().asUtf8()), root);
@@ -142,14 +184,32 @@ final class StoredApplication {
   private static StoredLayer layerOf(Map<Octets, KeyContent> keys) {
     Map<Octets, StoredValue> values = new HashMap<>();
     keys.forEach(
-        (key, held) ->
+        (key, held) -> {
+          if (!isMark(key, held)) {
             values.put(
                 key,
                 new StoredValue(
                     Octets.of(held.value().toByteArray()),
                     held.contentType().map(Bytes::asUtf8),
-                    held.modRevision())));
+                    held.modRevision()));
+          }
+        });
     return new StoredLayer(values);
+  }
+
+  /**
+   * Whether it only marks a folder, as the web console does for the layers of a new application.
+   */
+  private static boolean isMark(Octets key, KeyContent held) {
+    return held.value().length() == 0 && PropertyName.of(key.toString()).isEmpty();
+  }
+
+  /** The keys of a layer that only mark a folder; its {@link StoredLayer} lacks them. */
+  List<Octets> marks(String profile) {
+    Map<Octets, KeyContent> keys = contents.getOrDefault(profile, Map.of());
+    return keys.keySet().stream()
+        .filter(key -> isMark(key, keys.get(key)) && !keys.get(key).hasLeaseHolder())
+        .toList();
   }
 
   /** A copy without some keys, which are given by profile and by their names in the layer. */

@@ -94,22 +94,17 @@ public final class Plans {
         .flatMap(plan -> PlanText.remarks(plan).stream().findFirst());
   }
 
-  /** Empty if the store, or this user, has no plans. */
-  public static Optional<Plan> ifAvailable(Supplier<Plan> call) {
+  /** Empty if the store lacks the call, or the user is a guest. */
+  public static <T> Optional<T> ifAvailable(Supplier<T> call) {
     try {
       return Optional.of(call.get());
     } catch (HoldfastException failed) {
-      if (isUnavailable(failed)) {
+      if (failed.errorState() == ErrorState.NOT_SUPPORTED
+          || failed.errorState() == ErrorState.INVALID_AUTHORISATION) {
         return Optional.empty();
       }
       throw failed;
     }
-  }
-
-  /** Whether a call failed because the store lacks it, or because the user is a guest. */
-  public static boolean isUnavailable(HoldfastException failed) {
-    return failed.errorState() == ErrorState.NOT_SUPPORTED
-        || failed.errorState() == ErrorState.INVALID_AUTHORISATION;
   }
 
   private Plan fetch(List<List<KeyChange>> steps) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.Octets;
@@ -170,7 +171,7 @@ public final class Comparison {
     for (String name : names) {
       Optional<Plan.Value> from = former.valueOf(name);
       Optional<Plan.Value> to = next.valueOf(name);
-      if (differ(from, to) && !(former.repeatsElements(name) && next.repeatsElements(name))) {
+      if (differ(from, to) && (former.isProperty(name) || next.isProperty(name))) {
         if (former.isSecret(name) || next.isSecret(name)) {
           secrets.add(name);
         }
@@ -328,8 +329,14 @@ public final class Comparison {
           : Optional.empty();
     }
 
+    /** The condition of a document's section only selects other properties. */
+    boolean isProperty(String name) {
+      return !repeatsElements(name)
+          && !(listed(name).orElseThrow().rank().inDocument() && Section.isCondition(name));
+    }
+
     /** Whether the name has no value, or only the comma-separated form of its elements. */
-    boolean repeatsElements(String name) {
+    private boolean repeatsElements(String name) {
       Optional<StoredClaim> whole = listed(name);
       if (whole.isEmpty()) {
         return true;

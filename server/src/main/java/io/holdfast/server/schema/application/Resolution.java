@@ -25,6 +25,7 @@ final class Resolution {
   private static final String VALUE = ".value";
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
 
+  private final StoredLayers stored;
   private final List<String> profiles;
 
   /** Those for these profiles first. */
@@ -40,6 +41,7 @@ final class Resolution {
    * @param declared the schemas to apply, the newest first
    */
   Resolution(StoredLayers stored, List<String> profiles, List<Declarations> declared) {
+    this.stored = stored;
     this.profiles = profiles;
     versions =
         declared.stream()
@@ -115,6 +117,11 @@ final class Resolution {
     for (String value : valuesOf(name)) {
       WorkMeter.spend(SCAN_STEPS * value.length());
       if (Secrets.isIn(value)) {
+        return true;
+      }
+    }
+    for (StoredClaim claim : claimsOn(name)) {
+      if (stored.isSharedSecret(claim)) {
         return true;
       }
     }

@@ -1,5 +1,7 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
@@ -40,6 +42,7 @@ public final class StoredLayers {
   private final Map<Parsing, Optional<Parsed>> parsed;
 
   private final Predicate<String> unread;
+  private final Predicate<String> sharedSecrets;
   private final Map<String, Dependencies> dependencies = new HashMap<>();
 
   /**
@@ -49,29 +52,38 @@ public final class StoredLayers {
    */
   public StoredLayers(
       ApplicationKeys place, SortedMap<Octets, StoredValue> values, Set<String> unread) {
-    this(place, values, unread::contains);
+    this(place, values, unread::contains, name -> false);
   }
 
-  /** The same with a test for the layers that may have further keys. */
+  /**
+   * The same for values that are to be shown.
+   *
+   * @param sharedSecrets the properties whose values in the shared layers are secrets
+   */
   public StoredLayers(
-      ApplicationKeys place, SortedMap<Octets, StoredValue> values, Predicate<String> unread) {
-    this(place, values, unread, new HashMap<>());
+      ApplicationKeys place,
+      SortedMap<Octets, StoredValue> values,
+      Predicate<String> unread,
+      Predicate<String> sharedSecrets) {
+    this(place, values, unread, sharedSecrets, new HashMap<>());
   }
 
   private StoredLayers(
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
       Predicate<String> unread,
+      Predicate<String> sharedSecrets,
       Map<Parsing, Optional<Parsed>> parsed) {
     this.place = place;
     this.values = values;
     this.unread = unread;
+    this.sharedSecrets = sharedSecrets;
     this.parsed = parsed;
   }
 
   /** The same layers at another revision, which shares the documents that are already parsed. */
   public StoredLayers with(SortedMap<Octets, StoredValue> others) {
-    return new StoredLayers(place, others, unread, parsed);
+    return new StoredLayers(place, others, unread, sharedSecrets, parsed);
   }
 
   /** The same with only some keys. */
@@ -102,6 +114,12 @@ public final class StoredLayers {
               });
     }
     return profiles;
+  }
+
+  /** Whether the value is in a shared layer, and a secret to one of its readers. */
+  boolean isSharedSecret(StoredClaim claim) {
+    return (place.application().equals(LayerNames.SHARED) || !place.isOwn(claim.property().key()))
+        && sharedSecrets.test(claim.name());
   }
 
   boolean isUnread(String layer) {

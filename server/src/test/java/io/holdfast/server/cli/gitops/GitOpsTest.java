@@ -4,65 +4,41 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
-import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.driver.admin.Tenant;
+import io.holdfast.driver.admin.TenantQuotas;
 import io.holdfast.driver.rollout.Plan;
-import io.holdfast.driver.rollout.Rollout;
-import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.DiffCommand;
-import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.admin.AuthCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
-import io.holdfast.server.cli.admin.RoleCommand;
-import io.holdfast.server.cli.admin.UserCommand;
-import io.holdfast.server.crypto.KeyRing;
-import io.holdfast.server.grpc.LiveMember;
+import io.holdfast.server.cli.content.ExportCommand;
+import io.holdfast.server.schema.SchemaStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs plan, apply and pull against one secured member; each test has a prefix of its own. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
-class GitOpsTest {
-  private static final String ROOT = "--user=root:pw";
+class GitOpsTest extends GitOpsFixture {
   private static final String SPRING =
       """
       size: 1
@@ -76,59 +52,6 @@ class GitOpsTest {
       spring.config.activate.on-profile: docker
       size: 2
       """;
-
-  private static LiveMember member;
-  private static Connection store;
-
-  @TempDir Path work;
-  private Path folder;
-  private String prefix;
-
-  private record Result(int exit, String out, String err) {
-    Result exits(int expected) {
-      assertEquals(expected, exit, out + err);
-      return this;
-    }
-
-    Result says(String... texts) {
-      for (String text : texts) {
-        assertTrue((out + err).contains(text), "missing " + text + " in:\n" + out + err);
-      }
-      return this;
-    }
-
-    Result omits(String text) {
-      assertFalse((out + err).contains(text), out + err);
-      return this;
-    }
-  }
-
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    member =
-        LiveMember.startConfigured(
-            directory.resolve("data"),
-            new RecordedAudit(),
-            config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
-    Path password = Files.writeString(directory.resolve("password"), "pw");
-    run(new AuthCommand(), "init", "--new-password-file=" + password).exits(0);
-    Properties login = new Properties();
-    login.putAll(Map.of("user", "root", "password", "pw"));
-    store =
-        Drivers.connect("etcd://" + endpoint() + "?connectTimeout=60s&requestTimeout=60s", login);
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    store.close();
-    member.close();
-  }
-
-  @BeforeEach
-  void choosePrefix(TestInfo test) throws IOException {
-    prefix = test.getTestMethod().orElseThrow().getName() + "/";
-    folder = Files.createDirectory(work.resolve("repo"));
-  }
 
   @Test
   void eachApplicationChangesInOneRevisionAndOnlyOnce() throws IOException {
@@ -239,7 +162,7 @@ class GitOpsTest {
     put("vets,docker/size", "9");
     file("vets.yml", SPRING);
 
-    apply().exits(0).says("stored whole");
+    apply().exits(0).says("stored whole").omits("on-profile");
 
     assertEquals(Map.of("size", "1", "id", "random", "port", "80"), ownProperties("vets"));
     assertEquals(Map.of("size", "1"), ownProperties("vets", "test"));
@@ -288,6 +211,10 @@ class GitOpsTest {
 
     file("orders.yml", "size: 3\n");
     apply().exits(0);
+    file("orders-dev.yml", "size: 4\n");
+    file("orders-prod.yml", "size: 5\n");
+    Result refused = apply().exits(ExitCodes.REFUSED);
+    assertFalse(refused.err().contains("orders,dev/"), refused.err());
   }
 
   @Test
@@ -334,7 +261,8 @@ class GitOpsTest {
     put("orders,prod/old", "1");
     String eve = user("eve", "orders", "editor", "prod");
 
-    apply(eve, "--prune").exits(ExitCodes.REFUSED).says("--profile");
+    apply(eve, "--prune").exits(ExitCodes.REFUSED).says("--profile prod");
+    apply(eve).exits(ExitCodes.REFUSED).says("--profile prod").omits("grant");
     apply(eve, "--prune", "--profile=prod").exits(0);
 
     assertEquals(Map.of("orders,prod/b", "2"), keys());
@@ -396,7 +324,7 @@ class GitOpsTest {
     assertFalse(text.contains("hunter2"));
 
     file("orders.yml", "size: 1\nword: hunter3\n");
-    applySaved(saved).exits(ExitCodes.FAILED).says("stale: the files");
+    applySaved(saved).exits(ExitCodes.FAILED).says("stale: the files").omits("hunter3");
     file("orders.yml", "size: 1\nword: hunter2\n");
     Path foreign =
         Files.writeString(
@@ -526,8 +454,109 @@ class GitOpsTest {
     put("orders/pw0", "hunter2");
     put("orders,prod/db/password", "${pw0}");
 
-    pull("--no-secrets").exits(0).says("orders/pw0 is a secret");
+    put("application/pw1", "hunter2");
+    put("orders,prod/mail/password", "${pw1}");
+    pull("--no-secrets").exits(0).says("orders/pw0 is a secret", "application/pw1 is a secret");
     assertEquals("size: 1\n", Files.readString(folder.resolve("orders/application.yaml")));
+  }
+
+  @Test
+  void pullKeepsPlaceholdersAndTheAddressOfATokenEndpoint() throws IOException {
+    put("orders/password", "${PASSWORD}");
+    put("orders/secret", "${SECRET:hunter2}");
+    put("orders/accessTokenUri", "https://sso/token");
+    put("vets/vets.yml", SPRING + "password: ${PASSWORD}\n");
+    pull("--no-secrets", "-o", "properties").exits(0);
+    String text = Files.readString(folder.resolve("orders/application.properties"));
+    assertTrue(text.contains("${PASSWORD}") && text.contains("accessTokenUri"), text);
+    assertFalse(text.contains("hunter2"), text);
+  }
+
+  @Test
+  void aSharedValueIsASecretIfAnyApplicationDeclaresIt() throws IOException {
+    put("application/pin", "hunter2");
+    put("application/region", "eu");
+    put("till/size", "1");
+    file("application.yml", "pin: hunter3\nregion: us\n");
+    plan().says("hunter2 -> hunter3");
+    String schema = "'name':'pin','type':'string','secret':true";
+    Administration.of(store)
+        .schemas()
+        .set(prefix + "shop/", Bytes.utf8(SchemaStore.shop("", schema)));
+    plan(user("tim", "till", "viewer", "*")).says("pin: *** -> ***", "eu -> us").omits("hunter");
+    pull("--no-secrets", "--force", "--application=application", "--user=tim:pw").exits(0);
+    assertEquals("region: eu\n", Files.readString(folder.resolve("application/application.yaml")));
+  }
+
+  @Test
+  void aDiffOfPlainKeysMasksReferencedValues() throws IOException {
+    put("orders/pw0", "hunter2");
+    put("orders/size", "1");
+    put("orders/password", "${pw0}");
+    file("new.properties", "pw0=hunter3\nsize=2\npassword=${pw0}\n");
+    String[] arguments = {prefix + "orders", "--file=" + folder.resolve("new.properties"), ROOT};
+    run(new DiffCommand(), arguments).exits(0).says("- 1\n+ 2").omits("hunter");
+  }
+
+  @Test
+  void nothingIsWrittenIfALaterApplicationExceedsTheQuota() throws IOException {
+    String editor = user("quinn", "a", "editor", "*");
+    grant("quinn", "z", "editor", "*");
+    Administration.of(store).roles().add("owners");
+    Administration.of(store)
+        .tenants()
+        .set(
+            new Tenant(
+                "team",
+                Bytes.utf8(prefix),
+                "owners",
+                new TenantQuotas(3, 0, 0, 0, 0),
+                Duration.ZERO));
+    put("a/old", "1");
+    file("a.properties", lines(1));
+    file("z.properties", lines(2));
+    apply(editor).exits(ExitCodes.FAILED).says("tenant team would have 4 keys");
+    assertEquals(Map.of("a/old", "1"), keys());
+    apply(editor, "--prune").exits(0);
+  }
+
+  @Test
+  void aFolderThatSpringWouldReadOtherwiseIsRefused() throws IOException {
+    file("application-prod.yml", "size: 2\nhosts: [a]\nsame: 1\n");
+    file("orders.yml", "size: 1\nhosts: [a, b]\nsame: 1\n");
+    apply().exits(ExitCodes.USAGE).says("Spring Cloud Config, for hosts, size", "orders-prod.yml");
+    plan("--application=orders").exits(ExitCodes.USAGE);
+    assertEquals(Map.of(), keys());
+    file("orders-prod.yml", "size: 2\nhosts: [a]\n");
+    apply().exits(0);
+  }
+
+  @Test
+  void theFolderKeysOfTheConsoleAreNoDrift() throws IOException {
+    put("orders/", "");
+    put("orders,prod/", "");
+    pull().exits(0).says("wrote orders/application-prod.yaml").omits("no property");
+    assertSettled("--prune");
+    file("orders/application.yaml", "size: 1\n");
+    apply().exits(0).omits("--prune");
+    plan("--prune").omits("no property");
+    for (String format : List.of("yaml", "json", "properties")) {
+      Path file = work.resolve("export." + format);
+      Files.writeString(
+          file, run(new ExportCommand(), prefix + "orders", "-o", format, ROOT).exits(0).out());
+      run(new DiffCommand(), prefix + "orders", "--file=" + file, "--exit-code", ROOT).exits(0);
+    }
+    run(new ExportCommand(), prefix + "orders", "--style=application", ROOT).exits(0).says("size");
+    folder = Files.createDirectory(work.resolve("empty"));
+    apply("--prune", "--application=orders").exits(0);
+    assertEquals(Map.of(), keys());
+  }
+
+  @Test
+  void pullFindsTheApplicationsThatAUserMayRead() {
+    put("orders/size", "1");
+    put("till/size", "1");
+    pull(user("pat", "orders", "editor", "*")).exits(0).says("wrote orders/").omits("till");
   }
 
   @Test
@@ -538,145 +567,5 @@ class GitOpsTest {
     run(new DiffCommand(), arguments).exits(ExitCodes.DRIFT);
     apply().exits(0);
     run(new DiffCommand(), arguments).exits(0);
-  }
-
-  private void assertSettled(String option) {
-    long before = revision();
-    assertNotEquals(Map.of(), keys());
-    plan("--exit-code", option).exits(0).says("Nothing to change");
-    apply(option).exits(0);
-    assertEquals(before, revision());
-  }
-
-  private static String lines(int count) {
-    return IntStream.range(0, count)
-        .mapToObj(one -> "p" + one + "=1\n")
-        .collect(Collectors.joining());
-  }
-
-  private void file(String path, String text) throws IOException {
-    Files.createDirectories(folder.resolve(path).getParent());
-    Files.writeString(folder.resolve(path), text);
-  }
-
-  private void put(String key, String value) {
-    store.put(prefix + key, value);
-  }
-
-  private long revision() {
-    return store.range(KeyRange.single(prefix)).revision();
-  }
-
-  private Map<String, String> keys() {
-    Map<String, String> keys = new TreeMap<>();
-    for (KeyValue pair : store.range(KeyRange.prefix(prefix)).keyValues()) {
-      keys.put(pair.key().asUtf8().substring(prefix.length()), pair.value().asUtf8());
-    }
-    return keys;
-  }
-
-  /** As the member resolves them. */
-  private Map<String, String> properties(String application, String... profiles) {
-    Map<String, String> values = new TreeMap<>();
-    Administration.of(store)
-        .schemas()
-        .properties(prefix, application, List.of(profiles), true)
-        .properties()
-        .forEach(one -> values.put(one.name(), one.source().orElseThrow().value().orElseThrow()));
-    return values;
-  }
-
-  private Map<String, String> ownProperties(String application, String... profiles) {
-    Map<String, String> values = properties(application, profiles);
-    values.keySet().removeIf(name -> name.startsWith("spring."));
-    return values;
-  }
-
-  private Rollout.Content draft() {
-    return Administration.of(store).rollouts().list(prefix + "orders/").get(0).draft();
-  }
-
-  private void requireApproval(String layer) {
-    Administration.of(store)
-        .rollouts()
-        .requireApproval(new ApprovalRule(prefix + layer, Optional.empty()));
-  }
-
-  /** Returns the option that signs in as the new user. */
-  private String user(String name, String application, String kind, String profile) {
-    run(new UserCommand(), "add", name, "--new-user-password=pw", ROOT).exits(0);
-    grant(name, application, kind, profile);
-    run(new UserCommand(), "grant-role", name, name, ROOT).exits(0);
-    return "--user=" + name + ":pw";
-  }
-
-  private void grant(String role, String application, String kind, String profile) {
-    run(
-            new RoleCommand(),
-            "grant-application",
-            role,
-            application,
-            "--as=" + kind,
-            "--profile=" + profile,
-            "--prefix=" + prefix,
-            ROOT)
-        .exits(0);
-  }
-
-  private Result plan(String... options) {
-    return onFolder(new PlanCommand(), options);
-  }
-
-  private Result apply(String... options) {
-    return onFolder(new ApplyCommand(), options);
-  }
-
-  private Result pull(String... options) {
-    return onFolder(new PullCommand(), options);
-  }
-
-  private static Result applySaved(Path plan) {
-    return run(new ApplyCommand(), plan.toString(), ROOT);
-  }
-
-  private Result onFolder(Object command, String... options) {
-    List<String> words = new ArrayList<>(List.of(folder.toString(), "--prefix=" + prefix, ROOT));
-    words.addAll(List.of(options));
-    return run(command, words.toArray(String[]::new));
-  }
-
-  private static Result run(Object command, String... arguments) {
-    return run(new ByteArrayOutputStream(), command, arguments);
-  }
-
-  private static Result run(ByteArrayOutputStream out, Object command, String... arguments) {
-    List<String> words = new ArrayList<>(List.of(arguments));
-    words.addAll(
-        List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
-    StringWriter err = new StringWriter();
-    PrintStream original = System.out;
-    System.setOut(new PrintStream(out, true, UTF_8));
-    try {
-      int exit =
-          new CommandLine(command)
-              .setOverwrittenOptionsAllowed(true)
-              .setErr(new PrintWriter(err, true))
-              .setExecutionExceptionHandler(
-                  (thrown, line, parsed) -> {
-                    if (thrown instanceof CommandFailure failure) {
-                      err.append(failure.getMessage()).append('\n').append(failure.remedy());
-                      return failure.exitCode();
-                    }
-                    throw new AssertionError(thrown);
-                  })
-              .execute(words.toArray(String[]::new));
-      return new Result(exit, out.toString(UTF_8), err.toString());
-    } finally {
-      System.setOut(original);
-    }
-  }
-
-  private static String endpoint() {
-    return "127.0.0.1:" + member.address().getPort();
   }
 }

@@ -1,0 +1,44 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The properties that any of some schemas declares a secret. Thread-safe once it is filled. */
+public final class SecretNames implements Predicate<String> {
+  /** Covers a node of the index for each segment. */
+  private static final long BYTES_PER_CHAR = 50;
+
+  private final Set<String> names = new HashSet<>();
+  private final NamePatterns<String> wildcards = new NamePatterns<>();
+  private long heapBytes;
+
+  public void addFrom(Declarations declarations) {
+    for (PropertySchema property : declarations.schema().properties()) {
+      if (property.is(Trait.SECRET) && names.add(property.name())) {
+        heapBytes += BYTES_PER_CHAR * property.name().length();
+        if (property.name().contains("*")) {
+          wildcards.add(property.name(), "");
+        }
+      }
+    }
+  }
+
+  /** An element of a list is a secret if the list is. */
+  @Override
+  public boolean test(String name) {
+    return has(name)
+        || (name.endsWith("]") && has(name.substring(0, Math.max(0, name.lastIndexOf('[')))));
+  }
+
+  private boolean has(String name) {
+    return names.contains(name) || !wildcards.matching(name).isEmpty();
+  }
+
+  /** What it takes on the heap, about. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+}

@@ -1,0 +1,241 @@
+package io.holdfast.server.cli.gitops;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.server.audit.RecordedAudit;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.admin.AuthCommand;
+import io.holdfast.server.cli.admin.RoleCommand;
+import io.holdfast.server.cli.admin.UserCommand;
+import io.holdfast.server.crypto.KeyRing;
+import io.holdfast.server.grpc.LiveMember;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** One secured member, and a prefix and a folder for each test. */
+abstract class GitOpsFixture {
+  static final String ROOT = "--user=root:pw";
+
+  static LiveMember member;
+  static Connection store;
+
+  @TempDir Path work;
+  Path folder;
+  String prefix;
+
+  record Result(int exit, String out, String err) {
+    Result exits(int expected) {
+      assertEquals(expected, exit, out + err);
+      return this;
+    }
+
+    Result says(String... texts) {
+      for (String text : texts) {
+        assertTrue((out + err).contains(text), "missing " + text + " in:\n" + out + err);
+      }
+      return this;
+    }
+
+    Result omits(String text) {
+      assertFalse((out + err).contains(text), out + err);
+      return this;
+    }
+  }
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    member =
+        LiveMember.startConfigured(
+            directory.resolve("data"),
+            new RecordedAudit(),
+            config -> config.encryptionKeys(KeyRing.open(() -> "ab".repeat(32).getBytes(UTF_8))));
+    Path password = Files.writeString(directory.resolve("password"), "pw");
+    run(new AuthCommand(), "init", "--new-password-file=" + password).exits(0);
+    Properties login = new Properties();
+    login.putAll(Map.of("user", "root", "password", "pw"));
+    store =
+        Drivers.connect("etcd://" + endpoint() + "?connectTimeout=60s&requestTimeout=60s", login);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    store.close();
+    member.close();
+  }
+
+  @BeforeEach
+  void choosePrefix(TestInfo test) throws IOException {
+    prefix = test.getTestMethod().orElseThrow().getName() + "/";
+    folder = Files.createDirectory(work.resolve("repo"));
+  }
+
+  void assertSettled(String option) {
+    long before = revision();
+    assertNotEquals(Map.of(), keys());
+    plan("--exit-code", option).exits(0).says("Nothing to change");
+    apply(option).exits(0);
+    assertEquals(before, revision());
+  }
+
+  static String lines(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(one -> "p" + one + "=1\n")
+        .collect(Collectors.joining());
+  }
+
+  void file(String path, String text) throws IOException {
+    Files.createDirectories(folder.resolve(path).getParent());
+    Files.writeString(folder.resolve(path), text);
+  }
+
+  void put(String key, String value) {
+    store.put(prefix + key, value);
+  }
+
+  long revision() {
+    return store.range(KeyRange.single(prefix)).revision();
+  }
+
+  Map<String, String> keys() {
+    Map<String, String> keys = new TreeMap<>();
+    for (KeyValue pair : store.range(KeyRange.prefix(prefix)).keyValues()) {
+      keys.put(pair.key().asUtf8().substring(prefix.length()), pair.value().asUtf8());
+    }
+    return keys;
+  }
+
+  /** As the member resolves them. */
+  Map<String, String> properties(String application, String... profiles) {
+    Map<String, String> values = new TreeMap<>();
+    Administration.of(store)
+        .schemas()
+        .properties(prefix, application, List.of(profiles), true)
+        .properties()
+        .forEach(one -> values.put(one.name(), one.source().orElseThrow().value().orElseThrow()));
+    return values;
+  }
+
+  Map<String, String> ownProperties(String application, String... profiles) {
+    Map<String, String> values = properties(application, profiles);
+    values.keySet().removeIf(name -> name.startsWith("spring."));
+    return values;
+  }
+
+  Rollout.Content draft() {
+    return Administration.of(store).rollouts().list(prefix + "orders/").get(0).draft();
+  }
+
+  void requireApproval(String layer) {
+    Administration.of(store)
+        .rollouts()
+        .requireApproval(new ApprovalRule(prefix + layer, Optional.empty()));
+  }
+
+  /** Returns the option that signs in as the new user. */
+  String user(String name, String application, String kind, String profile) {
+    run(new UserCommand(), "add", name, "--new-user-password=pw", ROOT).exits(0);
+    grant(name, application, kind, profile);
+    run(new UserCommand(), "grant-role", name, name, ROOT).exits(0);
+    return "--user=" + name + ":pw";
+  }
+
+  void grant(String role, String application, String kind, String profile) {
+    run(
+            new RoleCommand(),
+            "grant-application",
+            role,
+            application,
+            "--as=" + kind,
+            "--profile=" + profile,
+            "--prefix=" + prefix,
+            ROOT)
+        .exits(0);
+  }
+
+  Result plan(String... options) {
+    return onFolder(new PlanCommand(), options);
+  }
+
+  Result apply(String... options) {
+    return onFolder(new ApplyCommand(), options);
+  }
+
+  Result pull(String... options) {
+    return onFolder(new PullCommand(), options);
+  }
+
+  static Result applySaved(Path plan) {
+    return run(new ApplyCommand(), plan.toString(), ROOT);
+  }
+
+  Result onFolder(Object command, String... options) {
+    List<String> words = new ArrayList<>(List.of(folder.toString(), "--prefix=" + prefix, ROOT));
+    words.addAll(List.of(options));
+    return run(command, words.toArray(String[]::new));
+  }
+
+  static Result run(Object command, String... arguments) {
+    return run(new ByteArrayOutputStream(), command, arguments);
+  }
+
+  static Result run(ByteArrayOutputStream out, Object command, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(
+        List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    StringWriter err = new StringWriter();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try {
+      int exit =
+          new CommandLine(command)
+              .setOverwrittenOptionsAllowed(true)
+              .setErr(new PrintWriter(err, true))
+              .setExecutionExceptionHandler(
+                  (thrown, line, parsed) -> {
+                    if (thrown instanceof CommandFailure failure) {
+                      err.append(failure.getMessage()).append('\n').append(failure.remedy());
+                      return failure.exitCode();
+                    }
+                    throw new AssertionError(thrown);
+                  })
+              .execute(words.toArray(String[]::new));
+      return new Result(exit, out.toString(UTF_8), err.toString());
+    } finally {
+      System.setOut(original);
+    }
+  }
+
+  static String endpoint() {
+    return "127.0.0.1:" + member.address().getPort();
+  }
+}
