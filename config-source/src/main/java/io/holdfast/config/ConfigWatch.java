@@ -141,7 +141,7 @@ public final class ConfigWatch implements AutoCloseable {
 
   /** The application has started, even if the CDI classes are there and no container comes. */
   private void joinRollouts() {
-    sources.forEach(source -> source.store().joinRolloutsWithoutChecks());
+    sources.forEach(source -> source.store().rollouts().startedWithoutContainer());
   }
 
   private void save() {
@@ -193,6 +193,7 @@ public final class ConfigWatch implements AutoCloseable {
    */
   public void closeWithStores() {
     close();
+    sources.forEach(source -> source.store().rollouts().leave(true));
     sources.forEach(HoldfastConfigSource::close);
   }
 

@@ -75,6 +75,7 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
   @Override
   public void startupEnded() {
     stores().forEach(store -> store.reads().started());
+    stores().forEach(store -> store.rollouts().started());
   }
 
   @Override
@@ -98,7 +99,7 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
 
   @Override
   public void joinRollouts(Supplier<List<ReadinessCheck>> checks) {
-    stores().forEach(store -> store.joinRollouts(checks));
+    stores().forEach(store -> store.rollouts().attach(checks));
   }
 
   private void apply(Follower follower, ChangeTeller.Change change) {
@@ -202,8 +203,10 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
 
   @Override
   public void close(boolean withStores) {
+    // Quarkus has a class loader like a server's, but ends its application by itself.
+    boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
-    stores().forEach(LiveStore::leaveRollouts);
+    stores().forEach(store -> store.rollouts().leave(undeployed));
     if (withStores) {
       sources.forEach(HoldfastConfigSource::close);
       stores().forEach(LiveStores::close);

@@ -8,7 +8,6 @@ import io.holdfast.config.internal.keys.Overlays;
 import io.holdfast.config.internal.keys.StoredKeys;
 import io.holdfast.config.internal.rollout.Candidate;
 import io.holdfast.config.internal.rollout.Participant;
-import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.SchemaPublisher;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -82,9 +80,7 @@ final class LiveStore implements AutoCloseable {
 
   private volatile Outcome outcome = Outcome.APPLIED;
 
-  /** Present while rollouts may choose this instance. Guarded by this. */
-  private Optional<Participant> participant = Optional.empty();
-
+  private final RolloutMembership rollouts = new RolloutMembership(this::newParticipant);
   private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
   private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
 
@@ -158,9 +154,10 @@ final class LiveStore implements AutoCloseable {
   /**
    * Connects and waits for the first snapshot.
    *
+   * @param earlier see {@link RolloutMembership#joinAtStart}
    * @throws IllegalStateException if the store does not answer, unless the settings allow for that
    */
-  static LiveStore open(SourceSettings settings) {
+  static LiveStore open(SourceSettings settings, Optional<RolloutMembership> earlier) {
     LiveStore store = new LiveStore(settings);
     LOG.log(
         System.Logger.Level.INFO,
@@ -186,35 +183,27 @@ final class LiveStore implements AutoCloseable {
       throw new IllegalStateException(
           "interrupted while waiting for the configuration store", interrupted);
     }
-    synchronized (store) {
-      if (RuntimeKind.hasCdi()) {
+    if (store.loaded.getCount() == 0) {
+      store.rollouts.joinAtStart(earlier, settings.startupTimeout());
+    }
+    if (RuntimeKind.hasCdi()) {
+      synchronized (store) {
         store.initial = Optional.of(store.snapshot);
-      } else {
-        store.joinRolloutsWithoutChecks();
       }
+    } else {
+      store.rollouts.startedWithoutContainer();
     }
     return store;
   }
 
-  /** Lets rollouts choose this instance, if the settings allow it: the application has started. */
-  synchronized void joinRollouts(Supplier<List<ReadinessCheck>> checks) {
-    leaveRollouts();
-    if (settings.rollouts() && !closed) {
-      participant =
-          report.map(instance -> Participant.start(connection, instance, new Overlaid(), checks));
-    }
+  private Optional<Participant> newParticipant() {
+    return report
+        .filter(instance -> settings.rollouts())
+        .map(instance -> new Participant(connection, instance, new Overlaid()));
   }
 
-  /** The same for an application without a container. */
-  synchronized void joinRolloutsWithoutChecks() {
-    if (participant.isEmpty() && !followed) {
-      joinRollouts(List::of);
-    }
-  }
-
-  synchronized void leaveRollouts() {
-    participant.ifPresent(Participant::close);
-    participant = Optional.empty();
+  RolloutMembership rollouts() {
+    return rollouts;
   }
 
   /**
@@ -377,7 +366,7 @@ final class LiveStore implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    leaveRollouts();
+    rollouts.close();
     report.ifPresent(InstanceReport::close);
     publisher.ifPresent(SchemaPublisher::close);
     connection.close();

@@ -1,8 +1,11 @@
 package io.holdfast.config;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The stores in use, so that a runtime that builds several Configs for one application (as many do)
@@ -27,11 +30,28 @@ final class LiveStores {
     Map<SourceSettings, Shared> ofLoader = STORES.computeIfAbsent(loader, key -> new HashMap<>());
     Shared shared = ofLoader.get(settings);
     if (shared == null) {
-      shared = new Shared(LiveStore.open(settings));
+      // Quarkus may find other settings for its second Config, such as labels.
+      Optional<RolloutMembership> earlier =
+          ofLoader.entrySet().stream()
+              .filter(open -> open.getKey().takesPartWithKeysOf(settings))
+              .map(open -> open.getValue().store.rollouts())
+              .min(Comparator.comparing(one -> one.pendingStart().isDone()));
+      shared = new Shared(LiveStore.open(settings, earlier));
       ofLoader.put(settings, shared);
+      keepWhileStarting(shared);
     }
     shared.users++;
     return shared.store;
+  }
+
+  /** A runtime may release one Config before it builds the next; that must not cost a place. */
+  @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the release.
+  private static void keepWhileStarting(Shared shared) {
+    CompletableFuture<Void> start = shared.store.rollouts().pendingStart();
+    if (!start.isDone()) {
+      shared.users++;
+      start.thenRunAsync(() -> release(shared.store));
+    }
   }
 
   /** Closes a store whose application ends, although a Config that was replaced may refer to it. */

@@ -54,6 +54,17 @@ final class RuntimeKind {
         .orElse(false);
   }
 
+  /** Whether Quarkus has not finished its start: it opens its ports after the startup event. */
+  static boolean isQuarkusStarting() {
+    return isStaticInit()
+        || find("io.quarkus.runtime.Application")
+            .flatMap(
+                type ->
+                    Optional.ofNullable(call(type, null, "currentApplication"))
+                        .map(application -> !(Boolean) call(type, application, "isStarted")))
+            .orElse(false);
+  }
+
   /** The default profile of the mode that Quarkus runs in; empty on other runtimes. */
   static Optional<String> defaultProfile() {
     return find(LAUNCH_MODE)

@@ -198,6 +198,11 @@ record SourceSettings(
     return properties;
   }
 
+  /** Whether this source takes part in rollouts, and reads the same keys as the other one. */
+  boolean takesPartWithKeysOf(SourceSettings other) {
+    return report.isPresent() && rollouts && url.equals(other.url) && layers.equals(other.layers);
+  }
+
   /** Shows neither the URL nor the driver's properties: a password might stand in either. */
   @Override
   public String toString() {

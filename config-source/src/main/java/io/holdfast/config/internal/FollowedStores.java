@@ -57,6 +57,6 @@ public interface FollowedStores {
   /** See {@code ConfigWatch.lag}. */
   Duration lag();
 
-  /** Stops following, and optionally closes the connections. */
+  /** Stops following; {@code withStores}, for a deployed application, closes the connections. */
   void close(boolean withStores);
 }

@@ -9,6 +9,8 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
@@ -30,14 +32,15 @@ import java.util.function.Supplier;
 
 /**
  * Tells the store which revision this instance runs, in a key that goes with a lease. All writing
- * is done on a thread of its own, once a second at most, but at once for a rollout: neither the
- * start nor a change waits for it. Thread-safe.
+ * is done on a thread of its own, once a second at most, but at once for a rollout: no change waits
+ * for it, and the start only for {@link #join}. Thread-safe.
  */
 public final class InstanceReport implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(InstanceReport.class.getName());
 
   private static final int ENTRIES_MAX = 20;
   private static final int TEXT_MAX = 500;
+  private static final int JOIN_ATTEMPTS = 2;
   private static final int EVIDENCE_BYTES_MAX = 8192;
   private static final Comparator<Evidence> MOST_IMPORTANT_FIRST =
       Comparator.comparing((Evidence one) -> one.state() == Evidence.State.APPLIED)
@@ -65,7 +68,16 @@ public final class InstanceReport implements AutoCloseable {
     }
   }
 
-  private record Participation(Optional<String> id, List<RunResult> results) {}
+  /** Where an instance is in its life, as far as a rollout needs to know. */
+  public enum Phase {
+    /** It has started with the changes of a rollout, and has not been ready yet. */
+    STARTING,
+    RUNNING,
+    /** It is shutting down in an orderly way, so another instance can take its place. */
+    STOPPING
+  }
+
+  private record Participation(Optional<String> id, Phase phase, List<RunResult> results) {}
 
   private record Running(long revision, Instant since) {}
 
@@ -84,7 +96,8 @@ public final class InstanceReport implements AutoCloseable {
   private final LeasedWriter writer;
   private volatile Optional<Running> running = Optional.empty();
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
-  private volatile Participation participation = new Participation(Optional.empty(), List.of());
+  private volatile Participation participation =
+      new Participation(Optional.empty(), Phase.RUNNING, List.of());
   private final BooleanSupplier settled;
   private final Supplier<List<Evidence>> evidence;
 
@@ -162,13 +175,74 @@ public final class InstanceReport implements AutoCloseable {
    *
    * @param id empty while the instance cannot be chosen
    */
-  public synchronized void takesPart(Optional<String> id, List<RunResult> results) {
-    boolean news = !participation.results().containsAll(results);
-    participation = new Participation(id, results);
-    writer.setUrgent(!results.isEmpty());
+  public synchronized void takesPart(Optional<String> id, Phase phase, List<RunResult> results) {
+    boolean news = phase != participation.phase() || !participation.results().containsAll(results);
+    participation = new Participation(id, phase, results);
+    writer.setUrgent(phase != Phase.RUNNING || !results.isEmpty());
     if (news) {
       writer.hurry(this::turn, this::failed);
     }
+  }
+
+  /**
+   * Asks for places in the rollouts for starting instances. Blocks.
+   *
+   * @return the assignments, as keys with their values
+   * @throws HoldfastException if the store has refused, or the outcome is unknown
+   */
+  public Map<String, String> join(String id) {
+    // On the writer's thread, so that no report without the ID replaces the store's first one.
+    return writer.call(
+        () -> {
+          Rollouts.Joining joining =
+              new Rollouts.Joining(
+                  names.application(),
+                  id,
+                  instanceName(),
+                  names.labels(),
+                  prefixes(),
+                  layers.profiles(),
+                  writer.leaseId());
+          Map<String, String> places = join(joining);
+          if (!places.isEmpty()) {
+            takesPart(Optional.of(id), Phase.STARTING, List.of());
+          }
+          return places;
+        });
+  }
+
+  private Map<String, String> join(Rollouts.Joining joining) {
+    Rollouts rollouts = Administration.of(connection).rollouts();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return rollouts.join(joining).assignments();
+      } catch (HoldfastException failure) {
+        if (isRefusal(failure)) {
+          throw failure;
+        }
+        if (attempt == JOIN_ATTEMPTS) {
+          // A request that is still on its way can then take no place.
+          writer.revokeLease();
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /** Whether the store has no rollouts for starting instances, or none for this user. */
+  public static boolean isRefusal(HoldfastException failure) {
+    return failure.errorState() == ErrorState.NOT_SUPPORTED
+        || failure.errorState() == ErrorState.PERMISSION_DENIED;
+  }
+
+  /** Waits briefly until what is urgent has been written. */
+  public void flush() {
+    writer.flush();
+  }
+
+  /** Stops reporting, and leaves the report until its lease expires. */
+  public void abandon() {
+    writer.abandon();
   }
 
   /** Writes the report again: a restored store has an older one, or none. */
@@ -243,23 +317,33 @@ public final class InstanceReport implements AutoCloseable {
 
   private String json(Content content) {
     State now = content.state();
-    String instance =
-        names.instance().orElseGet(() -> ProcessHandle.current().pid() + "@" + hostName());
-    Map<String, Object> json = JsonText.object("format", 1, "instance", instance);
+    Map<String, Object> json = JsonText.object("format", 1, "instance", instanceName());
     json.put("revision", now.running().revision());
     json.put("since", now.running().since());
-    json.put("prefixes", layers.prefixes().stream().map(Bytes::asUtf8).toList());
+    json.put("prefixes", prefixes());
     putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
     putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
     if (!now.evidence().isEmpty()) {
       putEvidence(json, now.evidence());
     }
     content.participation().id().ifPresent(id -> json.put("id", id));
+    Phase phase = content.participation().phase();
+    if (phase != Phase.RUNNING) {
+      json.put(phase == Phase.STARTING ? "starting" : "stopping", true);
+    }
     if (!names.labels().isEmpty()) {
       json.put("labels", names.labels());
     }
     putArray(json, "rollouts", content.participation().results(), InstanceReport::result);
     return JsonText.of(json);
+  }
+
+  private String instanceName() {
+    return names.instance().orElseGet(() -> ProcessHandle.current().pid() + "@" + hostName());
+  }
+
+  private List<String> prefixes() {
+    return layers.prefixes().stream().map(Bytes::asUtf8).toList();
   }
 
   private static Object result(RunResult result) {

@@ -5,10 +5,13 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Lease;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A background thread that keeps keys in the store under a lease. It takes a turn every second, and
@@ -47,6 +50,23 @@ public final class LeasedWriter implements AutoCloseable {
   /** Runs a task once, before turns that are scheduled later. */
   public void execute(Runnable task) {
     executor.execute(task);
+  }
+
+  /** Runs a task that may use the lease, and waits for it. Not after closing. */
+  public <T> T call(Supplier<T> task) {
+    try {
+      return CompletableFuture.supplyAsync(task, executor).join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+    }
+  }
+
+  /** Waits briefly for the turns that were asked for so far. */
+  public void flush() {
+    new CompletableFuture<Boolean>()
+        .completeAsync(() -> true, executor)
+        .completeOnTimeout(false, FAREWELL_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /** Runs the turn until this writer is closed, and passes each failure to the listener. */
@@ -99,6 +119,12 @@ public final class LeasedWriter implements AutoCloseable {
     lease = Optional.empty();
   }
 
+  /** Gives the lease up, and has the store delete its keys if it can be reached. */
+  public void revokeLease() {
+    lease.ifPresent(Lease::revoke);
+    lease = Optional.empty();
+  }
+
   /** The ID of the lease, which is granted if there is none or it was lost. */
   public long leaseId() {
     if (!hasLease()) {
@@ -114,11 +140,20 @@ public final class LeasedWriter implements AutoCloseable {
 
   /** Revokes the lease if the store responds at once; otherwise it expires. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    end(Lease::close);
+  }
+
+  /** Closes this writer, and leaves the keys until the lease expires. */
+  public void abandon() {
+    end(Lease::abandon);
+  }
+
+  private synchronized void end(Consumer<Lease> lastStep) {
     if (executor.isShutdown()) {
       return;
     }
-    executor.execute(() -> lease.ifPresent(Lease::close));
+    executor.execute(() -> lease.ifPresent(lastStep));
     executor.shutdown();
     try {
       executor.awaitTermination(FAREWELL_MILLIS, TimeUnit.MILLISECONDS);

@@ -36,7 +36,7 @@ final class StoreAdministration implements Administration {
     this.tenants = new StoreTenants(calls);
     this.encryption = new StoreEncryption(calls);
     this.schemas = new StoreSchemas(calls);
-    this.rollouts = new StoreRollouts(calls);
+    this.rollouts = new StoreRollouts(calls, !caller.settings().namespace().isEmpty());
     this.history = new StoreHistory(calls);
   }
 

@@ -24,6 +24,7 @@ import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.UploadRequest;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan.Options;
 import io.holdfast.driver.internal.wire.PlanMessages;
@@ -49,8 +50,10 @@ final class StoreRollouts implements Rollouts {
   private static final int FIELD_BYTES = 4;
 
   private final AdministrativeCalls calls;
+  private final boolean hasNamespace;
 
-  StoreRollouts(AdministrativeCalls calls) {
+  StoreRollouts(AdministrativeCalls calls, boolean hasNamespace) {
+    this.hasNamespace = hasNamespace;
     this.calls = calls;
   }
 
@@ -267,6 +270,11 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Joined join(Joining instance) {
+    if (hasNamespace) {
+      throw new HoldfastException(
+          ErrorState.NOT_SUPPORTED,
+          "a connection with a namespace cannot join rollouts: its keys and reports are elsewhere");
+    }
     JoinRequest.Builder request =
         JoinRequest.newBuilder()
             .setApplication(instance.application())

@@ -24,6 +24,7 @@ import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +51,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a rollout does to the application in this JVM. Its stage bakes until the test ends it. */
 @Tag("process")
@@ -66,6 +70,7 @@ class OneInstanceIT {
   private Rollouts rollouts;
   private SeContainer container;
   private Pool pool;
+  private final List<ShopProcess> shops = new ArrayList<>();
 
   @Readiness
   @Singleton
@@ -102,6 +107,19 @@ class OneInstanceIT {
     }
   }
 
+  @Liveness
+  @Singleton
+  static class Heartbeat implements HealthCheck {
+    @Inject
+    @ConfigProperty(name = "alive", defaultValue = "true")
+    volatile boolean alive;
+
+    @Override
+    public HealthCheckResponse call() {
+      return Shop.response("heartbeat", alive);
+    }
+  }
+
   @BeforeAll
   static void startStore() {
     store = StoreProcess.start();
@@ -128,6 +146,7 @@ class OneInstanceIT {
 
   @AfterEach
   void stop() throws Exception {
+    shops.forEach(ShopProcess::close);
     for (Rollout rollout : rollouts.list("")) {
       if (rollout.state().isActive()) {
         rollouts.abort(rollout.name(), "the test has ended");
@@ -138,14 +157,18 @@ class OneInstanceIT {
       container.close();
     }
     Config config = ConfigProvider.getConfig();
+    closeSources(config);
+    ConfigProviderResolver.instance().releaseConfig(config);
+    settings.forEach(System::clearProperty);
+    connection.close();
+  }
+
+  private static void closeSources(Config config) throws Exception {
     for (ConfigSource source : config.getConfigSources()) {
       if (source instanceof AutoCloseable open) {
         open.close();
       }
     }
-    ConfigProviderResolver.instance().releaseConfig(config);
-    settings.forEach(System::clearProperty);
-    connection.close();
   }
 
   private void set(String setting, String value) {
@@ -155,7 +178,9 @@ class OneInstanceIT {
 
   private void startContainer() {
     container =
-        SeContainerInitializer.newInstance().addBeanClasses(Pool.class, Mailer.class).initialize();
+        SeContainerInitializer.newInstance()
+            .addBeanClasses(Pool.class, Heartbeat.class, Mailer.class)
+            .initialize();
     pool = container.select(Pool.class, Readiness.Literal.INSTANCE).get();
   }
 
@@ -171,7 +196,10 @@ class OneInstanceIT {
   }
 
   private void await(BooleanSupplier condition) {
-    Await.until(condition, PATIENCE, () -> report() + "\n" + rollouts.list(""));
+    Await.until(
+        condition,
+        PATIENCE,
+        () -> report() + "\n" + rollouts.list("") + shops.stream().map(ShopProcess::log).toList());
   }
 
   private void awaitReport(String part) {
@@ -292,6 +320,8 @@ class OneInstanceIT {
     set("keys-max", "3");
     startCandidate();
     assertRolledBack("check pool is down", KeyChange.put("config/shop/size", "0"));
+    assertRolledBack(
+        "liveness check heartbeat is down", KeyChange.put("config/shop/alive", "false"));
     assertRolledBack("rejected size as int", KeyChange.put("config/shop/size", "many"));
     assertRolledBack("rejected config/shop/a.yaml", KeyChange.put("config/shop/a.yaml", "a: ["));
     assertRolledBack("restart is required for region", KeyChange.put("config/shop/region", "us"));
@@ -357,6 +387,117 @@ class OneInstanceIT {
     assertTrue(report().endsWith("\"labels\":{\"tier\":\"web\",\"zone\":\"a\"}}"), this::report);
     assertFalse(report().contains("\"id\""), this::report);
     startCandidate();
+  }
+
+  private void startForRestarts(String name, String property, String value) {
+    rollouts.create(
+        Draft.of(name, "config/shop/", "", KeyChange.put("config/shop/" + property, value)));
+    rollouts.start(name, PLAN.withRestart(PATIENCE));
+  }
+
+  private ShopProcess startShop(String name) throws IOException {
+    ShopProcess shop = new ShopProcess(folder.resolve(name), store.endpoint());
+    shops.add(shop);
+    return shop;
+  }
+
+  private void awaitRollback(String name, String reason) {
+    await(() -> run(name).reason().isPresent());
+    String given = run(name).reason().orElseThrow();
+    assertTrue(given.contains(reason), given);
+  }
+
+  private void awaitBaking(String name, String instance) {
+    await(
+        () ->
+            run(name).reason().isPresent()
+                || (run(name).phase() == Rollout.Phase.BAKING
+                    && chosen(name).equals(List.of(instance))));
+    assertEquals(Optional.empty(), run(name).reason());
+  }
+
+  private List<String> chosen(String name) {
+    return rollouts.get(name).orElseThrow().instances().stream()
+        .filter(instance -> instance.health() == Rollout.Health.HEALTHY)
+        .map(Rollout.Instance::name)
+        .toList();
+  }
+
+  @Test
+  void processesThatStartAndStopDuringRollouts() throws IOException {
+    connection.put("config/shop/mode", "normal");
+    connection.put("config/shop/workers", "2");
+    startForRestarts("bad", "workers", "unparsable");
+    ShopProcess failed = startShop("first");
+    awaitRollback("bad", "instance first: it failed to start");
+    failed.terminate();
+    await(() -> report().isEmpty());
+    assertFalse(ShopProcess.text(failed.savedValues()).contains("unparsable"));
+
+    ShopProcess running = startShop("first");
+    await(() -> running.hasStartedWith(2));
+    awaitReport("\"id\":");
+    rollouts.create(Draft.of("live", "config/shop/", "", KeyChange.put("config/shop/mode", "new")));
+    rollouts.start("live", new Plan("1", Duration.ofHours(1), PATIENCE));
+    awaitBaking("live", "first");
+    ShopProcess spare = startShop("spare");
+    await(() -> report().lines().anyMatch(one -> one.matches(".*\"spare\".*\"id\":.*")));
+    running.terminate();
+    awaitBaking("live", "spare");
+    assertTrue(spare.has("new"), spare::log);
+    rollouts.abort("live", "enough");
+    start("fatal", "config/shop/", KeyChange.put("config/shop/mode", "fatal"));
+    awaitRollback("fatal", "instance spare: the application ended without a request to stop");
+
+    startForRestarts("good", "workers", "8");
+    ShopProcess stopped = startShop("stopped");
+    awaitBaking("good", "stopped");
+    stopped.terminate();
+    ShopProcess killed = startShop("killed");
+    awaitBaking("good", "killed");
+    assertTrue(killed.hasStartedWith(8), killed::log);
+    killed.close();
+    awaitRollback("good", "stopped or lost their lease: killed");
+  }
+
+  @Test
+  void aRollbackDuringTheStartLeavesTheStoredValues() {
+    startForRestarts("bigger", "size", "2");
+    assertEquals(Optional.of("2"), value("size"));
+    awaitReport("\"starting\":true");
+    rollouts.abort("bigger", "changed my mind");
+    await(() -> value("size").equals(Optional.of("1")));
+    startCandidate();
+    await(() -> pool.size == 1);
+    assertFalse(report().contains("starting"), this::report);
+  }
+
+  /** As Quarkus builds one Config for its static initialization, and another to run with. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "zone=a"})
+  void aLaterConfigOfTheStartKeepsThePlace(String laterLabels) throws Exception {
+    startForRestarts("bigger", "size", "2");
+    Config first =
+        ConfigProviderResolver.instance()
+            .getBuilder()
+            .addDefaultSources()
+            .addDiscoveredSources()
+            .build();
+    assertEquals("2", first.getValue("size", String.class));
+    closeSources(first);
+    set("labels", laterLabels);
+    startContainer();
+    assertEquals(2, pool.size);
+    await(() -> run("bigger").phase() == Rollout.Phase.BAKING);
+    assertEquals(1, run("bigger").chosen());
+  }
+
+  @Test
+  void anInstanceInANamespaceTakesNoPlace() {
+    startForRestarts("bigger", "size", "2");
+    set("driver.namespace", "team");
+    assertEquals(Optional.empty(), value("size"));
+    assertEquals(0, run("bigger").chosen());
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.OperationsGuide;
@@ -100,11 +101,30 @@ class SecuredApplicationsIT {
           assertEquals(List.of("normal", "open", "closed"), shop.modes());
           assertFalse(
               (shop.log() + orders.log()).contains("permission"), shop.log() + orders.log());
+          orders.terminate();
+          startsWithAChange(Administration.of(ann).rollouts());
         }
       }
       assertDenied("shop", store -> store.get("config/orders,prod/mode"));
       assertDenied("shop", store -> store.put("config/shop/mode", "own"));
       assertDenied("orders", store -> store.get("config/orders,dev/mode"));
+    }
+  }
+
+  /** Its role is for one profile. */
+  private void startsWithAChange(Rollouts rollouts) throws IOException {
+    KeyChange change = KeyChange.put("config/orders,prod/workers", "8");
+    String id = rollouts.create(Draft.of("more", "config/orders/", "", change)).draft().id();
+    try (Connection bob = Drivers.connect(url("bob"))) {
+      Administration.of(bob).rollouts().approve("more", id);
+    }
+    rollouts.start("more", new Plan("1", Duration.ZERO, PATIENCE).withRestart(PATIENCE));
+    try (ShopProcess orders = start("orders")) {
+      Await.until(
+          () -> !rollouts.get("more").orElseThrow().state().isActive(), PATIENCE, orders::log);
+      Rollout ended = rollouts.get("more").orElseThrow();
+      assertEquals(Rollout.State.COMPLETED, ended.state(), ended::toString);
+      Await.until(() -> orders.hasStartedWith(8), PATIENCE, orders::log);
     }
   }
 

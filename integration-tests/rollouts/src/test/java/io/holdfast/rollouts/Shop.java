@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigChanged;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
@@ -22,12 +23,28 @@ import org.eclipse.microprofile.health.Readiness;
 /**
  * An application that is not ready while its {@code mode} starts with {@code bad}. It prints each
  * mode that it has, and takes over one that ends with {@code held} only when a file of that name
- * appears in its working directory. It ends with its standard input.
+ * appears in its working directory. It exits for the mode {@code fatal}, and does not start unless
+ * {@code workers} is a number. It ends with its standard input.
  */
 public final class Shop {
   static final String MODE_LINE = "the mode is ";
+  static final String WORKERS_LINE = "started with workers: ";
 
   private Shop() {}
+
+  @Singleton
+  static class Workers {
+    private final String count;
+
+    @Inject
+    Workers(@ConfigProperty(name = "workers", defaultValue = "4") String count) {
+      this.count = count;
+    }
+
+    void start(@Observes Startup started) {
+      System.out.println(WORKERS_LINE + Integer.parseInt(count));
+    }
+  }
 
   @Singleton
   static class Mode {
@@ -38,6 +55,9 @@ public final class Shop {
     void changed(@Observes ConfigChanged changed) throws InterruptedException {
       String mode = changed.changes().get("mode").after().orElseThrow();
       System.out.println(MODE_LINE + mode);
+      if (mode.equals("fatal")) {
+        System.exit(1);
+      }
       while (mode.endsWith("held") && !Files.exists(Path.of(mode))) {
         TimeUnit.MILLISECONDS.sleep(20);
       }
@@ -78,7 +98,7 @@ public final class Shop {
   public static void main(String[] arguments) throws IOException {
     try (SeContainer container =
         SeContainerInitializer.newInstance()
-            .addBeanClasses(Mode.class, ModeCheck.class, ConnectionCheck.class)
+            .addBeanClasses(Workers.class, Mode.class, ModeCheck.class, ConnectionCheck.class)
             .initialize()) {
       System.out.println(MODE_LINE + container.select(Mode.class).get().name);
       System.in.transferTo(OutputStream.nullOutputStream());

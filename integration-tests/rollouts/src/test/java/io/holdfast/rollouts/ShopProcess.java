@@ -79,6 +79,16 @@ final class ShopProcess implements AutoCloseable {
     return !modes.isEmpty() && modes.get(modes.size() - 1).equals(mode);
   }
 
+  boolean hasStartedWith(int workers) {
+    return !modes().isEmpty() && log().lines().anyMatch((Shop.WORKERS_LINE + workers)::equals);
+  }
+
+  /** Sends SIGTERM, and waits for the exit. Through the handle, which keeps its input open. */
+  void terminate() {
+    process.toHandle().destroy();
+    process.onExit().join();
+  }
+
   /** Lets it finish taking over a held mode. */
   void release(String mode) throws IOException {
     Files.writeString(folder.resolve(mode), "");

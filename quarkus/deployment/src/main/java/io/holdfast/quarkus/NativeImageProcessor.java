@@ -62,6 +62,7 @@ final class NativeImageProcessor {
       List.of(
           "io.quarkus.arc.impl.InterceptedMethodMetadata",
           "io.quarkus.arc.impl.InterceptorInvocation",
+          "io.quarkus.runtime.Application",
           "io.quarkus.runtime.ExecutionMode",
           "io.quarkus.runtime.LaunchMode",
           "io.smallrye.config.AbstractMappingConfigSourceInterceptor",

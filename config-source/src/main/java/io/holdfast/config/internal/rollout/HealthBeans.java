@@ -9,7 +9,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +19,15 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
+import org.eclipse.microprofile.health.Startup;
 
-/** Finds the {@code @Readiness} beans of a container. Loaded only with MicroProfile Health. */
+/**
+ * Finds the health checks of a container. Liveness and startup checks count too: when they are
+ * down, Kubernetes stops the instance with the same signal as in a scale-down. Loaded only with
+ * MicroProfile Health.
+ */
 public final class HealthBeans {
   /** The driver's check of the store: a leader change must not roll back. */
   private static final String CONNECTION_CHECK = "holdfast-connections";
@@ -59,10 +67,21 @@ public final class HealthBeans {
   }
 
   private List<ReadinessCheck> ofType(Class<?> type) {
-    return container.getBeans(type, Readiness.Literal.INSTANCE).stream()
+    Map<Bean<?>, String> kinds = new LinkedHashMap<>();
+    container.getBeans(type, Startup.Literal.INSTANCE).forEach(bean -> kinds.put(bean, "startup"));
+    container
+        .getBeans(type, Liveness.Literal.INSTANCE)
+        .forEach(bean -> kinds.put(bean, "liveness"));
+    container
+        .getBeans(type, Readiness.Literal.INSTANCE)
+        .forEach(bean -> kinds.put(bean, "readiness"));
+    return kinds.keySet().stream()
         .filter(bean -> !bean.getBeanClass().getPackageName().equals(OWN_PACKAGE))
         .filter(bean -> isEnabled(bean.getBeanClass().getName()))
-        .map(bean -> new ReadinessCheck(bean.getBeanClass().getName(), () -> call(bean, type)))
+        .map(
+            bean ->
+                new ReadinessCheck(
+                    kinds.get(bean), bean.getBeanClass().getName(), () -> call(bean, type)))
         .toList();
   }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,24 +25,52 @@ final class ReadinessProbe {
   private record Call(
       ReadinessCheck check, Future<ReadinessCheck.Response> response, long deadlineNanos) {}
 
-  private final Supplier<List<ReadinessCheck>> source;
   private final Duration timeout;
+  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+  private volatile Optional<Supplier<List<ReadinessCheck>>> source = Optional.empty();
+  private volatile BooleanSupplier started = () -> false;
 
   /**
    * Runtimes find an application's Config and container by it. Weak, so that it can be unloaded.
    */
-  private final WeakReference<ClassLoader> loader =
+  private volatile WeakReference<ClassLoader> loader =
       new WeakReference<>(Thread.currentThread().getContextClassLoader());
 
-  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
-  private Optional<List<ReadinessCheck>> checks = Optional.empty();
+  /** What each source has returned: a container may replace the first one. */
+  private final Map<Supplier<List<ReadinessCheck>>, List<ReadinessCheck>> checks =
+      new ConcurrentHashMap<>();
+
+  ReadinessProbe(Duration timeout) {
+    this.timeout = timeout;
+  }
 
   /**
-   * @param source asked once, when the checks are first needed
+   * Sets the checks, which run with the calling thread's context class loader.
+   *
+   * @param supplier asked once, when they are first needed
    */
-  ReadinessProbe(Supplier<List<ReadinessCheck>> source, Duration timeout) {
-    this.source = source;
-    this.timeout = timeout;
+  void attach(Supplier<List<ReadinessCheck>> supplier) {
+    loader = new WeakReference<>(Thread.currentThread().getContextClassLoader());
+    source = Optional.of(supplier);
+  }
+
+  /** Whether there are checks to {@link #run}. */
+  boolean isAttached() {
+    return source.isPresent();
+  }
+
+  /** The application has started as soon as the condition holds. */
+  void startedOnce(BooleanSupplier condition) {
+    started = condition;
+  }
+
+  boolean hasStarted() {
+    return isAttached() && started.getAsBoolean();
+  }
+
+  /** Lets the calling thread use the application's beans. */
+  void adoptLoader() {
+    Thread.currentThread().setContextClassLoader(loader.get());
   }
 
   /** A thread that can use the application's beans; not started. */
@@ -52,11 +81,8 @@ final class ReadinessProbe {
     return thread;
   }
 
-  private synchronized List<ReadinessCheck> checks() {
-    if (checks.isEmpty()) {
-      checks = Optional.of(source.get());
-    }
-    return checks.get();
+  private List<ReadinessCheck> checks() {
+    return checks.computeIfAbsent(source.orElseThrow(), Supplier::get);
   }
 
   /** For each check what is wrong with it; empty for one that is up. */
@@ -66,7 +92,8 @@ final class ReadinessProbe {
         checks().stream().map(check -> hanging(check).orElseGet(() -> start(check))).toList();
     Map<ReadinessCheck, Optional<String>> problems = new LinkedHashMap<>();
     for (Call call : round) {
-      problems.put(call.check, problemOf(call).map(problem -> "the readiness check " + problem));
+      String subject = "the " + call.check.kind() + " check ";
+      problems.put(call.check, problemOf(call).map(subject::concat));
     }
     return problems;
   }

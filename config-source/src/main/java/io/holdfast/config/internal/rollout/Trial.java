@@ -9,6 +9,7 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.Evidence;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -31,7 +33,8 @@ final class Trial {
   private static final long EVIDENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 2000;
-  private static final long QUIET_POLL_MILLIS = 5;
+  private static final long POLL_MILLIS = 5;
+  private static final String UNCHECKED = "it had not been ready with the change yet";
 
   /** After these, asking again how the rollout has ended is of no use. */
   private static final Set<ErrorState> FINAL =
@@ -64,6 +67,13 @@ final class Trial {
     }
   }
 
+  /**
+   * The overlay is in place.
+   *
+   * @param changed its keys, and the properties that it has changed
+   */
+  private record Applied(Set<String> changed, boolean unaffected) {}
+
   private final Context context;
   private final Candidate candidate;
   private final Assignment assignment;
@@ -76,8 +86,18 @@ final class Trial {
   /** Guarded by this. */
   private boolean ended;
 
-  // The thread's own.
-  private boolean overlaid;
+  /** Once set, the result stays as it is. Written under this object's lock. */
+  private volatile boolean stopping;
+
+  /** Whether the instance has started with the changes, and has not been reported ready yet. */
+  private volatile boolean starting;
+
+  /** Why a stop would now count against the changes; empty if it would not. */
+  private volatile Optional<String> doubt = Optional.empty();
+
+  // The thread's own, and before its start that of the starting application.
+  private boolean atStart;
+  private Optional<Applied> applied = Optional.empty();
   private boolean warned;
   private long publishedNanos;
 
@@ -90,6 +110,56 @@ final class Trial {
     this.assignment = assignment;
     this.check = Check.of(assignment);
     this.thread = context.probe().thread(() -> run(earlier), "holdfast-config-rollout");
+  }
+
+  /**
+   * Puts the changes in place on the calling thread, before {@link #start} and before the
+   * application reads a value.
+   */
+  void applyAtStart(Duration patience) {
+    atStart = true;
+    starting = true;
+    doubt = Optional.of(UNCHECKED);
+    try {
+      readChanges(Optional.of(patience)).ifPresent(this::apply);
+    } catch (HoldfastException unreadable) {
+      refuse("it could not read the change at its start: " + unreadable.getMessage());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      refuse("it was interrupted while it read the change at its start");
+    }
+  }
+
+  boolean isStarting() {
+    return starting;
+  }
+
+  /**
+   * The application ends: fixes the result, with a failure unless the stop is harmless.
+   *
+   * @param requested whether the platform has asked for it
+   * @return whether another instance may take the place
+   */
+  boolean stop(boolean requested) {
+    synchronized (this) {
+      stopping = true;
+    }
+    if (!hasFailed() && (!requested || doubt.isPresent())) {
+      String reason =
+          requested
+              ? "it was stopped while " + doubt.orElse(UNCHECKED)
+              : "the application ended without a request to stop; its log has the cause";
+      result =
+          Optional.of(
+              new RunResult(
+                  assignment.run(),
+                  check.number,
+                  false,
+                  Optional.of(starting ? "it failed to start: " + reason : reason),
+                  false,
+                  result.map(RunResult::evidence).orElse(List.of())));
+    }
+    return !hasFailed();
   }
 
   void start() {
@@ -143,7 +213,11 @@ final class Trial {
         for (Trial trial : earlier) {
           trial.finished.await();
         }
-        attempt();
+        if (atStart) {
+          observeStart();
+        } else {
+          attempt();
+        }
       } catch (RuntimeException | LinkageError unexpected) {
         LOG.log(Level.WARNING, "cannot try the rollout " + assignment.name(), unexpected);
         refuse("the instance cannot try the change: " + unexpected.getClass().getName());
@@ -158,38 +232,75 @@ final class Trial {
   }
 
   private void attempt() throws InterruptedException {
-    Rollouts.Overlay draft = readDraft();
-    if (draft.completedRevision().isPresent()) {
+    Optional<List<KeyChange>> changes = readChanges(Optional.empty());
+    if (changes.isEmpty()) {
       return;
+    }
+    awaitApplication(context.probe()::isAttached);
+    Map<ReadinessCheck, Optional<String>> baseline = context.probe().run();
+    Outcome before = candidate.outcome();
+    stopIfEnded();
+    baseline.values().stream()
+        .flatMap(Optional::stream)
+        .forEach(problem -> LOG.log(Level.INFO, "not ready before the change: {0}", problem));
+    doubt = Optional.of(UNCHECKED);
+    if (!stopping) {
+      Applied overlay = apply(changes.get());
+      await(candidate::isQuiet);
+      observe(new Verdict(before, baseline, overlay.changed()), overlay.unaffected());
+    }
+  }
+
+  /** There is no baseline: of what is rejected at the start, only the changed properties count. */
+  private void observeStart() throws InterruptedException {
+    if (applied.isPresent()) {
+      awaitApplication(context.probe()::hasStarted);
+      Applied overlay = applied.get();
+      observe(new Verdict(candidate.outcome(), Map.of(), overlay.changed()), overlay.unaffected());
+    }
+  }
+
+  private Applied apply(List<KeyChange> changes) {
+    LOG.log(
+        Level.INFO,
+        "{0} the changes of the rollout {1}",
+        atStart ? "starting with" : "trying",
+        assignment.name());
+    Set<String> changed = new HashSet<>();
+    // Before the overlay, which must be removed even if this fails.
+    applied = Optional.of(new Applied(changed, false));
+    changed.addAll(candidate.overlay(assignment.run(), changes));
+    applied = Optional.of(new Applied(changed, changed.isEmpty()));
+    changes.forEach(change -> changed.add(change.key().toString()));
+    return applied.get();
+  }
+
+  /** Those that this instance reads; empty if there is nothing to try. */
+  private Optional<List<KeyChange>> readChanges(Optional<Duration> patience)
+      throws InterruptedException {
+    Rollouts.Overlay draft = readDraft(patience);
+    if (draft.completedRevision().isPresent()) {
+      return Optional.empty();
     }
     List<KeyChange> changes =
         draft.changes().stream().filter(change -> candidate.reads(change.key())).toList();
     if (changes.isEmpty()) {
       refuse("the draft was deleted, or changes no key that the instance may read");
-      return;
+      return Optional.empty();
     }
-    awaitQuiet();
-    Map<ReadinessCheck, Optional<String>> baseline = context.probe().run();
-    Outcome before = candidate.outcome();
-    stopIfEnded();
-    LOG.log(Level.INFO, "trying the changes of the rollout {0}", assignment.name());
-    baseline.values().stream()
-        .flatMap(Optional::stream)
-        .forEach(problem -> LOG.log(Level.INFO, "not ready before the change: {0}", problem));
-    overlaid = true;
-    Set<String> changed = new HashSet<>(candidate.overlay(assignment.run(), changes));
-    boolean unaffected = changed.isEmpty();
-    changes.forEach(change -> changed.add(change.key().toString()));
-    awaitQuiet();
-    observe(new Verdict(before, baseline, changed), unaffected);
+    return Optional.of(changes);
   }
 
-  private Rollouts.Overlay readDraft() throws InterruptedException {
+  private Rollouts.Overlay readDraft(Optional<Duration> patience) throws InterruptedException {
+    long beganNanos = System.nanoTime();
     while (true) {
       try {
         return context.drafts().apply(assignment.draft());
       } catch (HoldfastException failure) {
         stopIfEnded();
+        if (patience.filter(max -> System.nanoTime() - beganNanos >= max.toNanos()).isPresent()) {
+          throw failure;
+        }
         warnOnce(failure);
         pauseBeforeRetry();
       }
@@ -213,10 +324,16 @@ final class Trial {
     }
   }
 
-  private void awaitQuiet() throws InterruptedException {
-    while (!candidate.isQuiet()) {
+  private void awaitApplication(BooleanSupplier condition) throws InterruptedException {
+    await(condition);
+    context.probe().adoptLoader();
+    await(candidate::isQuiet);
+  }
+
+  private void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
       stopIfEnded();
-      TimeUnit.MILLISECONDS.sleep(QUIET_POLL_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
@@ -228,20 +345,33 @@ final class Trial {
       // Before the checks: their result answers no number that arrives while they run.
       Check wanted = check;
       Map<ReadinessCheck, Optional<String>> problems = context.probe().run();
+      if (stopping || JvmExit.hasBegun()) {
+        // A graceful shutdown takes checks down, which says nothing about the change.
+        return;
+      }
       verdict.applied(candidate.outcome());
       if (!candidate.isOverlaid()) {
         verdict.fail("the change is not applied: the application has too many keys");
       }
-      verdict.checked(problems);
+      Optional<String> problem = problems.values().stream().flatMap(Optional::stream).findFirst();
+      // Checks come and go while an application starts.
+      if (problem.isEmpty() || !starting) {
+        verdict.checked(problems);
+      }
+      if (starting && problem.isPresent() && !problem.equals(doubt)) {
+        LOG.log(Level.INFO, "not ready yet with the change: {0}", problem.get());
+      }
       List<Evidence> evidence = candidate.evidence(assignment.run());
       verdict.examined(evidence);
-      long earlyNanos = verdict.failure().isPresent() ? 0 : wanted.reportNanos - System.nanoTime();
+      doubt = verdict.failure().or(() -> problem);
+      long earlyNanos =
+          verdict.failure().isPresent() || starting ? 0 : wanted.reportNanos - System.nanoTime();
       if (earlyNanos <= 0) {
         publish(
             new RunResult(
                 assignment.run(),
                 wanted.number,
-                verdict.ready(),
+                problem.isEmpty(),
                 verdict.failure(),
                 unaffected || isAllOverridden(evidence),
                 evidence));
@@ -272,11 +402,16 @@ final class Trial {
           assignment.name(),
           next.failure().get());
     }
-    if (result.map(last -> isNews(next, last)).orElse(true)) {
+    synchronized (this) {
+      if (stopping || !result.map(last -> isNews(next, last)).orElse(true)) {
+        return;
+      }
+      // In this order: a report must not say that it has started, and that it is not ready.
       result = Optional.of(next);
-      publishedNanos = System.nanoTime();
-      context.onResult().run();
+      starting = starting && !next.ready();
     }
+    publishedNanos = System.nanoTime();
+    context.onResult().run();
   }
 
   /** Evidence changes as requests read properties; that alone must not cause a write each round. */
@@ -294,7 +429,7 @@ final class Trial {
 
   /** A promoted overlay stays until the stored keys have its values, so that nothing changes. */
   private void withdraw() {
-    if (overlaid) {
+    if (applied.isPresent()) {
       OptionalLong completed = completedRevision();
       candidate.removeOverlay(assignment.run(), completed.orElse(0));
       LOG.log(

@@ -18,7 +18,6 @@ final class Verdict {
 
   private final Map<String, String> rejectedBefore;
   private final Set<ReadinessCheck> wereUp = new HashSet<>();
-  private boolean ready;
   private Optional<String> failure = Optional.empty();
 
   /**
@@ -72,7 +71,6 @@ final class Verdict {
 
   /** Takes a round of the readiness checks. */
   void checked(Map<ReadinessCheck, Optional<String>> problems) {
-    ready = problems.values().stream().allMatch(Optional::isEmpty);
     problems.forEach(
         (check, problem) -> {
           if (problem.isEmpty()) {
@@ -85,11 +83,6 @@ final class Verdict {
 
   void fail(String reason) {
     failure = failure.or(() -> Optional.of(reason));
-  }
-
-  /** Whether every check was up in the last round. */
-  boolean ready() {
-    return ready;
   }
 
   Optional<String> failure() {

@@ -32,6 +32,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One assignment, with a store and an application that do as the test says. */
 @Tag("unit")
@@ -53,6 +55,7 @@ class TrialTest {
           List.of(KeyChange.put("config/shop/size", "2"), KeyChange.put("config/shop,eu/a", "2")),
           OptionalLong.empty());
   private volatile Trial trial;
+  private ReadinessProbe probe = new ReadinessProbe(Duration.ofMinutes(5));
 
   private final Candidate application =
       new Candidate() {
@@ -107,14 +110,18 @@ class TrialTest {
   }
 
   private void start() {
-    ReadinessProbe probe = new ReadinessProbe(() -> checks, Duration.ofMinutes(5));
+    create();
+    probe.attach(() -> checks);
+    trial.start();
+  }
+
+  private void create() {
     trial =
         new Trial(
             new Trial.Context(
                 this::read, application, probe, () -> results.add(trial.result().orElseThrow())),
             assignment(0, spreadMillis),
             List.of());
-    trial.start();
   }
 
   @AfterEach
@@ -151,6 +158,60 @@ class TrialTest {
 
   private static Assignment assignment(int check, int spreadMillis) {
     return new Assignment("shop", "1", "2", "3", check, "bigger", spreadMillis, "");
+  }
+
+  @Test
+  void aStartedInstanceMustBecomeReadyAndThenStayReady() throws Exception {
+    AtomicBoolean poolIsUp = new AtomicBoolean(true);
+    AtomicBoolean cacheIsUp = new AtomicBoolean();
+    AtomicBoolean started = new AtomicBoolean();
+    AtomicInteger questions = new AtomicInteger();
+    check("pool", poolIsUp::get);
+    check("cache", cacheIsUp::get);
+    create();
+    trial.applyAtStart(Duration.ZERO);
+    assertTrue(overlaid);
+    trial.start();
+    probe.attach(() -> checks);
+    probe.startedOnce(() -> questions.incrementAndGet() > 0 && started.get());
+    await(() -> questions.get() > 1);
+    assertEquals(List.of(), results);
+    started.set(true);
+    assertFalse(answerTo(1).ready());
+    poolIsUp.set(false);
+    assertEquals(Optional.empty(), answerTo(2).failure());
+    assertTrue(trial.isStarting());
+    cacheIsUp.set(true);
+    poolIsUp.set(true);
+    assertTrue(answerTo(3).ready());
+    assertFalse(trial.isStarting());
+    cacheIsUp.set(false);
+    assertEquals(Optional.of("the readiness check cache is down"), answerTo(4).failure());
+  }
+
+  @Test
+  void anInstanceThatStartsWithoutTheChangeHasFailed() throws Exception {
+    failingReads.set(1);
+    create();
+    trial.applyAtStart(Duration.ZERO);
+    trial.start();
+    assertTrue(answerTo(0).failure().orElseThrow().contains("could not read the change"));
+    assertEquals(List.of(), calls);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, true,",
+    "true, false, it was stopped while the readiness check pool is down",
+    "false, true, the application ended without a request to stop; its log has the cause"
+  })
+  void onlyTheRequestedStopOfAReadyInstanceIsOrderly(boolean requested, boolean up, String failure)
+      throws Exception {
+    check("pool", () -> up);
+    start();
+    answerTo(0);
+    assertEquals(failure == null, trial.stop(requested));
+    assertEquals(Optional.ofNullable(failure), trial.result().orElseThrow().failure());
   }
 
   @Test
@@ -273,7 +334,8 @@ class TrialTest {
           entered.release();
           return testEnded.await(5, TimeUnit.MINUTES);
         });
-    ReadinessProbe probe = new ReadinessProbe(() -> checks, Duration.ofMillis(100));
+    probe = new ReadinessProbe(Duration.ofMillis(100));
+    probe.attach(() -> checks);
     for (int round = 0; round < 3; round++) {
       assertTrue(probe.run().get(checks.get(0)).orElseThrow().contains("pool did not respond"));
     }
