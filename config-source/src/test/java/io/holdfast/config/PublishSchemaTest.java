@@ -1,5 +1,15 @@
 package io.holdfast.config;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import io.holdfast.driver.HoldfastException;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
+import org.eclipse.microprofile.config.spi.ConfigSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -135,6 +145,59 @@ class PublishSchemaTest extends ContainerWithStore {
     startShop();
     awaitPublished(1);
     assertEquals(List.of(stored), keys(SCHEMAS));
+  }
+
+  /** A source of the application's own, below the store. */
+  private record Custom(Set<String> listed, Map<String, String> values) implements ConfigSource {
+    @Override
+    public Set<String> getPropertyNames() {
+      return listed;
+    }
+
+    @Override
+    public String getValue(String name) {
+      return values.get(name);
+    }
+
+    @Override
+    public String getName() {
+      return "custom";
+    }
+  }
+
+  private ApplicationSchema publishWith(ConfigSource source) throws InterruptedException {
+    connection.put("config/demo/size", "3");
+    ConfigProviderResolver resolver = ConfigProviderResolver.instance();
+    resolver.registerConfig(
+        resolver.getBuilder().addDefaultSources().addDiscoveredSources().withSources(source).build(),
+        Thread.currentThread().getContextClassLoader());
+    startShop();
+    awaitPublished(1);
+    return read(keys(SCHEMAS).get(0));
+  }
+
+  @Test
+  void aSourceThatListsItsNamesLeavesAllChecksOn() throws Exception {
+    ApplicationSchema schema = publishWith(new Custom(Set.of("base"), Map.of("base", "1")));
+    assertEquals(List.of(), schema.unchecked());
+    connection.put("config/demo/size", "${base}");
+    assertThrows(HoldfastException.class, () -> connection.put("config/demo/size", "${UNDEFINED}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, lists no names", "1, has values that it does not list", "40000, 512 KiB"})
+  void aCheckThatIsOffIsListedWithItsReason(int listed, String reason) throws Exception {
+    Set<String> names =
+        IntStream.range(0, listed).mapToObj(one -> "listed." + one).collect(Collectors.toSet());
+    ApplicationSchema schema =
+        publishWith(new Custom(names, listed > 1 ? Map.of() : Map.of("from.system", "1")));
+    for (List<String> lines : List.of(schema.unchecked(), logged(Level.INFO))) {
+      assertTrue(
+          lines.stream().anyMatch(line -> line.contains("is defined") && line.endsWith(reason)),
+          lines::toString);
+    }
+    connection.put("config/demo/size", "${UNDEFINED}");
+    assertThrows(HoldfastException.class, () -> connection.put("config/demo/size", "many"));
   }
 
   @Test

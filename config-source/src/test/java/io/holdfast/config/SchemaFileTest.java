@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import jakarta.validation.constraints.Email;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -60,6 +61,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The schema that is derived from an application's code, written to a file without a store. */
 @Tag("unit")
 class SchemaFileTest {
+  private static final String NO_ENVIRONMENT =
+      "a schema file does not know the environment of the deployment";
+
   @TempDir private Path directory;
 
   /** What the test's environment provides, as a deployment's would. */
@@ -171,7 +175,7 @@ class SchemaFileTest {
     long otherGroup();
 
     @WithName("label")
-    Optional<@NotBlank @Size(max = 8) @Pattern(regexp = "[a-z]+") String> name();
+    Optional<@Email @NotBlank @Size(max = 8) @Pattern(regexp = "[a-z]+") String> name();
 
     @WithConverter(Hexadecimal.class)
     int mask();
@@ -349,6 +353,13 @@ class SchemaFileTest {
         """,
         lines(schema));
     assertEquals(List.of("pool"), schema.mappings());
+    assertEquals(
+        List.of(
+            "@Email on pool.label: the store has no such constraint",
+            "the required members of map entries and list elements: " + NO_ENVIRONMENT,
+            "the value of pool.mask: only the application has the converter",
+            "whether a ${...} reference is defined: " + NO_ENVIRONMENT),
+        schema.unchecked());
   }
 
   @Test

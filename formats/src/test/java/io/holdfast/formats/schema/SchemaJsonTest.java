@@ -1,5 +1,6 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -91,6 +92,78 @@ class SchemaJsonTest {
     SchemaKey running = new SchemaKey("config/shop/", Kind.RUNNING, id);
     assertEquals(Optional.of(running), SchemaKey.parse(running.key() + "1f"));
     assertEquals(Optional.empty(), SchemaKey.parse(running.key()));
+  }
+
+  /** The ID is a part of the key, and the member computes it from what it has read. */
+  @Test
+  void aSchemaWithoutRuntimeSettingsIsWrittenAsBefore() {
+    String released =
+        """
+        {
+          "holdfastSchema": 1,
+          "application": "shop",
+          "version": "1",
+          "profiles": [],
+          "documents": true,
+          "properties": [
+            {
+              "name": "size",
+              "type": "int",
+              "javaType": "int",
+              "required": true
+            }
+          ],
+          "mappings": [],
+          "overridden": []
+        }
+        """;
+    assertEquals(released, SchemaJson.write(SchemaJson.read(released).orElseThrow()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          q.db.pool.size         | int
+          q.db.x.pool.size       | long
+          q.db."a.b".pool.size   | long
+          q.db.pool.pool.size    | long
+          q.db.kind.pool.size    | long
+          q.db.a.b.pool.size     |
+          q.db.x[0].pool.size    |
+          q.db.pool              |
+          q.db.pool.siz          |
+          q.db..pool.size        |
+          q.db.kind              | fixed at build time
+          q.db.hosts[12].port    | short
+          q.db.hosts.port        |
+          q.db.labels.a.b        | string
+          q.db.labels.limit      | byte
+          q.db.labels.a[0]       |
+          q.top                  | boolean
+          q                      |
+          """)
+  void aRuntimeSettingIsFoundByItsMostSpecificName(String name, String type) {
+    List<Setting> settings = new ArrayList<>(List.of(Setting.fixed("q.db.kind")));
+    Map.of(
+            "q.db.pool.size", ValueType.INT,
+            "q.db.*.pool.size", ValueType.LONG,
+            "q.db.hosts[*].port", ValueType.SHORT,
+            "q.db.labels.*", ValueType.STRING,
+            "q.db.labels.limit", ValueType.BYTE,
+            "q.top", ValueType.BOOLEAN)
+        .forEach((pattern, one) -> settings.add(Setting.of(pattern, one, Set.of(), List.of(), 0)));
+    assertEquals(
+        Optional.ofNullable(type),
+        RuntimeSchema.of(settings).find(name).map(found -> found.property().javaType()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{", "{b", "}{b=int}", "{a{b=int}", "{b=}", "{b{{{{", " b=int"})
+  void aCorruptTreeDeclaresNothing(String tree) {
+    assertEquals(
+        Optional.empty(), new RuntimeSchema(new TreeMap<>(Map.of("q.a", tree))).find("q.a.b"));
   }
 
   @Test

@@ -1,5 +1,10 @@
 package io.holdfast.runtimes;
 
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Schemas;
+import jakarta.json.JsonObject;
+import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -49,6 +54,49 @@ class OnQuarkusIT extends MappingCases {
             "the constructor of Taxed",
             "Card.name()"));
     return all;
+  }
+
+  @Override
+  void checkWrites(JsonObject schema) {
+    Schemas schemas = Administration.of(connection).schemas();
+    String expected =
+        """
+        quarkus.http.port=eighty: refused
+        quarkus.http.port=80: stored
+        quarkus.http.prot=eighty: stored
+        ways.parameters=many: refused
+        quarkus.datasource.jdbc.min-size=two: refused
+        quarkus.datasource."x".jdbc.min-size=two: refused
+        quarkus.log.level=LOUD: refused
+        quarkus.log.category."a.b".level=LOUD: refused
+        quarkus.rest-client.legacy.read-timeout=long: refused
+        legacy/mp-rest/readTimeout=long: refused
+        quarkus.rest-client.unused.read-timeout=long: stored
+        sweep.every=soon: refused
+        sweep.every=Disabled: stored
+        sweep.delay=off: refused
+        sweep.cron=0 0 2 * * *: refused
+        sweep.cron=0 0 2 * * ?: stored
+        bare=${UNDEFINED}: refused
+        quarkus.datasource.db-kind=mysql: fixed
+        quarkus.smallrye-health.root-path=alive: fixed
+        """;
+    assertEquals(
+        expected,
+        expected
+            .lines()
+            .map(line -> line.substring(0, line.lastIndexOf(':')))
+            .map(write -> write + ": " + verdict(schemas, write.split("=", 2)) + "\n")
+            .collect(Collectors.joining()));
+    new QuarkusVerdicts(application, schemas).compare(schema);
+  }
+
+  private static String verdict(Schemas schemas, String[] write) {
+    Schemas.Verdict verdict = schemas.check(List.of(PutRequest.of(OWN + write[0], write[1])));
+    if (!verdict.isValid()) {
+      return "refused";
+    }
+    return verdict.findings().toString().contains("fixed at build time") ? "fixed" : "stored";
   }
 
   @Test

@@ -405,11 +405,15 @@ abstract class PortableCases extends WithApplication {
       assertEquals(
           Set.of(checked ? "boolean" : "unchecked"), types.get("guard.open"), schema::toString);
       assertEquals(List.of(), application.logLines("every property as unchecked"));
+      checkWrites(schema);
     } finally {
       // Other tests write values that the application rejects.
       connection.delete(DeleteRequest.of(schemas));
     }
   }
+
+  /** Called while the store enforces the application's schema. */
+  void checkWrites(JsonObject schema) {}
 
   /** The second start has only the saved values, and shows what the first one showed live. */
   @Test

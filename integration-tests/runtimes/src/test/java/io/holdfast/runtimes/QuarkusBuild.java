@@ -23,7 +23,7 @@ enum QuarkusBuild implements Launcher {
         options,
         List.of(
             "-Dquarkus.http.host=127.0.0.1",
-            "-Dquarkus.http.port=" + ports.http(),
+            "-Dways.port=" + ports.http(),
             "-jar",
             Path.of("quarkus/target", jar).toAbsolutePath().toString()));
   }

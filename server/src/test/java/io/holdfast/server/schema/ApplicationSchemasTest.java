@@ -1,5 +1,7 @@
 package io.holdfast.server.schema;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.holdfast.server.schema.SchemaStore.deletionOf;
 import static io.holdfast.server.schema.SchemaStore.putOf;
 import static io.holdfast.server.schema.SchemaStore.shop;
@@ -89,6 +91,48 @@ class ApplicationSchemasTest {
     store.put("config/shop/%prod.pool.size", "1");
     store.put(SIZE, "hidden");
     assertContains(NOT_AN_INT, store.refusal("config/shop,eu/%prod.pool.size", "ten"));
+  }
+
+  @Test
+  void theSettingsOfTheRuntimeAreChecked() {
+    store.set(
+        SHOP,
+        shop(
+            "'overridden':['QUARKUS_HTTP_SSL_PORT'],'runtimeV1':{'quarkus.http':"
+                + "'{port=int ports=int[] ssl-port=int color=later new=int#1 old=int#1}'}",
+            INT));
+    String http = SHOP + "quarkus/http/";
+    for (String key : List.of("port", "ports", "ports[1]", "new", "old")) {
+      assertContains("must be a whole number", store.refusal(http + key, "eighty"));
+    }
+    assertContains(
+        "quarkus.http.port must be",
+        store.refusal(SHOP + "application.yaml", "quarkus: {http: {port: eighty}}"));
+    for (String key : List.of("ssl-port", "prot", "color")) {
+      store.put(http + key, "eighty");
+    }
+    store.put(http + "new", "1");
+    store.put(http + "old", "hidden");
+    assertContains("quarkus.http.old must be", store.refusal(() -> store.txn(deletionOf(http + "new"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          locale       | de_CH                | x-private
+          regex        | \\p{IsOfALaterJdk}+ | (open
+          zone-id      | Europe/OfALaterJdk   | Paris
+          inet-address | only-there.invalid   | http://host
+          cidr         | fe80::%eth9/64       | 10.0.0.0/33
+          unix-cron    | */5 23 * * MON       | 0 24 * * *
+          spring-cron  | @daily               | 30 2 * * *
+          """)
+  void whatMayBeValidOnTheHostOfTheApplicationIsAccepted(String type, String good, String bad) {
+    store.set(SHOP, shop("", "'name':'pool.size','type':'" + type + "'"));
+    store.put(SIZE, good);
+    assertContains("pool.size must be a", store.refusal(SIZE, bad));
   }
 
   @Test

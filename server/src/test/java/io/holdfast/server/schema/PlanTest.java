@@ -88,6 +88,23 @@ class PlanTest {
   }
 
   @Test
+  void aSettingOfTheRuntimeNeedsARestartOrABuild() {
+    store.set(
+        root + "shop/",
+        SchemaStore.shop("'runtimeV1':{'quarkus.a':'{kind=fixed level=log-level~ port=int}'}", "'name':'b'"));
+    assertEquals(
+        """
+        shop in all profiles:
+          + quarkus.a.kind: h2  (shop/quarkus.a.kind)
+          + quarkus.a.level: INFO  (shop/quarkus.a.level)
+          + quarkus.a.port: 80  (shop/quarkus.a.port)  restart required
+        note: quarkus.a.kind is fixed at build time, so a stored value has no effect; set it in the \
+        application's build
+        """,
+        text(set("shop/quarkus.a.kind", "h2"), set("shop/quarkus.a.level", "INFO"), set("shop/quarkus.a.port", "80")));
+  }
+
+  @Test
   void profilesComeFromLayersNamesConditionsAndInstances() {
     stored("shop/size", "1");
     stored("shop,prod/size", "2");

@@ -122,6 +122,23 @@ class TeamSchemasTest {
   }
 
   @Test
+  void aSettingThatTheBuildHasFixedIsStoredWithAWarning() {
+    set(SHOP, shop("'runtimeV1':{'quarkus.ui':'{*=fixed enabled=boolean}'}", SIZE));
+    List<String> notes =
+        logged(
+            "io.holdfast.driver.notes",
+            () -> {
+              try (Connection writer = store.connect("editor", "")) {
+                // The second write finds everything cached, as most writes do.
+                writer.put(SHOP + "quarkus/ui/enabled", "true");
+                writer.put(SHOP + "quarkus/ui/always-include", "true");
+              }
+            });
+    assertEquals(1, notes.size(), notes::toString);
+    assertTrue(notes.get(0).contains("ui.always-include is fixed at build time"), notes::toString);
+  }
+
+  @Test
   void aPatternDoesNotRevealAnUnreadableValue() {
     set(
         SHOP,

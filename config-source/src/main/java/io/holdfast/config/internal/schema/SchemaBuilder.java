@@ -117,9 +117,14 @@ final class SchemaBuilder {
       unchecked.add("the settings of the runtime", TOO_LARGE);
       schema = schema(target, properties, provided, List.of(), unchecked);
     }
+    Unchecked brief = new Unchecked();
+    brief.add("the settings of the runtime, and perhaps more", TOO_LARGE);
     if (!fits(schema)) {
-      unchecked.add(REFERENCES, TOO_LARGE);
-      schema = schema(target, properties, Optional.empty(), List.of(), unchecked);
+      schema = schema(target, properties, provided, List.of(), brief);
+    }
+    if (!fits(schema)) {
+      brief.add(REFERENCES, TOO_LARGE);
+      schema = schema(target, properties, Optional.empty(), List.of(), brief);
     }
     return schema;
   }

@@ -46,6 +46,7 @@ class DevServicesTest {
     assertTrue(schema.contains("\"profiles\": [ \"prod\" ]"), schema);
     assertTrue(schema.contains("\"name\": \"greeting\", \"type\": \"string\""), schema);
     assertTrue(schema.contains("\"default\": \"from the file for production\""), schema);
+    assertTrue(schema.contains("\"quarkus.package\": \"{*=fixed}\""), schema);
   }
 
   private void await(String greeting) throws InterruptedException {

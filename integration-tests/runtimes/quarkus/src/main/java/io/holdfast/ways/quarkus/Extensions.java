@@ -57,7 +57,8 @@ public class Extensions implements Topic {
   public static class Sweeper {
     private final AtomicInteger sweeps = new AtomicInteger();
 
-    @Scheduled(every = "${sweep.every:1h}")
+    @Scheduled(every = "${sweep.every:1h}", delayed = "{sweep.delay:1s}")
+    @Scheduled(cron = "${sweep.cron:off}")
     void sweep() {
       sweeps.incrementAndGet();
     }
