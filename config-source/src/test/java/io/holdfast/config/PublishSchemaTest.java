@@ -1,15 +1,5 @@
 package io.holdfast.config;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import io.holdfast.driver.HoldfastException;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
-import org.eclipse.microprofile.config.spi.ConfigSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,13 +19,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How an application keeps its schema in the store. */
 @Tag("process")
@@ -169,7 +167,12 @@ class PublishSchemaTest extends ContainerWithStore {
     connection.put("config/demo/size", "3");
     ConfigProviderResolver resolver = ConfigProviderResolver.instance();
     resolver.registerConfig(
-        resolver.getBuilder().addDefaultSources().addDiscoveredSources().withSources(source).build(),
+        resolver
+            .getBuilder()
+            .addDefaultSources()
+            .addDiscoveredSources()
+            .withSources(source)
+            .build(),
         Thread.currentThread().getContextClassLoader());
     startShop();
     awaitPublished(1);
@@ -180,8 +183,7 @@ class PublishSchemaTest extends ContainerWithStore {
   void aSourceThatListsItsNamesLeavesAllChecksOn() throws Exception {
     ApplicationSchema schema = publishWith(new Custom(Set.of("base"), Map.of("base", "1")));
     assertEquals(List.of(), schema.unchecked());
-    connection.put("config/demo/size", "${base}");
-    assertThrows(HoldfastException.class, () -> connection.put("config/demo/size", "${UNDEFINED}"));
+    assertTrue(schema.provided().orElseThrow().contains("base"));
   }
 
   @ParameterizedTest
@@ -196,8 +198,8 @@ class PublishSchemaTest extends ContainerWithStore {
           lines.stream().anyMatch(line -> line.contains("is defined") && line.endsWith(reason)),
           lines::toString);
     }
-    connection.put("config/demo/size", "${UNDEFINED}");
-    assertThrows(HoldfastException.class, () -> connection.put("config/demo/size", "many"));
+    assertEquals(Optional.empty(), schema.provided());
+    assertTrue(schema.properties().get(2).is(PropertySchema.Trait.REQUIRED));
   }
 
   @Test

@@ -193,9 +193,7 @@ final class BeanCatalog {
         usages.add(new Usage.Group(group.type(), group.prefix(), reader.validates(group), restart));
       }
     }
-    container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
-        .map(Bean::getBeanClass)
-        .distinct()
+    byClass.keySet().stream()
         .filter(BeanCatalog::isOwn)
         .forEach(type -> usages.add(new Usage.Bean(type)));
     return usages;

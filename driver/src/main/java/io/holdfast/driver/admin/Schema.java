@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param running the number of running instances that published it
  * @param active whether it is in effect
  * @param problem why it is ignored
+ * @param unchecked with the document of an application: the checks that cannot be made, each with
+ *     its reason
  */
 public record Schema(
     String target,
@@ -22,8 +24,36 @@ public record Schema(
     Schemas.Mode mode,
     long modRevision,
     Optional<String> problem,
-    Optional<Bytes> document) {
+    Optional<Bytes> document,
+    List<String> unchecked) {
   public Schema {
     profiles = List.copyOf(profiles);
+    unchecked = List.copyOf(unchecked);
+  }
+
+  /** A schema that lists nothing as unchecked. */
+  public Schema(
+      String target,
+      String id,
+      String version,
+      List<String> profiles,
+      int running,
+      boolean active,
+      Schemas.Mode mode,
+      long modRevision,
+      Optional<String> problem,
+      Optional<Bytes> document) {
+    this(
+        target,
+        id,
+        version,
+        profiles,
+        running,
+        active,
+        mode,
+        modRevision,
+        problem,
+        document,
+        List.of());
   }
 }

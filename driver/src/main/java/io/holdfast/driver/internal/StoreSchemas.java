@@ -144,7 +144,8 @@ final class StoreSchemas implements Schemas {
         Mode.valueOf(info.getMode().toUpperCase(Locale.ROOT)),
         info.getModRevision(),
         unlessEmpty(info.getProblem()),
-        Optional.of(Bytes.of(info.getDocument().toByteArray())).filter(one -> one.length() > 0));
+        Optional.of(Bytes.of(info.getDocument().toByteArray())).filter(one -> one.length() > 0),
+        info.getUncheckedList());
   }
 
   private static Optional<String> unlessEmpty(String text) {

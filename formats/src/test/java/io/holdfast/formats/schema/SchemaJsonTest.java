@@ -1,6 +1,5 @@
 package io.holdfast.formats.schema;
 
-import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.holdfast.formats.schema.SchemaKey.Kind;
 import io.holdfast.formats.text.InvalidFileException;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.holdfast.runtimes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Schemas;
 import jakarta.json.JsonObject;
-import java.util.stream.Collectors;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;

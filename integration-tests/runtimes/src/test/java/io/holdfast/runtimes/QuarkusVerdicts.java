@@ -1,15 +1,15 @@
 package io.holdfast.runtimes;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import jakarta.json.JsonString;
-import java.util.Locale;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Schemas;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -41,7 +41,8 @@ final class QuarkusVerdicts {
           "socket-address", "host:514|:514|[::1]:514|host|host:port|host:65536",
           "uri", "file:/missing.properties|a b");
   private static final List<String> CRON_FIELDS =
-      List.of("*", "*", "*", "?", "?", "1", "0", "*/5", "1,12", "1-5", "23", "31", "60", "L", "MON");
+      List.of(
+          "*", "*", "*", "?", "?", "1", "0", "*/5", "1,12", "1-5", "23", "31", "60", "L", "MON");
 
   private final RunningApplication application;
   private final Schemas schemas;
@@ -56,7 +57,8 @@ final class QuarkusVerdicts {
 
   void compare(JsonObject schema) {
     Map<String, String> types = typesIn(schema.getJsonObject("runtimeV1"));
-    Set<String> overridden = Set.copyOf(schema.getJsonArray("overridden").getValuesAs(JsonString::getString));
+    Set<String> overridden =
+        Set.copyOf(schema.getJsonArray("overridden").getValuesAs(JsonString::getString));
     // Each type is as likely as another, although most settings are strings.
     List<List<String>> byType =
         List.copyOf(
@@ -78,7 +80,8 @@ final class QuarkusVerdicts {
     System.out.println("verdicts: " + counts);
     assertEquals("", String.join("\n", mismatches));
     assertTrue(
-        counts.keySet().containsAll(List.of("setting accepted", "setting refused")), counts::toString);
+        counts.keySet().containsAll(List.of("setting accepted", "setting refused")),
+        counts::toString);
   }
 
   private static Map<String, String> typesIn(JsonObject sections) {
@@ -136,7 +139,8 @@ final class QuarkusVerdicts {
         kind + (!ofStore.isValid() ? " refused" : same ? " accepted" : " missed"), 1, Integer::sum);
     if (!same && !(ofStore.isValid() && mayPass)) {
       mismatches.add(
-          "%s=%s; the store: %s; Quarkus: %s".formatted(name, value, ofStore.findings(), ofQuarkus));
+          "%s=%s; the store: %s; Quarkus: %s"
+              .formatted(name, value, ofStore.findings(), ofQuarkus));
     }
   }
 

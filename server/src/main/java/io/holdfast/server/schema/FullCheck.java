@@ -81,6 +81,17 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
         : targets("", name -> all.deletesAll(Catalog.keysOf(name.target())));
   }
 
+  /** The checks that an application's schema cannot make, each with its reason. */
+  public List<String> uncheckedBy(StoredSchema schema) {
+    if (schema.about().isEmpty()) {
+      return List.of();
+    }
+    List<String> lines =
+        WorkMeter.part(() -> cache.parsed(store, schema).declarations().orElseThrow().unchecked());
+    lines.forEach(line -> WorkMeter.hold(line.length()));
+    return lines;
+  }
+
   /** A schema as it is stored. */
   public byte[] documentOf(SchemaKey name) {
     return Catalog.valueOf(store, name);

@@ -1,7 +1,5 @@
 package io.holdfast.server.schema;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.holdfast.server.schema.SchemaStore.deletionOf;
 import static io.holdfast.server.schema.SchemaStore.putOf;
 import static io.holdfast.server.schema.SchemaStore.shop;
@@ -23,6 +21,9 @@ import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
+import io.holdfast.server.cli.admin.SchemaCommand;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** A member checks writes against the schemas that applications publish. */
 @Tag("unit")
@@ -113,7 +117,8 @@ class ApplicationSchemasTest {
     }
     store.put(http + "new", "1");
     store.put(http + "old", "hidden");
-    assertContains("quarkus.http.old must be", store.refusal(() -> store.txn(deletionOf(http + "new"))));
+    assertContains(
+        "quarkus.http.old must be", store.refusal(() -> store.txn(deletionOf(http + "new"))));
   }
 
   @ParameterizedTest
@@ -133,6 +138,24 @@ class ApplicationSchemasTest {
     store.set(SHOP, shop("", "'name':'pool.size','type':'" + type + "'"));
     store.put(SIZE, good);
     assertContains("pool.size must be a", store.refusal(SIZE, bad));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"get", "check"})
+  void commandsListWhatIsNotChecked(String command) {
+    String lookahead = ",'constraints':[{'rule':'pattern','limit':'(?=a).*'}]";
+    store.set(
+        SHOP, shop("'unchecked':['a check: a reason']", "'name':'a','type':'string'" + lookahead));
+    StringWriter errors = new StringWriter();
+    new CommandLine(new SchemaCommand())
+        .setErr(new PrintWriter(errors))
+        .execute(command, SHOP, "--endpoints=" + store.endpoint(), "--command-timeout=60s");
+    assertEquals(
+        """
+        not checked: a check: a reason
+        not checked: the pattern of a: it is beyond RE2 syntax
+        """,
+        errors.toString());
   }
 
   @Test

@@ -91,7 +91,8 @@ class PlanTest {
   void aSettingOfTheRuntimeNeedsARestartOrABuild() {
     store.set(
         root + "shop/",
-        SchemaStore.shop("'runtimeV1':{'quarkus.a':'{kind=fixed level=log-level~ port=int}'}", "'name':'b'"));
+        SchemaStore.shop(
+            "'runtimeV1':{'quarkus.a':'{kind=fixed level=log-level~ port=int}'}", "'name':'b'"));
     assertEquals(
         """
         shop in all profiles:
@@ -101,7 +102,10 @@ class PlanTest {
         note: quarkus.a.kind is fixed at build time, so a stored value has no effect; set it in the \
         application's build
         """,
-        text(set("shop/quarkus.a.kind", "h2"), set("shop/quarkus.a.level", "INFO"), set("shop/quarkus.a.port", "80")));
+        text(
+            set("shop/quarkus.a.kind", "h2"),
+            set("shop/quarkus.a.level", "INFO"),
+            set("shop/quarkus.a.port", "80")));
   }
 
   @Test

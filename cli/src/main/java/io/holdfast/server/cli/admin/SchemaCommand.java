@@ -157,7 +157,11 @@ public final class SchemaCommand extends Group {
               mode == null
                   ? schemas.set(target, document)
                   : schemas.set(target, document, mode.forDriver());
-          store.print(answer("Schema set for " + scope + "\n", findings));
+          Map<String, Object> unchecked =
+              ofApplication
+                  ? unchecked(store, schemas.get(ProfileLayers.asFolder(target)))
+                  : Map.of();
+          store.print(answer("Schema set for " + scope + "\n", unchecked, findings));
           return 0;
         });
   }
@@ -176,6 +180,18 @@ public final class SchemaCommand extends Group {
           store.print(answer(heading + "\n", schemas.setNext(folder, version, time)));
           return 0;
         });
+  }
+
+  /** Prints what the schemas in effect cannot check to standard error, and returns it for JSON. */
+  private static Map<String, Object> unchecked(StoreOptions store, List<Schema> schemas) {
+    List<String> lines =
+        schemas.stream().flatMap(one -> one.unchecked().stream()).distinct().toList();
+    explain(store, lines);
+    return Map.of("unchecked", lines);
+  }
+
+  private static void explain(StoreOptions store, List<String> unchecked) {
+    unchecked.forEach(line -> store.explain("not checked: " + TerminalText.line(line) + "\n"));
   }
 
   private static Bytes read(String file) {
@@ -279,15 +295,18 @@ public final class SchemaCommand extends Group {
         "the schema of " + target,
         all -> {
           Schemas schemas = all.schemas();
-          Bytes document =
+          Schema newest =
               schemas.get(resolve(schemas, target)).stream()
                   .filter(schema -> id == null || schema.id().equals(id))
-                  .flatMap(schema -> schema.document().stream())
+                  .filter(schema -> schema.document().isPresent())
                   .findFirst()
                   .orElseThrow(() -> missing(target, id, " in effect"));
-          String text = FileText.detect(document.toByteArray(), false).text();
+          String text =
+              FileText.detect(newest.document().orElseThrow().toByteArray(), false).text();
+          Map<String, Object> json = JsonText.object("document", text);
+          json.putAll(unchecked(store, List.of(newest)));
           return new CommandOutput(
-              text.endsWith("\n") ? text : text + "\n", Map.of("document", text), Optional.empty());
+              text.endsWith("\n") ? text : text + "\n", json, Optional.empty());
         });
   }
 
@@ -390,13 +409,17 @@ public final class SchemaCommand extends Group {
         .use(
             Action.ofUser("check", "the keys"),
             connection -> {
-              Schemas.Verdict verdict =
-                  Administration.of(connection).schemas().check(prefix == null ? "" : prefix);
+              Schemas schemas = Administration.of(connection).schemas();
+              Schemas.Verdict verdict = schemas.check(prefix == null ? "" : prefix);
               if (prefix != null && !verdict.checked()) {
                 throw missing(prefix, null, "");
               }
               String heading = verdict.checked() ? "No violations\n" : "No schemas\n";
-              store.print(answer(verdict.isValid() ? heading : "", verdict.findings()));
+              Map<String, Object> unchecked =
+                  prefix == null || prefix.isEmpty()
+                      ? Map.of()
+                      : unchecked(store, schemas.get(ProfileLayers.asFolder(prefix)));
+              store.print(answer(verdict.isValid() ? heading : "", unchecked, verdict.findings()));
               return verdict.isValid() ? 0 : ExitCodes.FAILED;
             });
   }
@@ -410,13 +433,14 @@ public final class SchemaCommand extends Group {
         new Action("check", "the layers of " + target, "--prefix read LAYER"),
         connection -> {
           Schemas.Verdict verdict = Administration.of(connection).schemas().check(target, version);
-          store.print(outcome(version, verdict));
+          store.print(outcome(store, version, verdict));
           return verdict.isValid() ? 0 : ExitCodes.WOULD_NOT_START;
         });
   }
 
   /** Names the profiles, because a file that a test wrote is easily for the wrong ones. */
-  private static CommandOutput outcome(Schemas.Version version, Schemas.Verdict verdict) {
+  private static CommandOutput outcome(
+      StoreOptions store, Schemas.Version version, Schemas.Verdict verdict) {
     ApplicationSchema schema =
         SchemaJson.read(FileText.detect(version.document().toByteArray(), false).text())
             .orElseThrow();
@@ -428,13 +452,15 @@ public final class SchemaCommand extends Group {
             + (verdict.isValid() ? " would start" : " would not start")
             + (profiles.isEmpty() ? " without a profile" : " with profile ")
             + String.join(",", profiles);
+    explain(store, schema.unchecked());
     return answer(
         TerminalText.line(heading) + "\n",
         JsonText.object(
             "application", schema.application(),
             "version", schema.version(),
             "profiles", profiles,
-            "would_start", verdict.isValid()),
+            "would_start", verdict.isValid(),
+            "unchecked", schema.unchecked()),
         verdict.findings());
   }
 

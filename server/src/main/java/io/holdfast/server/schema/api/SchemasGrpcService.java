@@ -193,6 +193,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
             .setActive(schema.isActive())
             .setMode(listed.mode().toString())
             .setModRevision(schema.modRevision())
+            .addAllUnchecked(listed.unchecked())
             .setProblem(schema.problem().orElse(""));
     schema
         .about()

@@ -57,7 +57,9 @@ public class SchemasResource {
       @Schema(enumeration = {"enforce", "warn", "off"}) String mode,
       long modRevision,
       @Schema(description = "Why it is ignored.") String problem,
-      @Schema(description = "With target: the schema as it was set.") String document) {}
+      @Schema(description = "With target: the schema as it was set.") String document,
+      @Schema(description = "With target: the checks that cannot be made, each with its reason.")
+          List<String> unchecked) {}
 
   /** The response of a deletion. */
   public record SchemaDeletion(long revision, boolean deleted) {}
@@ -95,7 +97,8 @@ public class SchemasResource {
         info.getMode(),
         info.getModRevision(),
         emptyToNull(info.getProblem()),
-        withDocument ? FileText.detect(info.getDocument().toByteArray(), false).text() : null);
+        withDocument ? FileText.detect(info.getDocument().toByteArray(), false).text() : null,
+        withDocument ? List.copyOf(info.getUncheckedList()) : null);
   }
 
   @GET

@@ -68,7 +68,12 @@ public record SchemaUseCases(
    *
    * @param running the number of instances that run with it
    */
-  public record Listed(StoredSchema schema, Mode mode, int running, Optional<byte[]> document) {}
+  public record Listed(
+      StoredSchema schema,
+      Mode mode,
+      int running,
+      Optional<byte[]> document,
+      List<String> unchecked) {}
 
   /**
    * The result of a check.
@@ -250,7 +255,8 @@ public record SchemaUseCases(
                         schema,
                         catalog.mode(),
                         catalog.instancesOf(name),
-                        withDocument ? Optional.of(check.documentOf(name)) : Optional.empty()));
+                        withDocument ? Optional.of(check.documentOf(name)) : Optional.empty(),
+                        withDocument ? check.uncheckedBy(schema) : List.of()));
               }
             }
           }

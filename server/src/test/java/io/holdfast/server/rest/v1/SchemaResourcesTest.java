@@ -66,6 +66,14 @@ class SchemaResourcesTest {
     assertEquals(
         1, json(200, http.send("PUT", next + 600, schema)).getJsonArray("violations").size());
     assertEquals(List.of("prod"), store.schemas().get("apps/shop/").get(0).profiles());
+    assertEquals(
+        List.of(
+            "whether a ${...} reference is defined: the schema lacks the names in other sources"),
+        json(200, http.get("/api/v1/schemas?target=apps/shop/"))
+            .getJsonArray("schemas")
+            .getJsonObject(0)
+            .getJsonArray("unchecked")
+            .getList());
     store.schemas().delete("apps/shop/");
   }
 

@@ -36,9 +36,8 @@ public class Verdicts implements Topic {
   private static void buildConfig(Map<String, String> values) throws ReflectiveOperationException {
     Object generated =
         Class.forName("io.quarkus.runtime.generated.RunTimeConfig").getConstructor().newInstance();
-    new SmallRyeConfigBuilder()
-        .withCustomizers((SmallRyeConfigBuilderCustomizer) generated)
-        .withSources(new PropertiesConfigSource(values, "candidate", 280))
-        .build();
+    SmallRyeConfigBuilder builder = new SmallRyeConfigBuilder();
+    ((SmallRyeConfigBuilderCustomizer) generated).configBuilder(builder);
+    builder.withSources(new PropertiesConfigSource(values, "candidate", 280)).build();
   }
 }
