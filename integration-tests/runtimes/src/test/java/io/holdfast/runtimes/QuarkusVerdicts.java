@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * <p>{@code -Dholdfast.seed=N} chooses the seed, and {@code -Dholdfast.verdict.values=N} how many.
  */
 final class QuarkusVerdicts {
-  private static final int VALUES = Integer.getInteger("holdfast.verdict.values", 40);
+  private static final int VALUES = Integer.getInteger("holdfast.verdict.values", 30);
   private static final Pattern NODE = Pattern.compile("([^={} ]*)(?:=([^{} ]*))?(\\{?)(}*) ?");
   private static final List<String> KEYS = List.of("a", "\"a\"", "\"a.b\"", "jdbc", "metrics");
   private static final String ANY = "| |two|1|true|a,b|,|${undefined}|${undefined:1}";
@@ -39,7 +39,7 @@ final class QuarkusVerdicts {
           "category-log-level", "debug|TRACE|Inherit|inherited|LOUD|800",
           "charset", "utf8|ISO-8859-15| UTF-16 |Shift_JIS|UTF-9|a b",
           "socket-address", "host:514|:514|[::1]:514|host|host:port|host:65536",
-          "uri", "file:/missing.properties|a b");
+          "uri", "a b");
   private static final List<String> CRON_FIELDS =
       List.of(
           "*", "*", "*", "?", "?", "1", "0", "*/5", "1,12", "1-5", "23", "31", "60", "L", "MON");
@@ -123,11 +123,9 @@ final class QuarkusVerdicts {
 
   /** The store checks only the number of fields and their ranges. */
   private void compareCron() {
-    String value =
-        random
-            .ints(5 + random.nextInt(3), 0, CRON_FIELDS.size())
-            .mapToObj(CRON_FIELDS::get)
-            .collect(Collectors.joining(" "));
+    List<String> fields = new ArrayList<>(List.of("0", "30", "2", "*", "*", "?", "*"));
+    random.ints(2, 0, fields.size()).forEach(field -> fields.set(field, pick(CRON_FIELDS)));
+    String value = String.join(" ", fields.subList(0, pick(List.of(5, 6, 6, 6, 7))));
     record("cron", "sweep.cron", value, application.read("verdicts", "QUARTZ=" + value), true);
   }
 

@@ -37,6 +37,9 @@ final class QuarkusMappings {
   /** The names of the mappings that exist at runtime, with a wildcard for every map key. */
   private final Set<String> mapped = new HashSet<>();
 
+  /** The settings that are read only if the Config lists a name in their optional group. */
+  private final Set<String> inGroups = new HashSet<>();
+
   /** Quarkus serves the values of the build from a source with the highest ordinal. */
   private final List<ConfigSource> ofBuild;
 
@@ -68,6 +71,7 @@ final class QuarkusMappings {
       for (Declaration declared : MappingDeclarations.ofRuntime(root)) {
         if (((Enum<?>) phase).name().equals("RUN_TIME") && !hasValueOfBuild(declared.name())) {
           settings.merge(declared.name(), setting(declared), QuarkusMappings::stricter);
+          declared.place().group().ifPresent(group -> inGroups.add(declared.name()));
         } else {
           fixed.add(declared.name());
         }
@@ -157,6 +161,13 @@ final class QuarkusMappings {
           names.add(other);
         }
       }
+    }
+    if (inGroups.contains(setting)) {
+      // Such an alias counts only if the Config lists it under the setting's own name.
+      names.removeIf(
+          name ->
+              !name.equals(setting)
+                  && renamings.stream().noneMatch(one -> setting.equals(one.apply(name))));
     }
     return names;
   }
