@@ -3,6 +3,7 @@ package io.holdfast.driver.admin;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.rollout.Alerts;
 import io.holdfast.driver.rollout.Rollouts;
 
 /**
@@ -85,6 +86,16 @@ public interface Administration {
   default Rollouts rollouts() {
     throw new HoldfastException(
         ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support rollouts");
+  }
+
+  /**
+   * Returns the API for the firing alerts that block rollouts.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
+   */
+  default Alerts alerts() {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support alerts");
   }
 
   /**

@@ -11,6 +11,7 @@ import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.admin.Tenants;
 import io.holdfast.driver.admin.Users;
 import io.holdfast.driver.internal.thread.BlockingCalls;
+import io.holdfast.driver.rollout.Alerts;
 import io.holdfast.driver.rollout.Rollouts;
 
 /** The administration of a store, subject by subject. */
@@ -24,6 +25,7 @@ final class StoreAdministration implements Administration {
   private final StoreEncryption encryption;
   private final StoreSchemas schemas;
   private final StoreRollouts rollouts;
+  private final StoreAlerts alerts;
   private final StoreHistory history;
 
   StoreAdministration(Caller caller, Requests requests, BlockingCalls waiting) {
@@ -37,6 +39,7 @@ final class StoreAdministration implements Administration {
     this.encryption = new StoreEncryption(calls);
     this.schemas = new StoreSchemas(calls);
     this.rollouts = new StoreRollouts(calls, !caller.settings().namespace().isEmpty());
+    this.alerts = new StoreAlerts(calls);
     this.history = new StoreHistory(calls);
   }
 
@@ -83,6 +86,11 @@ final class StoreAdministration implements Administration {
   @Override
   public Rollouts rollouts() {
     return rollouts;
+  }
+
+  @Override
+  public Alerts alerts() {
+    return alerts;
   }
 
   @Override

@@ -206,6 +206,7 @@ final class StoreRollouts implements Rollouts {
             .setStages(plan.stages())
             .setBakeMillis(plan.bake().toMillis())
             .setReportTimeoutMillis(plan.reportTimeout().toMillis())
+            .setIgnoreAlerts(plan.ignoreAlerts())
             .build();
     if (!plan.restart() && !plan.requireTried() && plan.startTimeout().isZero()) {
       return change("start", RolloutsGrpc.getStartMethod(), start);

@@ -3,8 +3,8 @@ package io.holdfast.driver.rollout;
 import java.time.Duration;
 
 /**
- * How a draft is published. A store of an earlier release refuses a plan with one of the last three
- * options, with state {@code 0A000}.
+ * How a draft is published. A store of an earlier release refuses a plan with {@code restart} or
+ * {@code requireTried}, with state {@code 0A000}.
  *
  * @param stages such as {@code 1,zone=a,50%@10m,100%}; empty to publish at once
  * @param bake for the stages without a bake time of their own
@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param requireTried whether a property that no instance of a stage has read rolls it back
  * @param startTimeout with {@code restart}, how long an instance may take to become ready; zero for
  *     five minutes
+ * @param ignoreAlerts whether to start despite the alerts that are firing now
  */
 public record Plan(
     String stages,
@@ -20,13 +21,14 @@ public record Plan(
     Duration reportTimeout,
     boolean restart,
     boolean requireTried,
-    Duration startTimeout) {
+    Duration startTimeout,
+    boolean ignoreAlerts) {
   /** Writes the keys without trying them on any instance. */
   public static final Plan AT_ONCE = staged("", Duration.ZERO);
 
   /** Creates a plan for running instances. */
   public Plan(String stages, Duration bake, Duration reportTimeout) {
-    this(stages, bake, reportTimeout, false, false, Duration.ZERO);
+    this(stages, bake, reportTimeout, false, false, Duration.ZERO, false);
   }
 
   /** Creates a plan with the default report timeout. */
@@ -36,11 +38,16 @@ public record Plan(
 
   /** Returns this plan for starting instances; a timeout of zero is five minutes. */
   public Plan withRestart(Duration timeout) {
-    return new Plan(stages, bake, reportTimeout, true, requireTried, timeout);
+    return new Plan(stages, bake, reportTimeout, true, requireTried, timeout, ignoreAlerts);
   }
 
   /** Returns this plan with {@code requireTried}. */
   public Plan requiringTried() {
-    return new Plan(stages, bake, reportTimeout, restart, true, startTimeout);
+    return new Plan(stages, bake, reportTimeout, restart, true, startTimeout, ignoreAlerts);
+  }
+
+  /** Returns this plan with {@code ignoreAlerts}. */
+  public Plan ignoringAlerts() {
+    return new Plan(stages, bake, reportTimeout, restart, requireTried, startTimeout, true);
   }
 }

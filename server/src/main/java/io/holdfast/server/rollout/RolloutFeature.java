@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout;
 
 import io.grpc.BindableService;
+import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.WriteCost;
@@ -13,6 +14,7 @@ import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
+import io.holdfast.server.rollout.api.AlertsGrpcService;
 import io.holdfast.server.rollout.api.RolloutsGrpcService;
 import io.holdfast.server.rollout.usecase.ApprovalCheck;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
@@ -36,6 +38,8 @@ public final class RolloutFeature implements GrpcFeature {
     context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.DATA));
     // A record has the size of its values, and the reason of a rollback.
     context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.RECORDS));
+    context.useCases().hiddenValues().hide(KeyRange.prefix(LayerAlerts.PREFIX));
+    context.add(BindableService.class, new AlertsGrpcService(rollouts.alerts()));
     context.add(RolloutUseCases.class, rollouts);
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
     context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
@@ -74,6 +78,9 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/diff", RolloutsGrpc.getDiffMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/plan", RolloutsGrpc.getPlanMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/overlay", RolloutsGrpc.getOverlayMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("alert/report", AlertsGrpc.getReportMethod()),
+        Rpc.forUsers("alert/clear", AlertsGrpc.getClearMethod()),
+        Rpc.forUsers("alert/list", AlertsGrpc.getListMethod(), Trait.READ_ONLY),
         Rpc.forRoot("rollout/rule/set", RolloutsGrpc.getSetApprovalRuleMethod()),
         Rpc.forRoot("rollout/rule/delete", RolloutsGrpc.getDeleteApprovalRuleMethod()),
         Rpc.forUsers(

@@ -216,7 +216,7 @@ public final class RolloutJson {
     return Texts.shortened(given, TEXT_CHARS_MAX);
   }
 
-  private static <T> Optional<T> unreadable(Key key) {
+  static <T> Optional<T> unreadable(Key key) {
     UNREADABLE.say(
         () ->
             "ignoring the key "

@@ -63,13 +63,18 @@ public final class Transaction {
 
   /** Fails the transaction if an approval rule was added or changed after a revision. */
   public Transaction underRulesOf(long revision) {
-    compares.add(
-        Compare.number(
-            KeyRange.prefix(RolloutKeys.APPROVAL),
-            Compare.Target.MOD,
-            Compare.Relation.LESS,
-            revision + 1));
+    return unlessWrittenSince(KeyRange.prefix(RolloutKeys.APPROVAL), revision);
+  }
+
+  public Transaction unlessWrittenSince(KeyRange keys, long revision) {
+    compares.add(Compare.number(keys, Compare.Target.MOD, Compare.Relation.LESS, revision + 1));
     return this;
+  }
+
+  /** Writes a key, or deletes it for an empty value, unless it has changed since it was read. */
+  public Transaction replace(Key key, Optional<byte[]> value) {
+    unlessChanged(key);
+    return value.isPresent() ? put(key, value.get()) : delete(KeyRange.single(key));
   }
 
   /** Fails the transaction if another rollout of its target starts or ends first. */

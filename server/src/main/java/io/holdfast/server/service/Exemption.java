@@ -9,6 +9,7 @@ import com.google.common.collect.ImmutableSet;
 public enum Exemption {
   SCHEMA_OVERRIDE("the caller asks to write despite a schema, which requires a privilege"),
   EMERGENCY("the caller asks to write without an approval, which requires a privilege"),
+  FIRING_ALERTS("the caller starts a staged rollout despite the alerts that are firing"),
   APPROVED("the server has already applied the approval rules", WritePhase.APPROVAL),
   LARGE("the server has assembled the transaction from requests that were within the size limit"),
   URGENT("a rollback must not wait behind the writes of clients"),

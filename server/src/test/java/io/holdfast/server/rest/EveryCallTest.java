@@ -10,6 +10,7 @@ import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
+import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
@@ -71,6 +72,7 @@ class EveryCallTest {
           EncryptionGrpc.getServiceDescriptor(),
           SchemasGrpc.getServiceDescriptor(),
           RolloutsGrpc.getServiceDescriptor(),
+          AlertsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());
 

@@ -55,7 +55,7 @@ class EveryChangeIsAuditedTest {
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
               + "|Roles/Get|Tenants/List|Encryption/Status|Schemas/(List|Check|CheckVersion|Properties|Plan)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
-              + "|History/(List|PlanRollback)"
+              + "|Alerts/List|History/(List|PlanRollback)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =

@@ -123,7 +123,7 @@ final class GeneratedRequests {
       case "as" -> "owner";
       case "status" -> "firing";
       case "currentpassword", "newpassword" -> "not-the-password";
-      case "source" -> any(PREFIXES);
+      case "source", "layer" -> any(PREFIXES);
       case "keys" -> isFor("layer-update") ? anyOf("size", "pool.size", "application.yaml") : "";
       case "role", "user", "password" -> "editor";
       default -> "";

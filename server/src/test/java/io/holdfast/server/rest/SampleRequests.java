@@ -18,6 +18,8 @@ import java.util.concurrent.Callable;
  */
 final class SampleRequests {
   private static final String KEY = base64("own/key");
+  private static final String ALERT =
+      "{\"layer\":\"own/alerted/\",\"firing\":[{\"fingerprint\":\"1\"}]}";
   private static final String VERSION = "{\"holdfastSchema\":1,\"application\":\"none\"}";
 
   /**
@@ -272,6 +274,16 @@ final class SampleRequests {
     add(service, "{\"draft_id\":\"1\"}", "Overlay");
     add(service, "{\"prefix\":\"none/\"}", "SetApprovalRule", "DeleteApprovalRule");
     add(service, "{}", "ListApprovalRules");
+    add("holdfastpb.Alerts", ALERT, "Report");
+    add("holdfastpb.Alerts", "{}", "List");
+    add("holdfastpb.Alerts/Clear", "", () -> List.of(alertOfRoot()));
+  }
+
+  /** Returns a request that selects it. */
+  private String alertOfRoot() throws Exception {
+    doors.ask("/v3/holdfast/alert/clear", "{\"layer\":\"own/alerted/\"}", tokenOf("root"));
+    doors.ask("/v3/holdfast/alert/report", ALERT, tokenOf("root"));
+    return "{\"layer\":\"own/alerted/\"}";
   }
 
   /** A request that replaces the draft named draft. */
@@ -328,6 +340,8 @@ final class SampleRequests {
     bodies.put("POST rollouts/draft/reject", "{\"message\":\"no\"}");
     bodies.put("POST alerts?application=own&prefix=", "{\"alerts\":[{\"status\":\"firing\"}]}");
     List.of(
+            "GET alerts",
+            "DELETE alerts?layer=own/alerted/",
             "GET approval-rules",
             "PUT approval-rules?prefix=none/",
             "DELETE approval-rules?prefix=none/")
@@ -339,7 +353,9 @@ final class SampleRequests {
           questions.put(
               "`" + parts[0] + " " + path + "`",
               token -> {
-                if (path.contains("/alerts")) {
+                if (path.contains("/alerts?layer")) {
+                  alertOfRoot();
+                } else if (path.contains("/alerts")) {
                   startedByRoot("1");
                 } else if (path.endsWith("/revert")) {
                   startedByRoot("");

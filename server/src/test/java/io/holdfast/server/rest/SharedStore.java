@@ -158,7 +158,7 @@ final class SharedStore implements AutoCloseable {
     draft(name, application, key, value);
     asRoot(
         "POST /api/v1/rollouts/" + nameOf(name) + "/start",
-        "{\"stages\":\"1\",\"reportTimeoutSeconds\":3600}");
+        "{\"stages\":\"1\",\"reportTimeoutSeconds\":3600,\"ignoreAlerts\":true}");
   }
 
   /** Overrides schemas and approval rules. */

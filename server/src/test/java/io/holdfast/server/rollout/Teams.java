@@ -30,7 +30,11 @@ final class Teams implements AutoCloseable {
   private final Map<String, Connection> connections = new HashMap<>();
 
   Teams(Path directory) throws Exception {
-    store = new SchemaStore(directory);
+    this(new SchemaStore(directory));
+  }
+
+  Teams(SchemaStore store) {
+    this.store = store;
     Administration all = Administration.of(store.connection());
     all.users().add("root", "root".toCharArray());
     all.roles().add("root");

@@ -30,6 +30,13 @@ final class TrialOptions {
       description = "Roll back if no instance of a stage has read a changed property.")
   private boolean requireTried;
 
+  @Option(
+      names = "--ignore-alerts",
+      description =
+          "Start despite the alerts that are firing now, to roll out their fix. Others still abort"
+              + " it. This is audited.")
+  private boolean ignoreAlerts;
+
   Plan addedTo(Plan plan) {
     if (startTimeout != null && !restart) {
       throw CommandFailure.usage("--start-timeout requires --restart", "");
@@ -42,7 +49,13 @@ final class TrialOptions {
     Duration timeout =
         startTimeout == null ? Duration.ZERO : RolloutCommand.time("--start-timeout", startTimeout);
     return new Plan(
-        plan.stages(), plan.bake(), plan.reportTimeout(), restart, requireTried, timeout);
+        plan.stages(),
+        plan.bake(),
+        plan.reportTimeout(),
+        restart,
+        requireTried,
+        timeout,
+        ignoreAlerts);
   }
 
   private String option() {

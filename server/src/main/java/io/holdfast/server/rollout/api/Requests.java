@@ -73,7 +73,9 @@ public final class Requests {
       @Schema(
               description =
                   "With restart: how long an instance may take to become ready. The default is 300.")
-          double startTimeoutSeconds) {}
+          double startTimeoutSeconds,
+      @Schema(description = "Start despite the alerts that are firing now.")
+          boolean ignoreAlerts) {}
 
   /** Aborts a rollout. */
   @Schema(additionalProperties = Schema.False.class)

@@ -41,9 +41,11 @@ import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.undo.Annotation;
 import java.util.Optional;
+import java.util.Set;
 
 /** {@code holdfastpb.Rollouts}. */
 public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
@@ -57,7 +59,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
     return Credential.current().caller();
   }
 
-  private static Requester requester() {
+  static Requester requester() {
     Context call = Context.current();
     // The REST API does not cancel its calls, but closes their memory.
     Optional<Reservation> memory = CallMemory.ofResponse().map(ResponseMemory::reservation);
@@ -147,7 +149,8 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
         observer,
         () ->
             rollouts.start(
-                requester(),
+                requester()
+                    .with(request.getIgnoreAlerts() ? Set.of(Exemption.FIRING_ALERTS) : Set.of()),
                 new Name(request.getName(), request.getDraftId()),
                 Stage.parse(request.getStages(), request.getBakeMillis()),
                 request.getReportTimeoutMillis(),

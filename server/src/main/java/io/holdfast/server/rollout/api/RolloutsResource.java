@@ -230,6 +230,7 @@ public class RolloutsResource {
             .setBakeMillis(Requests.millis("bakeSeconds", plan.bakeSeconds()))
             .setReportTimeoutMillis(
                 Requests.millis("reportTimeoutSeconds", plan.reportTimeoutSeconds()))
+            .setIgnoreAlerts(plan.ignoreAlerts())
             .build();
     if (!plan.restart() && !plan.requireTried() && plan.startTimeoutSeconds() == 0) {
       return change(RolloutsGrpc.getStartMethod(), start);

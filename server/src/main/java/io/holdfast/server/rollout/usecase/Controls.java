@@ -91,6 +91,9 @@ record Controls(StepRunner steps) {
       transaction.markCompleted(draft.draft());
       transaction.store(started, stored.modRevision());
     } else {
+      boolean despiteAlerts = who.has(Exemption.FIRING_ALERTS);
+      elevated =
+          new FiringAlerts(steps, reader).admit(elevated, started, despiteAlerts, transaction);
       Rollout delivering = withFirstInstances(reader, started, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }

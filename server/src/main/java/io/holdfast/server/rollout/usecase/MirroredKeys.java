@@ -7,6 +7,7 @@ import io.holdfast.server.apply.Operation;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.LayerAlerts;
 import io.holdfast.server.rollout.RolloutJson;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.Texts;
@@ -26,7 +27,11 @@ final class MirroredKeys {
   private static final KeyRange RECORDS = KeyRange.prefix(RolloutKeys.RECORDS);
   private static final KeyRange RULES = KeyRange.prefix(RolloutKeys.APPROVAL);
   private static final List<KeyRange> EFFECTIVE =
-      List.of(RULES, KeyRange.prefix(RolloutKeys.ACTIVE), KeyRange.prefix(Assignment.PREFIX));
+      List.of(
+          RULES,
+          KeyRange.prefix(RolloutKeys.ACTIVE),
+          KeyRange.prefix(LayerAlerts.PREFIX),
+          KeyRange.prefix(Assignment.PREFIX));
 
   private MirroredKeys() {}
 

@@ -54,7 +54,7 @@ record Permissions(AuthState auth, Caller caller) {
         .anyMatch(one -> auth.allowsSome(caller, KeyRange.prefix(one), AccessKind.READ));
   }
 
-  private boolean mayWriteReports(Target target) {
+  boolean mayWriteReports(Target target) {
     return may(KeyRange.prefix(RolloutKeys.INSTANCES + target.readers()), AccessKind.WRITE);
   }
 

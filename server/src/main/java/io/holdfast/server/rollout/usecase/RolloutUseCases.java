@@ -130,6 +130,10 @@ public final class RolloutUseCases {
     driver.tick(nowNanos);
   }
 
+  public AlertUseCases alerts() {
+    return new AlertUseCases(steps, workers.calls);
+  }
+
   public RolloutMetrics metrics() {
     return driver.metrics(gate.emergenciesTotal());
   }

@@ -36,7 +36,9 @@ public class PropertiesResource {
           List<String> unreadableLayers,
       @Schema(description = "The IDs of the schemas in effect.") List<String> versions,
       @Schema(enumeration = {"enforce", "warn", "off"}) String mode,
-      List<Property> properties) {}
+      List<Property> properties,
+      @Schema(description = "The checks that the schema cannot make, each with its reason.")
+          List<String> unchecked) {}
 
   /** One property. */
   public record Property(
@@ -70,6 +72,8 @@ public class PropertiesResource {
       boolean list,
       boolean required,
       boolean restartRequired,
+      @Schema(description = "Whether the build has fixed it, so that a stored value has no effect.")
+          boolean buildTime,
       @JsonProperty("default") String defaultValue,
       List<String> values,
       List<Limit> constraints) {}
@@ -113,7 +117,8 @@ public class PropertiesResource {
                     List.copyOf(found.getUnreadableLayersList()),
                     List.copyOf(found.getVersionsList()),
                     found.getMode(),
-                    found.getPropertiesList().stream().map(one -> of(one, reveal)).toList()));
+                    found.getPropertiesList().stream().map(one -> of(one, reveal)).toList(),
+                    List.copyOf(found.getUncheckedList())));
   }
 
   private static Property of(EffectiveProperty property, boolean reveal) {
@@ -148,6 +153,7 @@ public class PropertiesResource {
         declared.getList(),
         declared.getRequired(),
         declared.getRestartRequired(),
+        declared.getBuildTime(),
         declared.getHasDefault() ? declared.getDefaultValue() : null,
         List.copyOf(declared.getValuesList()),
         declared.getConstraintsList().stream()

@@ -292,6 +292,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                 .addAllLayers(found.table().layers())
                 .addAllUnreadableLayers(found.unreadableLayers())
                 .addAllVersions(found.table().versions())
+                .addAllUnchecked(found.table().unchecked())
                 .setMode(found.mode().toString())
                 .addAllProperties(
                     found.table().rows().stream()
@@ -342,6 +343,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
             .setList(property.is(Trait.LIST))
             .setRequired(property.is(Trait.REQUIRED) && property.group().isEmpty())
             .setRestartRequired(property.is(Trait.RESTART_REQUIRED))
+            .setBuildTime(property.is(Trait.BUILD_TIME))
             .setHasDefault(property.defaultValue().isPresent())
             .setDefaultValue(property.defaultValue().orElse(""))
             .addAllValues(property.values());

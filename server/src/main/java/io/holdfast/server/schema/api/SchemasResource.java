@@ -12,6 +12,7 @@ import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.text.FileText;
+import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
 import jakarta.enterprise.context.RequestScoped;
@@ -38,8 +39,9 @@ public class SchemasResource {
   private static final String ID = "One schema of an application.";
   private static final String APPLICATION = "The application's prefix, such as config/shop/.";
   private static final String PROFILE =
-      "A profile of the deployment; later ones take precedence. The default is those in the file.";
-  private static final String ENV = "The name of an environment variable that the deployment sets.";
+      "Comma-separated; later ones take precedence. The default is those in the file.";
+  private static final String ENV =
+      "The names of the environment variables that the deployment sets, comma-separated.";
 
   /** The response of a listing, the newest first. */
   public record Schemas(List<StoredSchema> schemas) {}
@@ -148,8 +150,8 @@ public class SchemasResource {
               + " schema, until it expires or that version publishes its own.")
   public CompletionStage<Findings> setNext(
       @QueryParam("target") @Parameter(description = APPLICATION, required = true) String target,
-      @QueryParam("profile") @Parameter(description = PROFILE) List<String> profiles,
-      @QueryParam("env") @Parameter(description = ENV) List<String> environment,
+      @QueryParam("profile") @Parameter(description = PROFILE) String profiles,
+      @QueryParam("env") @Parameter(description = ENV) String environment,
       @QueryParam("ttl") @Parameter(description = "In seconds. The default is one day.") long ttl,
       byte[] document) {
     return exchange
@@ -170,8 +172,8 @@ public class SchemasResource {
               + " violations. Nothing is written.")
   public CompletionStage<Findings> check(
       @QueryParam("target") @Parameter(description = APPLICATION, required = true) String target,
-      @QueryParam("profile") @Parameter(description = PROFILE) List<String> profiles,
-      @QueryParam("env") @Parameter(description = ENV) List<String> environment,
+      @QueryParam("profile") @Parameter(description = PROFILE) String profiles,
+      @QueryParam("env") @Parameter(description = ENV) String environment,
       byte[] document) {
     return exchange
         .call(
@@ -181,11 +183,11 @@ public class SchemasResource {
   }
 
   private static SchemaVersionRequest.Builder version(
-      String target, List<String> profiles, List<String> environment, byte[] document) {
+      String target, String profiles, String environment, byte[] document) {
     return SchemaVersionRequest.newBuilder()
         .setTarget(required(target))
-        .addAllProfiles(profiles)
-        .addAllEnvironment(environment)
+        .addAllProfiles(CommaList.of(nullToEmpty(profiles)))
+        .addAllEnvironment(CommaList.of(nullToEmpty(environment)))
         .setDocument(document == null ? ByteString.EMPTY : ByteString.copyFrom(document));
   }
 

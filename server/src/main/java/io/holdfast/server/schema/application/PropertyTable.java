@@ -18,8 +18,10 @@ import java.util.TreeSet;
  *
  * @param layers the prefixes, the strongest first
  * @param versions the IDs of the schemas in effect
+ * @param unchecked the checks that the newest one for these profiles cannot make
  */
-public record PropertyTable(List<String> layers, List<String> versions, List<Row> rows) {
+public record PropertyTable(
+    List<String> layers, List<String> versions, List<Row> rows, List<String> unchecked) {
   private static final int SUGGESTIONS_MAX = 500;
 
   /** A row is also held as a gRPC message, and as JSON. */
@@ -102,7 +104,11 @@ public record PropertyTable(List<String> layers, List<String> versions, List<Row
       return new PropertyTable(
           config.layers(),
           ids,
-          names.stream().map(name -> row(name, secrets.contains(name))).toList());
+          names.stream().map(name -> row(name, secrets.contains(name))).toList(),
+          resolution.versions().stream()
+              .findFirst()
+              .map(Declarations::unchecked)
+              .orElse(List.of()));
     }
 
     private Row row(String name, boolean secret) {

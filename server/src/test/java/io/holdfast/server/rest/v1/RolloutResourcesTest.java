@@ -255,6 +255,35 @@ class RolloutResourcesTest {
   }
 
   @Test
+  void anAlertThatFiredEarlierBlocksARolloutUntilItIsResolved() throws Exception {
+    String firing = JsonCaller.notification(JsonCaller.alert("firing", "pay", "5% fail"));
+    String start = "rollouts/pay/start";
+    String staged = "{'stages':'1','reportTimeoutSeconds':600}";
+    api.report("pay");
+    api.draft("pay", "pay");
+    api.post("alerts", firing);
+    String refusal = api.expect(409, "POST", start, staged).getString("detail");
+    assertTrue(refusal.contains("alert HighErrorRate is firing for config/pay/"), refusal);
+
+    api.post(start, staged.replace("}", ",'ignoreAlerts':true}"));
+    assertEquals(1, api.post("alerts", firing).getInteger("recorded"));
+    assertEquals("running", state("pay"));
+    api.post("alerts", firing.replace("5ef77f1f8a3ecfa4", "1").replace("HighErrorRate", "Slow"));
+    assertEquals("rolled-back", state("pay"));
+
+    api.post("alerts", firing.replace("firing", "resolved"));
+    JsonArray left = api.get("alerts?layer=config/pay/").getJsonArray("alerts");
+    assertEquals(List.of("Slow", "5% fail"), fields(left.getJsonObject(0), "name", "summary"));
+    api.expect(409, "POST", start, staged);
+    assertEquals(
+        left, api.expect(200, "DELETE", "alerts?layer=config/pay/", "").getJsonArray("alerts"));
+
+    // A script's call has no fingerprint, and is never resolved.
+    api.post("alerts?application=pay", "{'alerts':[{'status':'firing'}]}");
+    api.post(start, staged);
+  }
+
+  @Test
   void anAlertAbortsWhatReachesItsProfile() throws Exception {
     List<String> profiles = List.of("dev", "test", "prod");
     for (String profile : profiles) {
@@ -288,6 +317,7 @@ class RolloutResourcesTest {
     assertEquals(
         List.of("rolled-back", "rolled-back"),
         List.of(state("same%40till%2Ctest"), state("same@till,prod")));
+    api.expect(200, "DELETE", "alerts?layer=config/till/", "");
   }
 
   @Test

@@ -1,0 +1,40 @@
+package io.holdfast.driver.rollout;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The firing alerts that block staged rollouts. On etcd, and on an earlier release of Holdfast,
+ * every call fails with state {@code 0A000}.
+ *
+ * <p>A layer is an application's prefix, such as {@code config/shop/}, which selects all its
+ * alerts, or that of a profile, which selects its own and those for all profiles.
+ */
+public interface Alerts {
+  /**
+   * An alert that Alertmanager has reported.
+   *
+   * @param user who reported it; empty without authentication
+   * @param expires unless it is reported again
+   * @param ignored whether the rollouts in progress were started despite it
+   */
+  record Alert(
+      String layer,
+      String name,
+      String summary,
+      String fingerprint,
+      String user,
+      Instant since,
+      Instant expires,
+      boolean ignored) {}
+
+  /** Returns up to 1,000 of those that the user may see; of all applications for an empty layer. */
+  List<Alert> list(String layer);
+
+  /**
+   * Removes the alerts whose layer the user may write, and returns them. Idempotent.
+   *
+   * @param name empty for all
+   */
+  List<Alert> clear(String layer, String name);
+}

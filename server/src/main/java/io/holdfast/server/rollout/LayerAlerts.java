@@ -1,0 +1,127 @@
+package io.holdfast.server.rollout;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The firing alerts that one user has reported for an application or one of its profiles. They are
+ * stored as JSON in one key, so the names of the components are a stored format.
+ *
+ * @param onlyLayers empty, unless the user may abort only rollouts of these layers
+ */
+public record LayerAlerts(String layer, String user, List<String> onlyLayers, List<Alert> alerts) {
+  public static final String PREFIX = RolloutKeys.PREFIX + "alerts/";
+
+  private static final int BYTES_MAX = 32 << 10;
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .build();
+
+  /**
+   * One of them. Its times are those of the member that received it.
+   *
+   * @param ignoredBy the runs that were started despite it
+   */
+  public record Alert(
+      String fingerprint,
+      String name,
+      String summary,
+      long sinceMillis,
+      long expiresMillis,
+      List<String> ignoredBy) {
+
+    public Alert ignoredBy(List<String> runs) {
+      return new Alert(fingerprint, name, summary, sinceMillis, expiresMillis, runs);
+    }
+  }
+
+  public static Key key(String layer, String user) {
+    return Key.of(PREFIX + layer + suffixOf(user));
+  }
+
+  /** What the keys of a user end with. */
+  public static String suffixOf(String user) {
+    return "@" + Texts.digest(user);
+  }
+
+  /** The layer in the name of a key. */
+  public static String layerOf(String key) {
+    return key.substring(PREFIX.length(), Math.max(PREFIX.length(), key.lastIndexOf('@')));
+  }
+
+  /** Where the alerts are that concern these layers. The base layer is part of all profiles. */
+  public static List<KeyRange> concerning(Target application, List<String> layers) {
+    List<String> starts = new ArrayList<>(List.of(application.prefix() + "@"));
+    if (layers.contains(application.prefix())) {
+      starts.add(application.prefixes().get(0));
+    } else {
+      layers.forEach(layer -> starts.add(layer + "@"));
+    }
+    return starts.stream().map(start -> KeyRange.prefix(PREFIX + start)).toList();
+  }
+
+  /** Without the expired alerts. Empty for a key that was not written by {@link #value}. */
+  public static Optional<LayerAlerts> read(KeyValue pair, long nowMillis) {
+    try {
+      return Optional.ofNullable(JSON.readValue(pair.value(), LayerAlerts.class))
+          .filter(all -> all.key().equals(Key.of(pair.key())))
+          .map(
+              all ->
+                  all.with(
+                      all.alerts.stream().filter(one -> one.expiresMillis > nowMillis).toList()));
+    } catch (IOException malformed) {
+      return RolloutJson.unreadable(Key.of(pair.key()));
+    }
+  }
+
+  public Key key() {
+    return key(layer, user);
+  }
+
+  /** Empty if the key is to be deleted. */
+  public Optional<byte[]> value() {
+    return alerts.isEmpty() ? Optional.empty() : Optional.of(json(this));
+  }
+
+  private static byte[] json(Object value) {
+    try {
+      return JSON.writeValueAsBytes(value);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  public LayerAlerts with(List<Alert> others) {
+    return new LayerAlerts(layer, user, onlyLayers, others);
+  }
+
+  /** With as many of the first alerts as fit in a key. */
+  public LayerAlerts limited() {
+    int bytes = 0;
+    for (int count = 0; count < alerts.size(); count++) {
+      bytes += json(alerts.get(count)).length;
+      if (bytes > BYTES_MAX) {
+        return with(alerts.subList(0, count));
+      }
+    }
+    return this;
+  }
+
+  /** An alert blocks the rollouts that it would abort. */
+  public boolean blocks(Rollout rollout) {
+    return new Target(layer).withoutProfile().equals(rollout.place())
+        && rollout.meets(List.of(layer))
+        && (onlyLayers.isEmpty() || onlyLayers.containsAll(rollout.draft().layers()));
+  }
+}

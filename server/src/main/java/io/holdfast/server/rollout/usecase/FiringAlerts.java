@@ -1,0 +1,120 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Origin;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.LayerAlerts;
+import io.holdfast.server.rollout.LayerAlerts.Alert;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Target;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.service.Requester;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The alerts that are firing at one revision, and what they mean for the start of a rollout. */
+record FiringAlerts(StepRunner steps, RolloutReader reader) {
+
+  Optional<LayerAlerts> find(Key key) {
+    return reader.pair(key).flatMap(pair -> LayerAlerts.read(pair, steps.nowMillis()));
+  }
+
+  /** Reads only the values of the wanted keys, and each when it is needed. */
+  Stream<LayerAlerts> in(List<KeyRange> ranges, Predicate<Key> wanted) {
+    return ranges.stream()
+        .flatMap(range -> reader.keys(range).stream())
+        .map(pair -> Key.of(pair.key()))
+        .filter(wanted)
+        .flatMap(key -> find(key).stream());
+  }
+
+  static boolean belongsTo(Key key, Target application) {
+    return layerOf(key).withoutProfile().equals(application);
+  }
+
+  private static Target layerOf(Key key) {
+    String layer = LayerAlerts.layerOf(key.toString());
+    return new Target(layer.endsWith("/") ? layer : layer + "/");
+  }
+
+  /** The rollouts in progress that these alerts concern. */
+  List<Rollout> activeFor(LayerAlerts alerts) {
+    return steps
+        .active(reader, new Target(alerts.layer()).withoutProfile().prefix())
+        .map(RolloutReader.Stored::rollout)
+        .filter(alerts::blocks)
+        .toList();
+  }
+
+  /**
+   * Refuses to start a staged rollout while an alert is firing. An alert is recorded before it
+   * aborts anything, so it either fails the transaction or finds the rollout in progress.
+   *
+   * @param ignore whether to start despite those that are firing, which then do not abort this run
+   * @return the requester as the audit log is to record them
+   */
+  Requester admit(Requester who, Rollout started, boolean ignore, Transaction transaction) {
+    List<KeyRange> ranges = LayerAlerts.concerning(started.place(), started.draft().layers());
+    ranges.forEach(range -> transaction.unlessWrittenSince(range, reader.revision()));
+    List<LayerAlerts> blocking =
+        in(ranges, key -> belongsTo(key, started.place()))
+            .filter(one -> one.blocks(started) && !one.alerts().isEmpty())
+            .toList();
+    if (blocking.isEmpty()) {
+      return who;
+    }
+    if (!ignore) {
+      throw refusal(blocking);
+    }
+    for (LayerAlerts one : blocking) {
+      List<String> running = activeFor(one).stream().map(other -> other.run().id()).toList();
+      List<Alert> marked = new ArrayList<>();
+      for (Alert alert : one.alerts()) {
+        Stream<String> kept = alert.ignoredBy().stream().filter(running::contains);
+        marked.add(alert.ignoredBy(Stream.concat(kept, Stream.of(started.run().id())).toList()));
+      }
+      transaction.replace(one.key(), one.with(marked).value());
+    }
+    return who.as(audited(who.caller()), who.exemptions());
+  }
+
+  private static Caller audited(Caller caller) {
+    Origin origin = caller.origin();
+    return origin.equals(Origin.UNKNOWN)
+        ? caller
+        : caller.from(
+            new Origin(origin.address(), origin.call() + "+ignore-alerts", origin.timeMillis()));
+  }
+
+  private static StoreException refusal(List<LayerAlerts> blocking) {
+    int others = blocking.stream().mapToInt(one -> one.alerts().size()).sum() - 1;
+    return new StoreException(
+        EtcdError.ROLLOUT_STATE,
+        "the alert "
+            + blocking.get(0).alerts().get(0).name()
+            + (others == 0 ? " is" : " and " + others + " more are")
+            + " firing for "
+            + Texts.shortened(blocking.get(0).layer())
+            + "; wait until it is resolved, or see holdfast alert list. To roll out its fix, use"
+            + " --ignore-alerts, or publish without stages");
+  }
+
+  /** Whether the caller has reported the alerts in a key, or is concerned by them. */
+  static boolean maySee(Permissions permissions, Key key) {
+    Target layer = layerOf(key);
+    Target application = layer.withoutProfile();
+    return key.equals(LayerAlerts.key(layer.prefix(), permissions.user()))
+        || permissions.may(KeyRange.prefix(application.prefix()), AccessKind.WRITE)
+        || permissions.mayReadSome(
+            layer.equals(application) ? application.prefixes() : List.of(layer.prefix()));
+  }
+}
