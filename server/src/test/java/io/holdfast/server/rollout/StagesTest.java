@@ -2,6 +2,7 @@ package io.holdfast.server.rollout;
 
 import static io.holdfast.server.rollout.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -124,7 +125,7 @@ class StagesTest {
   }
 
   private String waitingFor() {
-    return rollouts.get(name).orElseThrow().findings().waitingFor().orElseThrow();
+    return rollouts.get(name).orElseThrow().findings().waitingFor().orElse("");
   }
 
   /** Returns once its place is free, or the rollout has ended. */
@@ -252,7 +253,7 @@ class StagesTest {
     rollouts.start(name, restart("1,100%"));
     assertEquals("1 instance to start; running without the change: pod-a, pod-b", waitingFor());
     rollouts.pause(name);
-    assertEquals(false, join("c"));
+    assertFalse(join("c"));
     rollouts.resume(name);
     assertEquals(List.of(true, true, false), List.of(join("c"), join("c"), join("d")));
     assertEquals("pod-c to become ready", waitingFor());
@@ -265,7 +266,7 @@ class StagesTest {
     await(any -> APPLIED, any -> waitingFor().startsWith("1 instance to start"));
     store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("b"))));
     assertEquals("completed", reason(end(any -> APPLIED)));
-    assertEquals(false, join("1"));
+    assertFalse(join("1"));
   }
 
   @Test

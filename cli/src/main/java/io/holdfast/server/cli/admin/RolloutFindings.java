@@ -65,12 +65,16 @@ final class RolloutFindings {
   /** What it waits for, and what its state does not say about the change. */
   static String remarks(Rollout rollout) {
     Rollout.Findings found = rollout.findings();
+    // A rollback for another reason has cut the time to read them short.
+    boolean cutShort =
+        rollout.state() == Rollout.State.ROLLED_BACK
+            && rollout.run().filter(Rollout.Run::requireTried).isEmpty();
     return waiting(rollout)
         + remark(
             rollout.state().isActive()
                 ? "Properties that no instance has read so far"
                 : "Properties that no instance has read, and that were not tried",
-            found.unread())
+            cutShort ? Rollout.Names.NONE : found.unread())
         + remark(
             "Instances without evidence, because their ConfigSource is of an earlier release",
             found.withoutEvidence())

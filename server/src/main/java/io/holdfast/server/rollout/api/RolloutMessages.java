@@ -195,7 +195,9 @@ final class RolloutMessages {
       state = RolloutInstance.State.PENDING;
     } else {
       state =
-          instance.isEligible() ? RolloutInstance.State.WAITING : RolloutInstance.State.INELIGIBLE;
+          instance.isEligible() && !instance.stopping()
+              ? RolloutInstance.State.WAITING
+              : RolloutInstance.State.INELIGIBLE;
     }
     return RolloutInstance.newBuilder()
         .setName(instance.name())

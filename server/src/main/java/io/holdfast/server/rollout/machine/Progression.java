@@ -61,7 +61,8 @@ public final class Progression {
   }
 
   /**
-   * Says what a run waits for, in words that can follow "waiting for".
+   * Says what a run waits for, in words that can follow "waiting for"; empty if its next step is
+   * due.
    *
    * @param named whether to name instances, or only to count them
    */
@@ -325,11 +326,9 @@ public final class Progression {
     }
     return switch (run.phase()) {
       case CHOOSING -> restarts() ? startsAwaited(naming) : "an instance that matches the stage";
-      case DELIVERING ->
-          silent().isEmpty() ? "the leader" : "a report from " + naming.apply(silent());
+      case DELIVERING -> silent().isEmpty() ? "" : "a report from " + naming.apply(silent());
       case BAKING -> "the bake time to pass";
-      case CONFIRMING ->
-          silent().isEmpty() ? "the leader" : "a readiness check by " + naming.apply(silent());
+      case CONFIRMING -> silent().isEmpty() ? "" : "a readiness check by " + naming.apply(silent());
     };
   }
 
@@ -351,7 +350,7 @@ public final class Progression {
                   ? ""
                   : "; " + instances(run.places().freed()) + " stopped or overrode the change"));
     }
-    return parts.isEmpty() ? "the leader" : String.join(", and for ", parts);
+    return String.join(", and for ", parts);
   }
 
   private boolean isOverdue() {

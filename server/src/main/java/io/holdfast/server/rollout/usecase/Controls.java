@@ -108,7 +108,7 @@ record Controls(StepRunner steps) {
   private Rollout withFirstInstances(
       RolloutReader reader, Rollout started, Transaction transaction) {
     List<Instance> eligible = eligibleInstances(reader, started);
-    Run begun = started.run().begun((int) eligible.stream().filter(one -> !one.stopping()).count());
+    Run begun = started.run().begun(eligible.size());
     if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
         instanceof Step.Proceed first) {
       Rollout delivering = started.at(first.run(), started.updatedMillis());
@@ -174,7 +174,8 @@ record Controls(StepRunner steps) {
                   other.rollout(),
                   "an application has one staged rollout at a time in each environment");
             });
-    List<Instance> reporting = reader.instances(rollout);
+    List<Instance> reporting =
+        reader.instances(rollout).stream().filter(one -> !one.stopping()).toList();
     List<Instance> eligible = reporting.stream().filter(Instance::isEligible).toList();
     if (rollout.run().options().restart() && (reporting.isEmpty() || !eligible.isEmpty())) {
       return eligible;
