@@ -157,7 +157,13 @@ public final class ImportPlan {
       own.keys().forEach((name, value) -> source.put(prefix.concat(name), value));
       own.listRemainders().forEach(name -> listRemainders.add(prefix.concat(name)));
       if (replace) {
-        present.keySet().forEach(name -> kept.remove(prefix.concat(name)));
+        present.forEach(
+            (name, held) -> {
+              // The web console marks a new layer with such a key, which no application's file has.
+              if (!file.hasWholeLists() || name.length() + held.value().length() > 0) {
+                kept.remove(prefix.concat(name));
+              }
+            });
       } else if (options.replace() && own.others().findAny().isPresent()) {
         warnings.add(
             target.getKey() + " keeps keys that the file lacks; --replace-profiles deletes them");

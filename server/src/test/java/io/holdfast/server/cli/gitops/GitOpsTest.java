@@ -540,6 +540,8 @@ class GitOpsTest extends GitOpsFixture {
     file("orders/application.yaml", "size: 1\n");
     apply().exits(0).omits("--prune");
     plan("--prune").omits("no property");
+    String own = "--file=" + folder.resolve("orders/application.yaml");
+    run(new DiffCommand(), prefix + "orders", own, "--exit-code", ROOT).exits(0);
     for (String format : List.of("yaml", "json", "properties")) {
       Path file = work.resolve("export." + format);
       Files.writeString(
