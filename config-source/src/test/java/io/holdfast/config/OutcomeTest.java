@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -453,6 +454,20 @@ class OutcomeTest extends ContainerWithStore {
     assertThrows(IllegalArgumentException.class, client::limit);
     awaitReport("\"rejected\",\"detail\":\"limit as Integer in Client.limit()\"");
     awaitReport("\"rejected\",\"detail\":\"width as Integer\"");
+  }
+
+  @Test
+  void aReportCountsTheEvidenceThatDoesNotFit() throws Exception {
+    startReaders();
+
+    change(
+        IntStream.range(100, 200)
+            .boxed()
+            .collect(Collectors.toMap(number -> "n".repeat(200) + number, number -> "1")));
+
+    Map<String, Object> report = awaitReport("omitted");
+    assertEquals(34, ((List<?>) report.get("evidence")).size());
+    assertEquals(Map.of("unread", 66), report.get("omitted"));
   }
 
   @Test

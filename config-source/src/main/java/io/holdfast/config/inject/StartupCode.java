@@ -56,28 +56,23 @@ final class StartupCode {
    */
   StartupCode(BeanCatalog catalog, Map<Class<?>, List<Bean<?>>> beans, Set<Class<?>> injected) {
     this.catalog = catalog;
-    Set<Class<?>> own =
-        beans.keySet().stream()
-            .filter(type -> !isLibrary(type))
-            .filter(type -> !Site.isFramework(type.getName()) || injected.contains(type))
-            .collect(Collectors.toSet());
+    Set<Class<?>> own = new HashSet<>(injected);
+    beans.keySet().stream().filter(type -> !Site.isFramework(type.getName())).forEach(own::add);
+    own.removeIf(StartupCode::isLibrary);
     classes =
         new CodeReads.Classes(
             own, own.stream().filter(LiveClass::declaresRecreated).collect(Collectors.toSet()));
-    beans.forEach(
-        (type, ofType) -> {
-          try {
-            if (own.contains(type)) {
-              LiveClass.addHolders(type, new HashSet<>(), provided);
-              addBeans(type, ofType);
-            }
-            if (Site.isFramework(type.getName())) {
-              addListers(type);
-            }
-          } catch (LinkageError | TypeNotPresentException optionalLibrary) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot examine " + type, optionalLibrary);
-          }
-        });
+    for (Class<?> type : own) {
+      try {
+        LiveClass.addHolders(type, new HashSet<>(), provided);
+        addBeans(type, beans.getOrDefault(type, List.of()));
+      } catch (LinkageError | TypeNotPresentException optionalLibrary) {
+        LOG.log(System.Logger.Level.DEBUG, "cannot examine " + type, optionalLibrary);
+      }
+    }
+    beans.keySet().stream()
+        .filter(type -> Site.isFramework(type.getName()))
+        .forEach(this::addListers);
   }
 
   private static boolean isLibrary(Class<?> type) {
@@ -87,20 +82,14 @@ final class StartupCode {
 
   /** A framework that collects its settings by their prefix does so once. */
   private void addListers(Class<?> type) {
-    ClassFile.of(type)
-        .ifPresent(
-            file ->
-                file.methods().stream()
-                    .filter(ClassFile.Code::listsNames)
-                    .flatMap(method -> file.family(method.name()).stream())
-                    .forEach(
-                        method ->
-                            method
-                                .prefixes()
-                                .forEach(
-                                    prefix ->
-                                        listers.put(
-                                            prefix, Site.title(type.getName(), method.name())))));
+    Optional<ClassFile> file = ClassFile.of(type);
+    for (ClassFile.Code method : file.map(ClassFile::methods).orElse(List.of())) {
+      if (method.listsNames()) {
+        file.orElseThrow().family(method.name()).stream()
+            .flatMap(part -> part.prefixes().stream())
+            .forEach(prefix -> listers.put(prefix, Site.title(type.getName(), method.name())));
+      }
+    }
   }
 
   private void addBeans(Class<?> type, List<Bean<?>> beans) {

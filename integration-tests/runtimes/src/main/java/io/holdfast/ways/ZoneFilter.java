@@ -1,6 +1,5 @@
 package io.holdfast.ways;
 
-import jakarta.annotation.PostConstruct;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.container.ContainerRequestContext;
@@ -19,9 +18,11 @@ public class ZoneFilter implements ContainerResponseFilter {
 
   private volatile String first;
 
-  @PostConstruct
-  void created() {
-    first = zone;
+  @Inject
+  void keepFirst(@ConfigProperty(name = "zone", defaultValue = "start") String injected) {
+    if (first == null) {
+      first = injected;
+    }
   }
 
   @Override

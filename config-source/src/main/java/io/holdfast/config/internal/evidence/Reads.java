@@ -145,7 +145,7 @@ public final class Reads {
     Name known = entry(name, property == null);
     // A pinned thread may still see an earlier value.
     long number =
-        known.changedAt > 0 && snapshot.differsIn(name, present.snapshot) ? 0 : present.number;
+        present.number > 1 && snapshot.differsIn(name, present.snapshot) ? 0 : present.number;
     Optional<String> value = Optional.ofNullable(property).map(StoredProperty::value);
     if (quarkus && property == null && phase == Phase.UNKNOWN && name.startsWith("quarkus.")) {
       // Thousands of these are looked up, and walking the stack for each would slow the start.
@@ -153,7 +153,7 @@ public final class Reads {
       return;
     }
     Caller caller = Caller.find();
-    if (known.walks.decrementAndGet() <= 0) {
+    if (number > 0 && known.walks.decrementAndGet() <= 0) {
       known.examined = false;
     }
     switch (caller.purpose()) {
@@ -171,6 +171,10 @@ public final class Reads {
           repeated(name, known, caller, number);
         }
       }
+    }
+    if (version.number != present.number) {
+      // A change has come meanwhile, and its first lookup must not be missed.
+      known.examineAgain();
     }
   }
 
