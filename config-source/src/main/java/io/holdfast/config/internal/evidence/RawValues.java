@@ -11,7 +11,7 @@ import org.eclipse.microprofile.config.ConfigValue;
 /** The lookups of this library itself, which do not count as reads by the application. */
 public final class RawValues {
   private static final ThreadLocal<Boolean> UNNOTICED = new ThreadLocal<>();
-  private static final boolean SMALLRYE = isPresent("io.smallrye.config.SecretKeys");
+  private static final boolean SMALLRYE = isPresent("io.smallrye.config.ConfigValueConfigSource");
 
   private RawValues() {}
 
