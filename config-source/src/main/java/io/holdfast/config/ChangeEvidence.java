@@ -100,16 +100,13 @@ final class ChangeEvidence {
     synchronized (recent) {
       changes = new TreeMap<>(recent);
     }
-    if (changes.isEmpty()) {
-      return List.of();
-    }
     List<Evidence> found = new ArrayList<>();
     try {
       source().ifPresent(source -> changes.forEach((name, one) -> add(source, name, one, found)));
     } catch (IllegalStateException containerStopped) {
       LOG.log(System.Logger.Level.DEBUG, "cannot examine the latest changes", containerStopped);
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private void add(HoldfastConfigSource source, String name, Recent change, List<Evidence> found) {

@@ -37,6 +37,11 @@ final class LiveStores {
               .map(open -> open.getValue().store.rollouts())
               .min(Comparator.comparing(one -> one.pendingStart().isDone()));
       shared = new Shared(LiveStore.open(settings, earlier));
+      for (Map.Entry<SourceSettings, Shared> open : ofLoader.entrySet()) {
+        if (open.getKey().layers().equals(settings.layers())) {
+          shared.store.reads().inherit(open.getValue().store.reads());
+        }
+      }
       ofLoader.put(settings, shared);
       keepWhileStarting(shared);
     }

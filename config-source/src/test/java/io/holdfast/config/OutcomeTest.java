@@ -470,6 +470,15 @@ class OutcomeTest extends ContainerWithStore {
     assertEquals(Map.of("unread", 66), report.get("omitted"));
   }
 
+  /** Quarkus builds one Config for its static initialization, and another to run with. */
+  @Test
+  void whatAnEarlierConfigOfTheStartHasReadNeedsARestart() throws Exception {
+    assertEquals(Optional.empty(), config().getOptionalValue("early", String.class));
+    startReaders();
+
+    assertEquals(Set.of("early"), restartRequiredAfter("early"));
+  }
+
   @Test
   void withoutAContainerTheStartEndsWithTheWatch() throws Exception {
     set("holdfast.config.report", "true");

@@ -98,7 +98,7 @@ class OneInstanceIT {
     }
   }
 
-  /** No test uses it. */
+  /** Created at its first use. */
   @Singleton
   static class Mailer {
     @Inject
@@ -458,6 +458,28 @@ class OneInstanceIT {
     assertTrue(killed.hasStartedWith(8), killed::log);
     killed.close();
     awaitRollback("good", "stopped or lost their lease: killed");
+  }
+
+  @Test
+  void anInstanceThatStartsWithTheChangeHasTriedWhatItHasRead() {
+    rollouts.create(
+        Draft.of(
+            "mail",
+            "config/shop/",
+            "",
+            KeyChange.put("config/shop/size", "2"),
+            KeyChange.put("config/shop/region", "eu"),
+            KeyChange.put("config/shop/mail/port", "26")));
+    rollouts.start("mail", PLAN.withRestart(PATIENCE));
+    startContainer();
+    await(() -> run("mail").phase() == Rollout.Phase.BAKING);
+    assertEquals(List.of("mail.port unread", "region applied", "size applied"), evidence("mail"));
+
+    container.select(Mailer.class).get();
+    await(() -> evidence("mail").contains("mail.port applied"));
+
+    rollouts.abort("mail", "changed my mind");
+    awaitReport("\"restartRequired\":[\"mail.port\"]");
   }
 
   @Test

@@ -236,6 +236,20 @@ public final class Reads {
     }
   }
 
+  /** Takes over what was read through an earlier Config of the same start, as Quarkus has one. */
+  public void inherit(Reads earlier) {
+    if (earlier.phase == Phase.UNKNOWN) {
+      sites.putAll(earlier.sites);
+      earlier.names.forEach(
+          (name, known) -> {
+            for (Reading one : known.readings) {
+              entry(name, known.absent)
+                  .add(new Reading(one.site, one.time, one.mapping, 1, one.value));
+            }
+          });
+    }
+  }
+
   /** A container starts the application on this thread, and will call {@link #started}. */
   public void starting() {
     starter = new WeakReference<>(Thread.currentThread());
