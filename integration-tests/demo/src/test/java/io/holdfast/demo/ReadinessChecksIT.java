@@ -1,5 +1,7 @@
 package io.holdfast.demo;
 
+import java.util.function.Supplier;
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The readiness checks that only Quarkus and SmallRye Health have. */
+/** The readiness checks that only Quarkus and SmallRye Health have, and its start and stop. */
 @Tag("process")
 class ReadinessChecksIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -46,6 +48,38 @@ class ReadinessChecksIT {
       assertTrue(reason.contains("the readiness check signal is down"), reason);
       Rollout dry = rollOut(demo, rollouts, "dry", "harbour/depth", "0");
       assertEquals(Rollout.State.COMPLETED, dry.state(), dry::toString);
+      sigtermFreesThePlace(demo, rollouts);
+      aPortInUseRollsBack(store, rollouts);
+    }
+  }
+
+  private static void sigtermFreesThePlace(DemoProcess demo, Rollouts rollouts)
+      throws InterruptedException {
+    rollouts.create(Draft.of("hi", "config/demo/", "", KeyChange.put("config/demo/greeting", "hi")));
+    rollouts.start("hi", new Plan("1", Duration.ofHours(1), PATIENCE));
+    Supplier<Rollout.Run> run = () -> rollouts.get("hi").orElseThrow().run().orElseThrow();
+    await(demo, () -> run.get().phase() == Rollout.Phase.BAKING);
+    demo.end();
+    await(demo, () -> run.get().chosen() == 0 || run.get().reason().isPresent());
+    assertEquals(Optional.empty(), run.get().reason());
+    rollouts.abort("hi", "no instance is left");
+  }
+
+  /** Quarkus opens its port after the startup event, when all checks are already up. */
+  private static void aPortInUseRollsBack(StoreProcess store, Rollouts rollouts) throws Exception {
+    String taken = store.endpoint().replaceFirst(".*:", "");
+    rollouts.create(Draft.of("port", "config/demo/", "", KeyChange.put("config/demo/port", taken)));
+    rollouts.start("port", new Plan("1", Duration.ZERO, PATIENCE).withRestart(PATIENCE));
+    try (DemoProcess demo =
+        DemoProcess.launch(
+            StoreProcess.freePort(),
+            "-Dquarkus.http.port=${port}",
+            "-Dholdfast.config.url=" + store.url(),
+            "-Dholdfast.config.report=true",
+            "-Dholdfast.config.startup-timeout=2m")) {
+      await(demo, () -> !rollouts.get("port").orElseThrow().state().isActive());
+      String reason = rollouts.get("port").orElseThrow().run().orElseThrow().reason().orElse("");
+      assertTrue(reason.contains("it failed to start"), reason + demo.log());
     }
   }
 
