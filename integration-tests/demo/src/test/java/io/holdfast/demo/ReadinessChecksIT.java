@@ -1,7 +1,5 @@
 package io.holdfast.demo;
 
-import java.util.function.Supplier;
-import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +14,10 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +55,8 @@ class ReadinessChecksIT {
 
   private static void sigtermFreesThePlace(DemoProcess demo, Rollouts rollouts)
       throws InterruptedException {
-    rollouts.create(Draft.of("hi", "config/demo/", "", KeyChange.put("config/demo/greeting", "hi")));
+    rollouts.create(
+        Draft.of("hi", "config/demo/", "", KeyChange.put("config/demo/greeting", "hi")));
     rollouts.start("hi", new Plan("1", Duration.ofHours(1), PATIENCE));
     Supplier<Rollout.Run> run = () -> rollouts.get("hi").orElseThrow().run().orElseThrow();
     await(demo, () -> run.get().phase() == Rollout.Phase.BAKING);

@@ -43,7 +43,13 @@ public final class RawValues {
 
   /** A property without conversion, also a secret one. */
   public static ConfigValue lookUp(Config config, String name) {
-    Supplier<ConfigValue> lookup = () -> config.getConfigValue(name);
+    Supplier<ConfigValue> lookup =
+        () -> {
+          ConfigValue value = config.getConfigValue(name);
+          return EchoedValues.SOURCE.equals(value.getSourceName())
+              ? EchoedValues.configured(config, name)
+              : value;
+        };
     return unnoticed(() -> SMALLRYE ? SecretKeys.doUnlocked(lookup) : lookup.get());
   }
 
