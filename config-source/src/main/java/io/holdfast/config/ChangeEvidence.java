@@ -23,7 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.Config;
-import org.eclipse.microprofile.config.ConfigValue;
 
 /**
  * Works out what the application has done with the changed properties of one store, from its
@@ -193,8 +192,7 @@ final class ChangeEvidence {
 
   private Subject subject(
       HoldfastConfigSource source, String name, ConfigSnapshot before, ConfigSnapshot present) {
-    Config config = source.readers().config();
-    boolean same = text(config, name, before).equals(text(config, name, present));
+    boolean same = text(source, name, before).equals(text(source, name, present));
     return new Subject(
         name,
         same ? 0 : reads.changedAt(name),
@@ -212,10 +210,10 @@ final class ChangeEvidence {
       return Optional.empty();
     }
     PropertyLookups<Optional<String>> lookup =
-        PropertyLookups.during(() -> text(config, name, present));
+        PropertyLookups.during(() -> text(source, name, present));
     OptionalLong since =
         lookup.names().stream().filter(changed::contains).mapToLong(reads::changedAt).max();
-    if (since.isEmpty() || lookup.result().equals(text(config, name, present.stored()))) {
+    if (since.isEmpty() || lookup.result().equals(text(source, name, present.stored()))) {
       return Optional.empty();
     }
     // Lookups of a name in a stronger source do not reach the store.
@@ -223,13 +221,18 @@ final class ChangeEvidence {
     return Optional.of(new Subject(name, since.getAsLong(), true, false, hidden, Optional.empty()));
   }
 
-  private Optional<String> text(Config config, String name, ConfigSnapshot snapshot) {
+  private Optional<String> text(HoldfastConfigSource source, String name, ConfigSnapshot snapshot) {
     try (ConfigPin pin = ConfigPin.at(Map.of(store, snapshot))) {
-      return RawValues.text(config, name);
+      return source.textAtStart(name);
     }
   }
 
   private static Optional<String> override(HoldfastConfigSource source, String name) {
+    if (source.isMaskedSinceStart(name)) {
+      return Optional.empty();
+    }
+    // The weakest: a source above it may only repeat what the runtime has read there.
+    Optional<String> weakest = source.strongerSourcesOf(name).stream().reduce((one, next) -> next);
     return RawValues.find(source.readers().config(), name)
         .filter(value -> value.getSourceName() != null)
         .filter(
@@ -238,7 +241,7 @@ final class ChangeEvidence {
                     || (value.getSourceOrdinal() == source.getOrdinal()
                         && source.snapshot().isListed(name)
                         && !value.getSourceName().startsWith(source.getName())))
-        .map(ConfigValue::getSourceName);
+        .map(value -> weakest.orElse(value.getSourceName()));
   }
 
   private Optional<Evidence> evidence(HoldfastConfigSource source, Subject subject) {

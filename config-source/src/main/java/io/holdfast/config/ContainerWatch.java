@@ -86,6 +86,11 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
   }
 
   @Override
+  public Optional<String> textAtStart(String name) {
+    return sources.get(0).textAtStart(name);
+  }
+
+  @Override
   public List<Evidence> evidence() {
     return stores().stream().flatMap(store -> store.evidence().ofRecentChanges().stream()).toList();
   }

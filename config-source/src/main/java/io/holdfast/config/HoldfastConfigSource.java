@@ -139,6 +139,30 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
     return readers.or(() -> standIn).orElseThrow();
   }
 
+  /** The stronger sources that have a property, the strongest first. */
+  List<String> strongerSourcesOf(String property) {
+    return StreamSupport.stream(readers().config().getConfigSources().spliterator(), false)
+        .filter(other -> other.getOrdinal() > ordinal)
+        .filter(other -> RawValues.unnoticed(() -> other.getValue(property)) != null)
+        .map(ConfigSource::getName)
+        .toList();
+  }
+
+  /**
+   * Whether a stronger source has got the property only after it was read from here, as when
+   * Quarkus publishes the port that it has bound. The next start reads the stored value again.
+   */
+  boolean isMaskedSinceStart(String property) {
+    return store.reads().wasReadOnce(property) && !strongerSourcesOf(property).isEmpty();
+  }
+
+  /** What a start would read with the values that this thread sees. */
+  Optional<String> textAtStart(String property) {
+    return isMaskedSinceStart(property)
+        ? snapshot().property(property).map(StoredProperty::value)
+        : RawValues.text(readers().config(), property);
+  }
+
   /** See {@link Reads#readersOf}. The runtime's reads of log levels do not count. */
   List<Reads.Reader> onceReaders(String property, long since, boolean anyValue) {
     boolean level = RuntimeSettings.isLogLevel(property) || logLevels().reads(property);

@@ -479,6 +479,16 @@ class OutcomeTest extends ContainerWithStore {
     assertEquals(Set.of("early"), restartRequiredAfter("early"));
   }
 
+  /** Quarkus publishes the port that it has bound, in a stronger source. */
+  @Test
+  void aValueThatIsPublishedAfterTheStartOverridesNothing() throws Exception {
+    startReaders();
+    set("workers", "0");
+
+    assertEquals(Set.of("workers"), restartRequiredAfter("workers"));
+    awaitReport("{\"property\":\"workers\",\"state\":\"startup\"");
+  }
+
   @Test
   void withoutAContainerTheStartEndsWithTheWatch() throws Exception {
     set("holdfast.config.report", "true");

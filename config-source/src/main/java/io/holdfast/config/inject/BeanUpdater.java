@@ -2,21 +2,19 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
 import io.holdfast.config.internal.Outcome;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.Readers;
-import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.schema.RuntimeMappings;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Applies each change to the application, in one order: values, fields and holders, {@code
@@ -37,7 +35,6 @@ final class BeanUpdater implements Follower {
 
   /**
    * @param registration takes an instance that the container did not announce
-   * @param lookups gives the code that has looked up another value of a property once
    */
   BeanUpdater(
       BeanContainer container,
@@ -46,7 +43,7 @@ final class BeanUpdater implements Follower {
       LiveBeans beans,
       RefreshedBeans refreshed,
       Consumer<Object> registration,
-      Function<String, List<Reads.Reader>> lookups) {
+      FollowedStores stores) {
     this.container = container;
     this.catalog = catalog;
     this.values = values;
@@ -57,7 +54,7 @@ final class BeanUpdater implements Follower {
     RuntimeMappings mappings = new RuntimeMappings(values.reader().config());
     ignored = new IgnoredProperties(values, mappings);
     hidden = new HiddenValues(values);
-    restart = new RestartRequired(values, beans, catalog, mappings, lookups);
+    restart = new RestartRequired(values, beans, catalog, mappings, stores);
   }
 
   @Override

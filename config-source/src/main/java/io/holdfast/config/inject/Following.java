@@ -111,7 +111,7 @@ public class Following {
                 beans,
                 refreshed,
                 this::createdByQuarkus,
-                stores.get()::onceReaders));
+                stores.get()));
     stores.get().publishSchema(() -> describe(catalog));
     stores
         .get()

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.RawValues;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /**
  * Tracks the changed properties that something has read once and does not read again. A property
@@ -41,7 +41,7 @@ final class RestartRequired {
   private final LiveBeans beans;
   private final BeanCatalog catalog;
   private final RuntimeMappings mappings;
-  private final Function<String, List<Reads.Reader>> lookups;
+  private final FollowedStores stores;
   private final Map<ValuePoint, List<BeanCatalog.FixedUse>> uses = new HashMap<>();
 
   /** The runtime's settings that contain an expression. */
@@ -52,20 +52,17 @@ final class RestartRequired {
 
   private boolean scanned;
 
-  /**
-   * @param lookups gives the code that has looked up another value of a property once
-   */
   RestartRequired(
       LiveValues values,
       LiveBeans beans,
       BeanCatalog catalog,
       RuntimeMappings mappings,
-      Function<String, List<Reads.Reader>> lookups) {
+      FollowedStores stores) {
     this.values = values;
     this.beans = beans;
     this.catalog = catalog;
     this.mappings = mappings;
-    this.lookups = lookups;
+    this.stores = stores;
     for (BeanCatalog.FixedUse use : catalog.fixedUses()) {
       use.points().forEach(point -> uses.computeIfAbsent(point, key -> new ArrayList<>()).add(use));
     }
@@ -104,11 +101,11 @@ final class RestartRequired {
     for (String name : changed) {
       followExpression(name);
       List<Reader> readers =
-          readersOf(name, points.getOrDefault(name, Set.of()), lookups.apply(name)).stream()
+          readersOf(name, points.getOrDefault(name, Set.of()), stores.onceReaders(name)).stream()
               .filter(Reader::exists)
               .toList();
       if (!readers.isEmpty()) {
-        Optional<String> former = before.read(() -> values.reader().text(name));
+        Optional<String> former = before.read(() -> stores.textAtStart(name));
         Map<Reader, Optional<String>> read = new HashMap<>(stale.getOrDefault(name, Map.of()));
         readers.forEach(reader -> read.putIfAbsent(reader, former));
         keepStale(name, read);
@@ -128,8 +125,8 @@ final class RestartRequired {
 
   /** Lists the property with those of the readers that do not have its present value. */
   private void keepStale(String name, Map<Reader, Optional<String>> read) {
-    Optional<String> present = values.reader().text(name);
-    List<String> observed = lookups.apply(name).stream().map(Reads.Reader::title).toList();
+    Optional<String> present = stores.textAtStart(name);
+    List<String> observed = stores.onceReaders(name).stream().map(Reads.Reader::title).toList();
     read.entrySet().removeIf(one -> one.getKey().seesSame(one.getValue(), present));
     read.keySet().removeIf(reader -> reader.observed() && !observed.contains(reader.title()));
     if (read.isEmpty()) {

@@ -36,6 +36,9 @@ public interface FollowedStores {
   /** The code that has looked up another value of a property, and will not do so again. */
   List<Reads.Reader> onceReaders(String name);
 
+  /** What a start would read for a property, with the values that this thread sees. */
+  Optional<String> textAtStart(String name);
+
   /** The latest changes outside rollouts that were not applied. */
   List<Evidence> evidence();
 

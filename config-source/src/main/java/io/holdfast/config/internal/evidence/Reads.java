@@ -306,6 +306,12 @@ public final class Reads {
     return known == null ? 0 : known.changedAt;
   }
 
+  /** Whether a lookup that is not repeated has reached the store. */
+  public boolean wasReadOnce(String name) {
+    Name known = names.get(name);
+    return known != null && !known.readings.isEmpty();
+  }
+
   /** Whether the application has looked up the property, or its list, since a change. */
   public boolean isLookedUp(String name, long since) {
     return entries(name).anyMatch(known -> known.seenAt > 0 && known.seenAt >= since)
