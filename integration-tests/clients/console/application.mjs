@@ -1,7 +1,7 @@
 // The page of an application with 500 imported properties, a schema and 50 instances.
 import assert from 'node:assert/strict';
 import {
-  DESK, PHONE, addUser, button, call, code, confirm, dialog, link, look, main, open, page, play, put, see, signIn, stored, textbox,
+  DESK, PHONE, addUser, button, call, code, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, see, signIn, stored, textbox,
   turnUsersOn, type,
 } from './visitor.mjs';
 
@@ -18,7 +18,7 @@ const PROPERTIES = [
   ['db.password', 'hunter2', {type: 'string', javaType: 'String', required: true}],
   ['db.pool.size', '10', {type: 'int', javaType: 'int', required: true, constraints: range('1', '100')}],
   ['db.url', 'jdbc:postgresql://db.staging.example.org:5432/orders', {type: 'string', javaType: 'String', restartRequired: true}],
-  ['mail.host', undefined, {type: 'string', javaType: 'String'}],
+  ['mail.host', undefined, {type: 'string', javaType: 'String', buildTime: true}],
   ['mail.port', undefined, {type: 'int', javaType: 'int', default: '25'}],
   ...['billing', 'catalog', 'customs', 'fraud', 'inventory', 'loyalty', 'shipping'].flatMap(service =>
     ['africa', 'americas', 'asia', 'europe', 'nordics', 'oceania', 'uk'].flatMap(region => [
@@ -37,6 +37,7 @@ const FILE = [
 
 const SCHEMA = JSON.stringify({
   holdfastSchema: 1, application: 'orders', version: '2.4.0', profiles: ['prod'], mappings: ['basket'], provided: [],
+  unchecked: ['the value of basket.color: it has the custom converter com.example.orders.<b>Colors</b>'],
   properties: PROPERTIES.map(([name, , declaration]) => ({name, ...declaration})),
 });
 
@@ -70,7 +71,7 @@ await play({
     await link('Applications').click();
     await see('45 of 50 current');
     await see('2.4.0 enforce', page.getByRole('table', {name: 'Applications'}));
-    await look('application-list');
+    await lookAtBothSizes('application-list');
     await link('orders').click();
     await see('501 properties');
     assert.equal(await page.getByLabel('Profile').inputValue(), 'prod');
@@ -82,8 +83,12 @@ await play({
     await see('Did you mean basket.items-max?', row('basket.item-max'));
     await assertMasked();
     await look('application');
-    await button('3 need attention').click();
-    await see('3 of 501 properties');
+    await button('4 need attention').click();
+    await see('4 of 501 properties');
+    await see('No effect: the build has fixed', row('mail.host'));
+    await main.getByText('Checks that are off').click();
+    await see('custom converter com.example.orders.<b>Colors</b>');
+    await lookAtBothSizes('application-unchecked');
     await button(/2 rejected it/).click();
     await see('The database allows 50 connections.', dialog);
     await look('application-instances');

@@ -1,7 +1,7 @@
 // A change that needs approval becomes a draft, and is rolled out to four simulated instances.
 import assert from 'node:assert/strict';
 import {
-  DESK, PHONE, addUser, button, call, confirm, dialog, entries, link, look, main, open, page, play, put, see, send, signIn, stored, textbox,
+  addUser, button, call, confirm, dialog, entries, link, look, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
   turnUsersOn, type,
 } from './visitor.mjs';
 
@@ -13,11 +13,11 @@ const report = (id, rollouts = []) => put(`holdfast/instances/till/${id}`, JSON.
 }));
 
 /** Waits until that many instances are chosen, and lets them report. */
-async function answer(number, outcome) {
+async function answer(number, outcome, ...others) {
   await see(`${number} applying`, main);
-  for (const {key, value} of await entries('holdfast/rollouts/chosen/till/')) {
+  for (const [at, {key, value}] of (await entries('holdfast/rollouts/chosen/till/')).entries()) {
     const [id, run] = key.split('/').slice(-2);
-    await report(id, [{run, check: Number(value.split(' ')[1]), ready: true, ...outcome}]);
+    await report(id, [{run, check: Number(value.split(' ')[1]), ready: true, ...(others[at - 1] ?? outcome)}]);
   }
 }
 
@@ -34,13 +34,6 @@ async function become(before, user) {
 async function act(verb, confirmation = verb) {
   await button(verb, main).click();
   await confirm(confirmation);
-}
-
-async function lookAtBothSizes(name) {
-  await look(name);
-  await page.setViewportSize(PHONE);
-  await look(`${name}-phone`);
-  await page.setViewportSize(DESK);
 }
 
 await play({
@@ -88,25 +81,41 @@ await play({
     await act('Approve');
     await see('Approved by');
     await button('Start').click();
-    await look('start');
+    await dialog.getByLabel('Restart').check();
+    await dialog.getByLabel('Require tried').check();
     await confirm('Start');
+    await see('starting instances only, every property must be tried');
+    await see(/Waiting for .*start/);
+    await lookAtBothSizes('rollout-restart');
+    await act('Abort');
+    await act('Start again', 'Start');
     await answer(1, {ready: false, failure: `readiness is down ${MARKUP}`});
     await state('rolled back');
     await see(`readiness is down ${MARKUP}`, main.getByRole('alert'));
     await lookAtBothSizes('rolled-back');
   },
 
-  async 'it is started again, paused, resumed and promoted'() {
+  async 'it is started again despite an alert, paused, resumed and promoted'() {
+    await post('alerts?application=till', {alerts: [{status: 'firing', fingerprint: '1', labels: {alertname: 'PoolExhausted'}, annotations: {summary: MARKUP}}]});
+    await see(MARKUP, page.getByRole('table', {name: 'Firing alerts'}));
     await button('Start again').click();
     await textbox('Stages').fill('zone=a@1h,100%');
+    await button('Start', dialog).click();
+    await see('the alert PoolExhausted is firing', dialog);
+    await lookAtBothSizes('start');
+    await dialog.getByLabel('Start despite').check();
     await confirm('Start');
-    await answer(2);
+    await answer(2, {evidence: [{property: 'pool', state: 'applied'}, {property: 'password', state: 'unread'}]}, {});
     await see('Baking');
+    await see('not read', page.getByRole('table', {name: 'Evidence'}));
+    await see('Instances without evidence');
     await see(/Baked \d+\ss of 1\sh/);
     await lookAtBothSizes('rollout');
     await link('till').click();
     await see('stage 1 of 2');
     await lookAtBothSizes('rollouts');
+    await act('Clear PoolExhausted', 'Clear');
+    await page.getByRole('table', {name: 'Firing alerts'}).waitFor({state: 'hidden'});
     await link('Properties').click();
     await see('is running. The instances that it has chosen');
     await link('larger-pool').click();
@@ -116,6 +125,8 @@ await play({
     await state('running');
     await act('Promote');
     await state('completed');
+    await see('were not tried: password');
+    await lookAtBothSizes('rollout-completed');
     assert.deepEqual(await stored('config/till/'), {password: 'hunter3', pool: '20'});
   },
 

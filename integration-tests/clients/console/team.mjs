@@ -1,7 +1,7 @@
 // From an empty secured store, without the command line: a team creates an application, and changes it under an approval rule.
 import assert from 'node:assert/strict';
 import {
-  DESK, PASSWORD, PHONE, button, call, confirm, dialog, link, look, main, open, page, play, put, see, send, signIn, stored, textbox, turnUsersOn,
+  PASSWORD, button, call, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox, turnUsersOn,
 } from './visitor.mjs';
 
 const FILE = `mail:
@@ -26,13 +26,6 @@ const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunt
 /** The values of the properties whose names start with a text, as the member resolves them. */
 const read = async (profile, start) => (await get(`properties?application=payments&profile=${profile}`)).properties
   .filter(({name}) => name.startsWith(start)).map(({value}) => value).join();
-
-async function lookAtBothSizes(name) {
-  await look(name);
-  await page.setViewportSize(PHONE);
-  await look(`${name}-phone`);
-  await page.setViewportSize(DESK);
-}
 
 async function become(user) {
   await button(/^Sign out/).click();
@@ -225,7 +218,7 @@ await play({
     await become('erin');
     await link('Inbox 1').click();
     await see('The database allows <b>50</b>.');
-    await look('team-inbox-rejected');
+    await lookAtBothSizes('team-inbox-rejected');
     await main.getByRole('link').first().click();
     await see('Rejected by avi');
     await look('team-rejected');
@@ -273,7 +266,7 @@ await play({
     await dialog.getByLabel('New password again').fill('another');
     await button('Change password').click();
     await see('The current password is wrong', dialog);
-    await look('team-password');
+    await lookAtBothSizes('team-password');
     await dialog.getByLabel('Current password').fill(PASSWORD);
     await confirm('Change password');
     await link('Applications').click();
@@ -288,7 +281,7 @@ await play({
     await link('kiosk').waitFor();
     await link('Tenants').click();
     await see('4 of 5', main);
-    await look('team-tenants');
+    await lookAtBothSizes('team-tenants');
     // Later visits search the whole store.
     await call('holdfast/tenant/delete', {name: 'retail'});
     await send('DELETE', '/api/v1/approval-rules?prefix=config/payments,prod/');

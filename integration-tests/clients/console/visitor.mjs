@@ -110,6 +110,13 @@ export async function look(name) {
   troubles.push(...found.map(trouble => `${name}: ${trouble}`));
 }
 
+export async function lookAtBothSizes(name) {
+  await look(name);
+  await page.setViewportSize(PHONE);
+  await look(`${name}-phone`);
+  await page.setViewportSize(DESK);
+}
+
 /** Plays scenes in their order, and prints how long each took. */
 export async function play(scenes) {
   try {

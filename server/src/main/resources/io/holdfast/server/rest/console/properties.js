@@ -20,8 +20,8 @@ const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
 const STATES = {rejected: ['rejected it', 'bad'], restart: ['need a restart', 'warn'], pending: ['unconfirmed', ''], applied: ['have it', 'good']};
 
-const needsAttention = ({problem: cause, unknown, instances, hidden = []}) =>
-  Boolean(cause || unknown || hidden.some(({tied}) => tied) || instances.rejected || instances.restart);
+const needsAttention = ({problem: cause, unknown, source, declared, instances, hidden = []}) =>
+  Boolean(cause || unknown || (source && declared?.buildTime) || hidden.some(({tied}) => tied) || instances.rejected || instances.restart);
 const VIEWS = {
   all: ['All properties', () => true],
   attention: ['Need attention', needsAttention],
@@ -152,7 +152,7 @@ class PropertyTable {
 
   #update(stored, read) {
     const reports = (read?.reports ?? []).filter(report => addressOf('', placeOfReport(report)) === addressOf('', this.#place));
-    const properties = stored.properties.map(property => ({...property, instances: property.unknown ? {} : instancesFor(property, reports)}))
+    const properties = stored.properties.map(property => ({...property, instances: property.unknown || property.declared?.buildTime ? {} : instancesFor(property, reports)}))
       .sort((one, other) => compare(one.name, other.name));
     const elsewhere = Map.groupBy((read?.reports ?? []).map(placeOfReport)
       .filter(place => folderOf(place) === folderOf(this.#place) && place.profile !== this.#place.profile), place => place.profile);
@@ -167,7 +167,7 @@ class PropertyTable {
   }
 
   #renderSummary() {
-    const {layers, unreadableLayers: unreadable, versions, mode, properties, reports, elsewhere, seesReports} = this.#state;
+    const {layers, unreadableLayers: unreadable, versions, mode, unchecked, properties, reports, elsewhere, seesReports} = this.#state;
     const troubled = properties.filter(needsAttention).length;
     const fresh = element('div', {}, bar(
       element('span', {class: 'layers grow'}, quiet('Layers: '), layers.map((layer, at) =>
@@ -182,6 +182,8 @@ class PropertyTable {
     reports.length === 0 && elsewhere.size > 0 && note('Running with other profiles: ', [...elsewhere].map(([profile, places], at) =>
       [at > 0 && ', ', element('a', {href: addressOf('properties', places[0])}, profile || '(none)'), ` (${count(places.length, 'instance')})`])),
     versions.length === 0 && note('For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
+    unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
+      element('summary', {}, 'Checks that are off'), element('ul', {}, unchecked.map(reason => element('li', {}, reason)))),
     unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The application may get other values from there.`));
     if (!fresh.isEqualNode(this.#summary.firstChild)) {
       fill(this.#summary, fresh);
@@ -231,7 +233,7 @@ class PropertyTable {
     const author = source && [this.#state.users[source.modRevision], this.#state.times[source.modRevision]];
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
-      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer] : [property.value, property.problem, property.secret, source, writable],
+      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable],
         () => (edit ? this.#editor(edit) : this.#valueCell(property, writable))],
       [[sourcesOf(property), edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
@@ -261,6 +263,7 @@ class PropertyTable {
       element('div', {class: 'value'}, element('div', {class: 'grow'}, value === undefined ? quiet('not set') : shownProperty(property, value)),
         isEditable && button('Edit', () => this.#begin(this.#current(name)), {class: 'small', 'aria-label': `Edit ${name}`})),
       property.problem && element('p', {class: 'notice bad'}, property.problem),
+      property.source && property.declared?.buildTime && element('p', {class: 'notice warn'}, 'No effect: the build has fixed this setting.'),
     ];
   }
 

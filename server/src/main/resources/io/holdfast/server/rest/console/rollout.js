@@ -2,11 +2,12 @@
 import * as api from './api.js';
 import {difference} from './diff.js';
 import {address, badge, bar, button, count, duration, element, facts, note, problem, table, time} from './dom.js';
+import {evidenceTable, remarks} from './evidence.js';
 import {every, livePart, onChange, throttled} from './live.js';
 import {addressOf, concerns, placeOf} from './places.js';
 import {planView, readPages} from './plan.js';
 import {kindOf} from './review.js';
-import {isActive, referenceOf, stageText, stateBadge} from './rollouts.js';
+import {alertsPart, isActive, referenceOf, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
 
@@ -55,7 +56,8 @@ export async function rolloutPage(name, signal) {
     }
   });
   const part = render => livePart(signal, () => false, async () => render());
-  const head = [part(() => summary(rollout, trouble, poll)), part(() => stages(rollout))];
+  const head = [part(() => summary(rollout, trouble, poll)), part(() => stages(rollout)), part(() => evidenceTable(rollout))];
+  const alerts = alertsPart(signal, rollout.layers, () => rollout.state !== 'completed');
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
   const plan = livePart(signal, concerns(placeOf(rollout.target)), async () => [element('h2', {}, 'Properties'),
@@ -71,7 +73,7 @@ export async function rolloutPage(name, signal) {
   return [
     element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: address('rollouts')}, 'All rollouts'),
       element('a', {href: addressOf('rollouts-of', place)}, shownName(place.application))),
-    head, body,
+    head, alerts, body,
   ];
 }
 
@@ -95,9 +97,11 @@ function summary(rollout, trouble, poll) {
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
+    remarks(rollout),
     needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     facts([['Layers', element('span', {class: 'key'}, rollout.layers.map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
-      ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)]]),
+      ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)],
+      ['Options', [rollout.restart && 'starting instances only', rollout.requireTried && 'every property must be tried'].filter(Boolean).join(', ') || undefined]]),
   ];
 }
 
@@ -132,6 +136,7 @@ const stages = rollout => rollout.stages.length > 0 && [
       element('progress', {'aria-label': `Bake time of stage ${at + 1}`, max: bakeSeconds || 1, value: bakeSeconds ? baked : Number(mood === 'good')}),
       note(bakeSeconds === 0 ? 'No bake time' : `Baked ${duration(baked === bakeSeconds ? baked : Math.floor(baked))} of ${duration(bakeSeconds)}`));
   })),
+  rollout.waitingFor && element('p', {class: 'prose'}, element('strong', {}, 'Waiting for '), `${rollout.waitingFor}.`),
 ];
 
 function instancesPart(part, current) {

@@ -1,5 +1,6 @@
 // Lists of drafts and rollouts, and the rules that require approval.
 import * as api from './api.js';
+import {alertsSection, readAlerts} from './alerts.js';
 import {address, ask, badge, bar, button, count, element, field, fill, input, note, table, time} from './dom.js';
 import {every, livePart} from './live.js';
 import {SHARED, addressOf, folderOf, placeOf} from './places.js';
@@ -24,6 +25,13 @@ const newestFirst = (one, other) => Date.parse(other.createdAt) - Date.parse(one
 export function polledPart(signal, render) {
   const part = livePart(signal, () => false, render);
   every(POLL_MILLIS, part.refresh, signal);
+  return part;
+}
+
+/** @param {function(): boolean} isWanted whether they matter now */
+export function alertsPart(signal, layers, isWanted = () => true) {
+  const part = polledPart(signal, async () => isWanted() && alertsSection(await readAlerts(layers), part.refresh));
+  fill(part);
   return part;
 }
 
@@ -68,7 +76,7 @@ function listing(signal, read, isRelevant, folder) {
     ];
   });
   const rules = polledPart(signal, async () => rulesSection((await api.get('approval-rules')).rules.filter(isRelevant), folder, rules.refresh));
-  return [list, rules];
+  return [list, alertsPart(signal, [folder]), rules];
 }
 
 const row = rollout => [

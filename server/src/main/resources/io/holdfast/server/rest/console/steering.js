@@ -1,6 +1,7 @@
 // The buttons of a draft or rollout, and the dialogs that confirm them.
 import * as api from './api.js';
-import {address, ask, bar, button, checkbox, count, field, input, note, select} from './dom.js';
+import {readAlerts} from './alerts.js';
+import {address, ask, bar, button, checkbox, count, element, field, input, note, select} from './dom.js';
 import {Overrides} from './overrides.js';
 import {addressOf, placeOf} from './places.js';
 import {revise} from './revise.js';
@@ -40,17 +41,26 @@ const approve = rollout => ask(`Approve ${rollout.name}`, 'Approve', () => postR
 const reject = rollout => ask(`Reject ${rollout.name}`, 'Reject', data => postReviewed(rollout, 'reject', {message: data.get('message').trim()}),
   note('Its author sees your comment, and can revise or delete the draft.'), field('Comment', input('message', {required: true, maxlength: 1000, spellcheck: 'true'})));
 
-function start(rollout) {
+async function start(rollout) {
+  const alerts = [...new Set((await readAlerts(rollout.layers)).map(({name}) => name))];
   const overrides = new Overrides();
   overrides.offerEmergency(Boolean(rollout.needsApproval));
   const hasCandidates = rollout.instances.some(({state}) => state !== 'ineligible');
   const unit = select('unit', UNITS);
   unit.value = '60';
   return ask(`Start ${rollout.name}`, 'Start', data => overrides.send(headers =>
-    postReviewed(rollout, 'start', {stages: data.get('stages').trim(), bakeSeconds: data.get('bake') * data.get('unit')}, headers)),
+    postReviewed(rollout, 'start', {
+      stages: data.get('stages').trim(),
+      bakeSeconds: data.get('bake') * data.get('unit'),
+      ...Object.fromEntries(['restart', 'requireTried', 'ignoreAlerts'].filter(option => data.has(option)).map(option => [option, true])),
+    }, headers)),
   field('Stages', input('stages', {value: hasCandidates ? '1,50%,100%' : '', placeholder: 'none: publish at once', class: 'key'})),
   note('Counts, percentages or labels, separated by commas, such as 1,zone=a,50%,100%. Without stages, all instances get the changes at once.'),
   bar(field('Bake time per stage', input('bake', {type: 'number', min: 0, step: 'any', value: 5, required: true, class: 'short'})), field('Unit', unit)),
+  checkbox('restart', 'Restart: choose only instances that start during a stage. You restart them'),
+  checkbox('requireTried', 'Require tried: roll back if no instance has read a changed property'),
+  alerts.length > 0 && [element('p', {class: 'notice warn'}, `Firing, and blocking stages: ${alerts.slice(0, 3).join(', ')}${alerts.length > 3 ? ', …' : ''}`),
+    checkbox('ignoreAlerts', 'Start despite these alerts (is audited)')],
   overrides.element);
 }
 

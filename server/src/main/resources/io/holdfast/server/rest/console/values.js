@@ -31,12 +31,12 @@ export const layerName = (layer, {prefix}) => shownName(layer.slice(prefix.lengt
 
 export const typeOf = declared => declared.javaType || declared.type;
 
-export const rulesOf = ({type, required, restartRequired, values = [], constraints = []}) => [
+export const rulesOf = ({type, required, restartRequired, buildTime, values = [], constraints = []}) => [
   required && 'required',
   ...constraints.map(({rule, limit}) => RULES[rule]?.replace('#', () => limit).replace(/^(.) /, '$1\u00a0')),
   values.length > 0 && values.join(' | '),
   type === 'unchecked' && 'not checked',
-  restartRequired && 'needs a restart',
+  buildTime ? 'fixed at build time' : restartRequired && 'needs a restart',
 ].filter(Boolean).join(', ');
 
 /**
