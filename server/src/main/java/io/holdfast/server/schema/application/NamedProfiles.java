@@ -38,6 +38,15 @@ record NamedProfiles(Set<List<String>> found) {
             addFrom(parsed.key());
           }
         });
+    // The layer of a new profile has only its folder key, which is not a property.
+    Octets own = Octets.utf8(base);
+    for (Octets key : stored.values().keySet()) {
+      if (!key.startsWith(own) && keys.test(key) && stored.parse(key, true).isEmpty()) {
+        Layer.of(key.toString(), stored.place().root())
+            .flatMap(Layer::profile)
+            .ifPresent(this::add);
+      }
+    }
   }
 
   private void addFrom(StoredKey key) {
