@@ -58,6 +58,10 @@ class OnQuarkusIT extends MappingCases {
 
   @Override
   void checkWrites(JsonObject schema) {
+    // Quarkus 3.15 has most settings in classes that are not mappings.
+    if (schema.toString().matches(".*the settings in [^\"]* more: not a config mapping.*")) {
+      return;
+    }
     Schemas schemas = Administration.of(connection).schemas();
     String expected =
         """

@@ -36,7 +36,7 @@ final class QuarkusVerdicts {
           "quarkus-duration", "10s|500ms|1.5h|1h30m|2d|1w|PT1S|-5|1 s|off",
           "memory-size", "10M|1k|1MB|1.5G|-1",
           "log-level", "debug|FINE|Warn|WARNING|fatal|OFF|all|LOUD|800| INFO|inherit",
-          "category-log-level", "debug|TRACE|Inherit|inherited|LOUD|800",
+          "category-log-level", "debug|TRACE|Inherit|inherited| INFO|LOUD|800",
           "charset", "utf8|ISO-8859-15| UTF-16 |Shift_JIS|UTF-9|a b",
           "socket-address", "host:514|:514|[::1]:514|host|host:port|host:65536",
           "uri", "a b");

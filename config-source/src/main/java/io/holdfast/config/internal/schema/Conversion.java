@@ -138,6 +138,10 @@ record Conversion(
     if (!isOfSmallRye(converter)) {
       return OF_QUARKUS.getOrDefault(name, ValueType.UNCHECKED);
     }
+    // Before Quarkus had a converter for it, SmallRye called its factory method.
+    if (type.getName().equals(QUARKUS + "logging.InheritableLevel")) {
+      return ValueType.CATEGORY_LOG_LEVEL;
+    }
     return name.endsWith("HyphenateEnumConverter")
         ? ValueType.ENUM
         : TYPES.getOrDefault(type, ValueType.UNCHECKED);

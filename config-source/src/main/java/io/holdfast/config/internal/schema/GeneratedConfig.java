@@ -34,16 +34,18 @@ final class GeneratedConfig {
   private static final Pattern CONSTANT = Pattern.compile("(?s)\\x01\\x00(?=(.)([a-z0-9-]++))");
 
   private final Class<?> generated;
+
+  /** With underscores for hyphens, as Quarkus 3.33 names them and 3.20 does not. */
   private final Map<String, Method> methods = new HashMap<>();
 
   GeneratedConfig(ClassLoader loader) throws ClassNotFoundException {
     generated = Class.forName(NAME, false, loader);
     for (Method method : generated.getDeclaredMethods()) {
-      methods.put(method.getName(), method);
+      methods.put(method.getName().replace('-', '_'), method);
     }
   }
 
-  /** The configuration classes that are not mappings, which Quarkus supported until 3.25. */
+  /** The configuration classes that are not mappings, which earlier releases of Quarkus have. */
   List<Class<?>> legacyRoots() {
     return Stream.of(generated.getDeclaredFields())
         .<Class<?>>map(Field::getType)
@@ -82,7 +84,7 @@ final class GeneratedConfig {
     method.setAccessible(true);
     boolean anyKey = search.isMapped(method, NO_SEGMENT);
     for (String segment : search.segments()) {
-      Method next = methods.get(method.getName() + "$" + segment.replace('-', '_'));
+      Method next = methods.get((method.getName() + "$" + segment).replace('-', '_'));
       if (next == null) {
         if (segment.equals("*") ? anyKey : !anyKey && search.isMapped(method, segment)) {
           search.names().add(prefix + segment);
