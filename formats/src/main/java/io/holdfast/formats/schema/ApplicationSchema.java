@@ -49,8 +49,8 @@ public record ApplicationSchema(
     profiles = List.copyOf(profiles);
     properties = List.copyOf(properties);
     mappings = List.copyOf(mappings);
-    overridden = List.copyOf(overridden);
-    provided = provided.map(List::copyOf);
+    overridden = PackedNames.of(overridden);
+    provided = provided.map(PackedNames::of);
     runtimeProfiles = List.copyOf(runtimeProfiles);
     unchecked = List.copyOf(unchecked);
   }

@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
-import com.google.common.collect.ImmutableSortedSet;
+import io.holdfast.formats.schema.PackedNames;
+import java.util.Collections;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.schema.ApplicationSchema;
@@ -55,8 +56,23 @@ public final class Declarations {
 
   private final Suggestions suggestions;
   private final Dependencies defaults;
-  private final Set<String> overridden;
-  private final Set<String> provided;
+  private final Names overridden;
+  private final Names provided;
+
+  /** Shares the schema's list if that is sorted, as the library writes it. */
+  private record Names(List<String> sorted) {
+    Names {
+      List<String> copy = PackedNames.of(sorted.stream().sorted().toList());
+      long bytes = textBytes(String.join("", copy)) + (long) Integer.BYTES * copy.size();
+      boolean shared = copy.equals(sorted);
+      WorkMeter.hold(shared ? bytes : 2 * bytes);
+      sorted = shared ? sorted : copy;
+    }
+
+    boolean contains(String name) {
+      return Collections.binarySearch(sorted, name) >= 0;
+    }
+  }
 
   public Declarations(ApplicationSchema schema) {
     WorkMeter.hold(heapBytes(schema));
@@ -88,11 +104,11 @@ public final class Declarations {
     }
     suggestions = new Suggestions(schema.properties().stream().map(PropertySchema::name).toList());
     defaults = Dependencies.ofDefaults(schema);
-    overridden = ImmutableSortedSet.copyOf(schema.overridden());
-    provided = ImmutableSortedSet.copyOf(schema.provided().orElse(List.of()));
+    overridden = new Names(schema.overridden());
+    provided = new Names(schema.provided().orElse(List.of()));
   }
 
-  /** About what a schema and its indexes take, without the sections of its runtime. */
+  /** About what a schema and its indexes take, without its runtime's sections and its {@link Names}. */
   private static long heapBytes(ApplicationSchema schema) {
     long bytes = SCHEMA_BYTES + SECTION_BYTES * schema.runtime().sections().size();
     for (PropertySchema property : schema.properties()) {
@@ -111,8 +127,6 @@ public final class Declarations {
                 schema.profiles(),
                 schema.runtimeProfiles(),
                 schema.mappings(),
-                schema.overridden(),
-                schema.provided().orElse(List.of()),
                 schema.unchecked())
             .flatMap(List::stream)
             .mapToLong(Declarations::textBytes)
@@ -218,7 +232,7 @@ public final class Declarations {
 
   /** Whether a source with a higher priority than the store has a value. */
   boolean isOverridden(String name) {
-    if (overridden.isEmpty()) {
+    if (overridden.sorted().isEmpty()) {
       return false;
     }
     String variable = NOT_IN_VARIABLES.matcher(name).replaceAll("_");
