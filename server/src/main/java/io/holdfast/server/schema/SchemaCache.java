@@ -42,8 +42,8 @@ public final class SchemaCache {
     catalogs = cache(bytesMax / 16 * 3);
     secrets = cache(bytesMax / 16);
     sections = new SharedSections(bytesMax / 16);
-    schemas = cache(bytesMax / 16 * 9);
-    layers = cache(bytesMax / 8);
+    schemas = cache(bytesMax / 8 * 5);
+    layers = cache(bytesMax / 16);
   }
 
   private static <T> Cache<String, Cached<T>> cache(long bytesMax) {

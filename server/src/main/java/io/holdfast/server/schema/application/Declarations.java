@@ -1,10 +1,9 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.schema.PackedNames;
-import java.util.Collections;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.PackedNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
@@ -12,6 +11,7 @@ import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +108,9 @@ public final class Declarations {
     provided = new Names(schema.provided().orElse(List.of()));
   }
 
-  /** About what a schema and its indexes take, without its runtime's sections and its {@link Names}. */
+  /**
+   * About what a schema and its indexes take, without its runtime's sections and its {@link Names}.
+   */
   private static long heapBytes(ApplicationSchema schema) {
     long bytes = SCHEMA_BYTES + SECTION_BYTES * schema.runtime().sections().size();
     for (PropertySchema property : schema.properties()) {
