@@ -205,9 +205,7 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   /** The property, or null. */
   final StoredProperty property(String propertyName) {
     PropertyLookups.note(propertyName);
-    ConfigSnapshot snapshot = snapshot();
-    StoredProperty property = snapshot.properties().get(propertyName);
-    store.reads().note(propertyName, property, snapshot);
+    StoredProperty property = store.reads().lookUp(propertyName, snapshot());
     return property == null || property.visibility() == StoredProperty.Visibility.EVENTS_ONLY
         ? null
         : property;
@@ -227,9 +225,11 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   @Override
   public String getValue(String propertyName) {
     StoredProperty property = property(propertyName);
-    if (property != null) {
-      return property.value();
-    }
+    return property != null ? property.value() : builtIn(propertyName);
+  }
+
+  /** The value of a property that the store does not have, or null. */
+  static String builtIn(String propertyName) {
     return CACHE_DURATION.equals(propertyName) ? "0" : null;
   }
 

@@ -38,7 +38,7 @@ final class ProvenanceConfigSource extends HoldfastConfigSource
     if (property != null) {
       return configValue(propertyName, property);
     }
-    String own = getValue(propertyName);
+    String own = builtIn(propertyName);
     return own == null ? null : configValue(propertyName, own, getName());
   }
 

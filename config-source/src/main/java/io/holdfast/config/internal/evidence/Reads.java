@@ -18,13 +18,13 @@ import org.eclipse.microprofile.config.Config;
 /**
  * Records the lookups that reach one store, also of names that it does not have. Only the first
  * lookups of a name after the start and after a change are examined; all others cost one read of a
- * map. Thread-safe.
+ * map, which replaces the search in the snapshot. Thread-safe.
  */
 public final class Reads {
   /** For the names that the store does not have. Further ones are not recorded. */
   private static final int ABSENT_BYTES_MAX = 2 << 20;
 
-  private static final int NAME_BYTES = 200;
+  private static final int NAME_BYTES = 250;
   private static final int WALKS = 32;
   private static final int READINGS_MAX = 8;
   private static final int SITES_MAX = 2000;
@@ -61,6 +61,16 @@ public final class Reads {
   /** The values in effect, and a number that grows with each change. */
   private record Version(long number, ConfigSnapshot snapshot) {}
 
+  /** The result of a lookup in the properties that it refers to, which saves a second search. */
+  private static final class Found extends WeakReference<Object> {
+    private final StoredProperty property;
+
+    Found(ConfigSnapshot snapshot, String name) {
+      super(snapshot.properties());
+      property = snapshot.properties().get(name);
+    }
+  }
+
   private static final class Name {
     /** Whether it counts against {@link #ABSENT_BYTES_MAX}. */
     private final boolean absent;
@@ -69,6 +79,7 @@ public final class Reads {
     private final AtomicInteger walks = new AtomicInteger(WALKS);
 
     private volatile boolean examined = true;
+    private volatile Found found;
     private volatile long changedAt;
     private volatile long seenAt;
     private volatile Optional<Site> seenBy = Optional.empty();
@@ -119,12 +130,22 @@ public final class Reads {
     this.onRepeated = onRepeated;
   }
 
-  /** Notes a lookup; {@code property} is null if the snapshot does not have it. */
-  public void note(String name, StoredProperty property, ConfigSnapshot snapshot) {
+  /** Looks up a property and notes that; returns null if the snapshot does not have it. */
+  public StoredProperty lookUp(String name, ConfigSnapshot snapshot) {
     Name known = names.get(name);
-    if (known == null ? isWanted(name, property) : known.examined) {
+    if (known != null && !known.examined) {
+      Found found = known.found;
+      if (found == null || !found.refersTo(snapshot.properties())) {
+        found = new Found(snapshot, name);
+        known.found = found;
+      }
+      return found.property;
+    }
+    StoredProperty property = snapshot.properties().get(name);
+    if (known != null || isWanted(name, property)) {
       examine(name, property, snapshot);
     }
+    return property;
   }
 
   /** The store has the names of active profiles without their prefix. */

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,9 +20,10 @@ class ReadsTest {
     reads.started();
     String name = "n".repeat(20_000);
     for (int number = 0; number < 100; number++) {
-      reads.note(name + number, null, ConfigSnapshot.EMPTY);
+      reads.lookUp(name + number, ConfigSnapshot.EMPTY);
     }
-    reads.note(name, new StoredProperty("1", "config/shop/n", 1), ConfigSnapshot.EMPTY);
+    StoredProperty stored = new StoredProperty("1", "config/shop/n", 1);
+    reads.lookUp(name, ConfigSnapshot.EMPTY.with(1, Map.of(name, Optional.of(stored))));
 
     assertEquals(
         List.of(true, false, true),
