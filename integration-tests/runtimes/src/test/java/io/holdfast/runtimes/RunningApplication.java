@@ -231,6 +231,22 @@ final class RunningApplication implements AutoCloseable {
     return process.isAlive();
   }
 
+  /** Waits until the application serves, or has exited. */
+  boolean starts() {
+    await(
+        START_TIMEOUT,
+        () -> get("/ways"),
+        ways -> ways.contains("field ") || !process.isAlive(),
+        "the start or the exit");
+    return process.isAlive();
+  }
+
+  /** Shuts the application down in an orderly way. */
+  void stop() {
+    process.destroy();
+    process.onExit().join();
+  }
+
   /** Waits until the process exits by itself, and returns its status. */
   int awaitExit() {
     await(START_TIMEOUT, process::isAlive, alive -> !alive, "the end of the process");
