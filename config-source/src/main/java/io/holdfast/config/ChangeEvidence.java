@@ -279,6 +279,11 @@ final class ChangeEvidence {
     boolean applied = seen.lookedUp() || source.logLevels().reads(name);
     return readers
         .of(seen)
-        .orElseGet(() -> seen.is(applied ? State.APPLIED : State.UNREAD, List.of()));
+        .orElseGet(() -> applied ? seen.is(State.APPLIED, List.of()) : ofUnread(seen));
+  }
+
+  private Evidence ofUnread(Observation seen) {
+    List<String> trees = seen.changed() ? reads.readersOfParents(seen.name()) : List.of();
+    return seen.is(trees.isEmpty() ? State.UNREAD : State.STARTUP, trees);
   }
 }

@@ -374,6 +374,19 @@ public final class Reads {
     return Stream.concat(readers, listers).distinct().toList();
   }
 
+  /**
+   * The framework code that has looked up a parent of this name once. Helidon reads its settings as
+   * a tree, and descends only into the nodes that exist.
+   */
+  public List<String> readersOfParents(String name) {
+    return Stream.iterate(name.indexOf('.'), dot -> dot > 0, dot -> name.indexOf('.', dot + 1))
+        .flatMap(dot -> entries(name.substring(0, dot)))
+        .flatMap(known -> known.readings.stream())
+        .filter(reading -> phase != Phase.UNKNOWN && reading.site.isOfFramework())
+        .map(reading -> reading.site.title())
+        .toList();
+  }
+
   private static Reader reader(Site site, boolean mapping) {
     boolean framework = site.isOfFramework();
     return new Reader(framework && mapping ? RUNTIME.title() : site.title(), framework, mapping);
