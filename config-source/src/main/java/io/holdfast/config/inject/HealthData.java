@@ -35,11 +35,15 @@ public final class HealthData {
           outcome.restartRequired().stream().limit(ENTRIES_MAX).collect(Collectors.joining(",")));
     }
     List<Evidence> evidence = settled.isPresent() ? following.evidence() : List.of();
-    for (Evidence.State state : List.of(Evidence.State.STARTUP, Evidence.State.OVERRIDDEN, Evidence.State.UNREAD)) {
+    for (Evidence.State state :
+        List.of(Evidence.State.STARTUP, Evidence.State.OVERRIDDEN, Evidence.State.UNREAD)) {
       String names =
           evidence.stream()
               .filter(one -> one.state() == state)
-              .filter(one -> state != Evidence.State.STARTUP || !outcome.restartRequired().contains(one.property()))
+              .filter(
+                  one ->
+                      state != Evidence.State.STARTUP
+                          || !outcome.restartRequired().contains(one.property()))
               .map(
                   one -> one.property() + (one.detail().isEmpty() ? "" : " (" + one.detail() + ")"))
               .collect(Collectors.joining(","));

@@ -139,7 +139,9 @@ class QuarkusRolloutsIT {
             () -> rollouts.get(name).orElseThrow(),
             rollout -> !rollout.state().isActive(),
             "the end of the rollout");
-    return ended.state() == Rollout.State.COMPLETED ? "" : ended.run().orElseThrow().reason().orElseThrow();
+    return ended.state() == Rollout.State.COMPLETED
+        ? ""
+        : ended.run().orElseThrow().reason().orElseThrow();
   }
 
   private RunningApplication launch(String prefix, boolean reports) throws IOException {
