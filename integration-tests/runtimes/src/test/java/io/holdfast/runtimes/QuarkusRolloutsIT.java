@@ -105,7 +105,7 @@ class QuarkusRolloutsIT {
     try (RunningApplication next = launch(prefix, false)) {
       assertEquals(next.starts(), completed, "seed %d, %s: %s".formatted(seed, change, result));
     }
-    connection.delete(KeyRange.single("config/ways/" + parts[0]));
+    connection.delete("config/ways/" + parts[0]);
   }
 
   /** Returns why the change was refused or rolled back; empty if it completed. */

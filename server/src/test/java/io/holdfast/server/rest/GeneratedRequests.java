@@ -114,8 +114,8 @@ final class GeneratedRequests {
       case "document" -> SharedStore.SCHEMA.replace("s.*", anyOf("s.*", "[0-9]+"));
       case "text" -> anyOf("secret", "ten", "size");
       case "draftid" -> isFor("overlay") ? any(store.draftIds()) : "";
-      case "id" -> isFor("lease") ? anyOf("8", "9") : "";
-      case "lease" -> isFor("lock|election") ? "7" : "";
+      case "id" -> isFor("lease") ? anyOf("8", "9") : isFor("join") ? "ab" : "";
+      case "lease" -> isFor("lock|election|join") ? "7" : "";
       case "ttl" -> "9000";
       case "revision" -> isFor("history.*rollback|planrollback") ? anyOf("1", "5", "20") : "";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
@@ -124,6 +124,7 @@ final class GeneratedRequests {
       case "status" -> "firing";
       case "currentpassword", "newpassword" -> "not-the-password";
       case "source", "layer" -> any(PREFIXES);
+      case "prefixes" -> isFor("join") ? any(PREFIXES) : "";
       case "keys" -> isFor("layer-update") ? anyOf("size", "pool.size", "application.yaml") : "";
       case "role", "user", "password" -> "editor";
       default -> "";
@@ -131,7 +132,7 @@ final class GeneratedRequests {
   }
 
   private String name() {
-    if (isFor("rollouts")) {
+    if (isFor("rollouts") && !isFor("join")) {
       String usual =
           isFor("pause|resume|promote|abort")
               ? "staged"
