@@ -12,6 +12,8 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Permission;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Names;
@@ -78,6 +80,42 @@ class StagesTest {
     name = test.getTestMethod().orElseThrow().getName();
     reports = new Reports(store, name);
     rollouts.create(Teams.draft(name, "config/" + name + "/size", "20"));
+  }
+
+  @Test
+  void aProfileThatNoChosenInstanceRunsWasNotTried() {
+    String base = "config/" + name + "/";
+    String prod = "config/" + name + ",prod/";
+    reports.announce("a1");
+    for (String key : List.of(prod + "size", base + "%prod.size", base + "application-prod.yaml")) {
+      createWith(key);
+      rollouts.start(name, plan("1").requiringTried());
+      assertEquals(
+          "not every change was tried: no chosen instance reads %s; start an instance of its profile, or omit --require-tried"
+              .formatted(key),
+          reason(end(any -> APPLIED)));
+    }
+
+    createWith(prod + "size");
+    String report = "{'format':1,'id':'b2','instance':'pod-b2','prefixes':['%s','%s']}";
+    store.put(reports.keyOf("b2"), report.formatted(prod, base).replace('\'', '"'));
+    rollouts.start(name, plan("pod=a1"));
+    String reason = reason(end(any -> APPLIED));
+    assertTrue(reason.endsWith("an instance of its profile, such as 100%"), reason);
+
+    store.delete(reports.keyOf("b2"));
+    rollouts.start(name, plan("1"));
+    Rollout completed = end(any -> APPLIED);
+    assertEquals(Rollout.State.COMPLETED, completed.state());
+    assertEquals(List.of(prod + "size"), completed.findings().unread().names());
+  }
+
+  /** Replaces the draft by one that also has this key. */
+  private void createWith(String key) {
+    String base = "config/" + name + "/";
+    rollouts.delete(name);
+    rollouts.create(
+        Draft.of(name, base, "", KeyChange.put(base + "size", "20"), KeyChange.put(key, "a: b")));
   }
 
   private static Plan plan(String stages) {

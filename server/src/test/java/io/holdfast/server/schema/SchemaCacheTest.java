@@ -30,7 +30,8 @@ class SchemaCacheTest {
     cache.clear();
     assertEquals(SCHEMAS, cachedOf(number -> TREE + "of a later release"));
     cache.clear();
-    assertTrue(cachedOf(number -> TREE + number) < SCHEMAS / 3);
+    long bytes = cachedOf(number -> TREE + number) * TREE.length();
+    assertTrue(bytes <= 1 << 20, () -> bytes + " bytes are cached");
   }
 
   private long cachedOf(IntFunction<String> tree) {

@@ -29,9 +29,10 @@ record Participants(List<Instance> eligible, Map<String, String> assigned) {
   }
 
   Findings findings(Rollout rollout, int entriesMax) {
-    return Findings.of(
-        rollout.run(),
-        eligible.stream().filter(one -> assigned.containsKey(one.id())).toList(),
-        entriesMax);
+    return Findings.of(rollout.run(), chosen(), entriesMax);
+  }
+
+  List<Instance> chosen() {
+    return eligible.stream().filter(one -> assigned.containsKey(one.id())).toList();
   }
 }

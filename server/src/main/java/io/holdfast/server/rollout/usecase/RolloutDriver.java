@@ -326,8 +326,13 @@ final class RolloutDriver {
       return attemptOf(
           reader, stored, new Step.RollBack(Texts.keys(conflicts) + " changed during the rollout"));
     }
-    if (!(due instanceof Step.Promote promote)) {
+    if (!(due instanceof Step.Promote passed)) {
       return steps.nothing(reader, rollout);
+    }
+    Step last =
+        UntriedProfiles.check(passed, rollout, changes, () -> Participants.of(reader, rollout));
+    if (!(last instanceof Step.Promote promote)) {
+      return attemptOf(reader, stored, last);
     }
     Approval approval = steps.approval(reader, changes);
     if (approval.isMissingSinceStart(rollout)) {

@@ -125,7 +125,7 @@ public final class SchemaCheck implements WriteCheck {
     return results.stream()
         .map(FullCheck.Result::finding)
         .filter(finding -> finding.message().contains(Finding.FIXED_AT_BUILD_TIME))
-        .map(finding -> "stored, but " + finding.property() + Finding.FIXED_AT_BUILD_TIME)
+        .map(finding -> "accepted, but " + finding.property() + Finding.FIXED_AT_BUILD_TIME)
         .distinct()
         .limit(DETAIL_FINDINGS_MAX)
         .toList();

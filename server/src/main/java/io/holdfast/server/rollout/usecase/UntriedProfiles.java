@@ -1,0 +1,94 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.server.input.CommaList;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.machine.Findings;
+import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Names;
+import io.holdfast.server.rollout.machine.Progression;
+import io.holdfast.server.rollout.machine.Step;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Finds the keys of a draft that belong to a profile which no chosen instance runs. Evidence cannot
+ * show them, because an instance reports only on its own properties.
+ */
+final class UntriedProfiles {
+  /** Who reads a key: the instances with its layer and, if it names profiles, with one of them. */
+  private record Audience(String layer, List<String> profiles) {
+    static Audience of(String key, List<String> layers) {
+      String layer = layers.stream().filter(key::startsWith).findFirst().orElse("");
+      String path = key.substring(layer.length());
+      int end = path.replace('/', '.').indexOf('.');
+      return new Audience(
+          layer,
+          path.startsWith("%") && end > 1
+              ? CommaList.of(path.substring(1, end))
+              : StoredDocument.profileOf(path).stream().toList());
+    }
+
+    boolean includes(Instance instance) {
+      return instance.prefixes().contains(layer)
+          && (profiles.isEmpty() || profiles.stream().anyMatch(one -> runs(instance, one)));
+    }
+
+    private static boolean runs(Instance instance, String profile) {
+      return instance.prefixes().stream().anyMatch(own -> own.endsWith("," + profile + "/"));
+    }
+  }
+
+  private UntriedProfiles() {}
+
+  /**
+   * Returns a rollback if such an instance runs but was not chosen. If none runs, the keys count as
+   * unread.
+   */
+  static Step check(
+      Step.Promote promote,
+      Rollout rollout,
+      List<Change> changes,
+      Supplier<Participants> participants) {
+    Map<Audience, List<String>> keys = new LinkedHashMap<>();
+    for (Change change : changes) {
+      String key = change.key().toString();
+      keys.computeIfAbsent(Audience.of(key, rollout.draft().layers()), any -> new ArrayList<>())
+          .add(key);
+    }
+    // The stages have passed, so some chosen instance was affected.
+    if (keys.size() == 1) {
+      return promote;
+    }
+    Participants all = participants.get();
+    List<Instance> chosen = all.chosen();
+    List<String> unread = new ArrayList<>();
+    for (Map.Entry<Audience, List<String>> one : keys.entrySet()) {
+      if (chosen.stream().anyMatch(one.getKey()::includes)) {
+        continue;
+      }
+      boolean runs = all.eligible().stream().anyMatch(one.getKey()::includes);
+      if (runs || rollout.run().options().requireTried()) {
+        return new Step.RollBack(
+            Progression.UNTRIED
+                + ": no chosen instance reads "
+                + one.getValue().get(0)
+                + (runs
+                    ? "; end with a stage that has an instance of its profile, such as 100%"
+                    : "; start an instance of its profile, or omit --require-tried"),
+            promote.findings());
+      }
+      unread.addAll(one.getValue());
+    }
+    Findings found = promote.findings();
+    int count = found.unread().count() + unread.size();
+    unread.addAll(found.unread().first());
+    Names names = new Names(count, Names.of(unread, Findings.STORED_MAX).first());
+    return new Step.Promote(
+        new Findings(found.evidence(), names, found.withoutEvidence(), found.layers()));
+  }
+}
