@@ -611,6 +611,15 @@ final class LiveStore implements AutoCloseable {
       }
     }
 
+    /** Refused credentials say more than a timeout before or after them. */
+    @Override
+    public void onRetryFailed(HoldfastException cause) {
+      if (StatusTracker.refusesCredentials(cause)
+          && lastFailure.filter(StatusTracker::refusesCredentials).isEmpty()) {
+        onDisconnected(cause);
+      }
+    }
+
     @Override
     public void onClosed(Optional<Throwable> cause) {
       if (closed || cause.isEmpty()) {

@@ -108,7 +108,7 @@ final class StatusTracker {
 
   /** What the store does, for a sentence that starts with it. */
   static String describe(Optional<Throwable> failure) {
-    if (failure.filter(one -> is(one, ErrorState.INVALID_AUTHORISATION)).isPresent()) {
+    if (failure.filter(StatusTracker::refusesCredentials).isPresent()) {
       return "refuses the credentials";
     }
     return failure.filter(one -> is(one, ErrorState.PERMISSION_DENIED)).isPresent()
@@ -118,7 +118,7 @@ final class StatusTracker {
 
   /** A sentence to append, if the store has refused the credentials or denied a layer. */
   static Optional<String> advice(Throwable failure, Layers layers) {
-    if (is(failure, ErrorState.INVALID_AUTHORISATION)) {
+    if (refusesCredentials(failure)) {
       return Optional.of(
           ". Check the user name and the password ("
               + ConfigSetting.driverKey(DriverProperty.USER)
@@ -131,6 +131,10 @@ final class StatusTracker {
     return is(failure, ErrorState.PERMISSION_DENIED)
         ? Optional.of(". " + layers.grantAdvice())
         : Optional.empty();
+  }
+
+  static boolean refusesCredentials(Throwable failure) {
+    return is(failure, ErrorState.INVALID_AUTHORISATION);
   }
 
   /** The driver reports a failed sign-in as the cause of a watch that cannot connect. */

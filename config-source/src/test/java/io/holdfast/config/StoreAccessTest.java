@@ -12,9 +12,13 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Roles;
+import io.holdfast.driver.testing.Relay;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -190,6 +194,23 @@ class StoreAccessTest extends ApplicationWithStore {
         failed.getMessage().contains("Check the user name and the password"), failed.getMessage());
     assertFalse(failed.getMessage().contains("Start the store"), failed.getMessage());
     assertSecretIsKept(trace(failed));
+  }
+
+  @Test
+  void aWrongPasswordIsNamedAfterAnEndpointTimedOut() throws Exception {
+    switchUsersOn();
+    int port = URI.create(store.url()).getPort();
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        Relay third = new Relay(port)) {
+      set(
+          "holdfast.config.url",
+          "etcd://root@127.0.0.1:%s,%s,%s?loadBalanceHosts=false"
+              .formatted(silent.getLocalPort(), store.endpoint(), third.endpoint()));
+      set("holdfast.config.driver.password", PASSWORD + "!");
+      set("holdfast.config.startup-timeout", "8s");
+      String message = assertThrows(IllegalStateException.class, this::config).getMessage();
+      assertTrue(message.contains("Check the user name and the password"), message);
+    }
   }
 
   @Test

@@ -34,6 +34,12 @@ public interface WatchListener {
   default void onDisconnected(HoldfastException cause) {}
 
   /**
+   * A further try after {@link #onDisconnected} has failed, possibly for another reason; the watch
+   * is still being resumed.
+   */
+  default void onRetryFailed(HoldfastException cause) {}
+
+  /**
    * The last call: the watch has ended.
    *
    * @param cause empty if it was closed, otherwise why it cannot go on

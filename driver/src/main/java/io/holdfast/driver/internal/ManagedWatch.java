@@ -510,6 +510,8 @@ final class ManagedWatch implements Watch {
       Observers.watchInterrupted(
           tried.isEmpty() ? "" : tried.get(tried.size() - 1), cause.errorState());
       listener.onDisconnected(cause);
+    } else {
+      listener.onRetryFailed(cause);
     }
     later(retry, pauseNanos);
   }
