@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
@@ -369,6 +370,13 @@ final class ApplicationUpdate {
       }
     }
     return false;
+  }
+
+  Set<Bytes> deletedKeys() {
+    return changes().all().stream()
+        .filter(change -> change.after().isEmpty())
+        .map(Change::key)
+        .collect(Collectors.toSet());
   }
 
   /** The names of the properties whose keys are deleted. */

@@ -283,11 +283,25 @@ final class Planner {
                 one.stored(),
                 one.update(),
                 shared.map(all -> all.update().wanted()).orElse(new TreeMap<>()))));
-    if (!prune && one.update().leavesOtherKeys()) {
+    if (!prune && one.update().leavesOtherKeys() && pruningDeletesMore(one)) {
       notes.add(one.name() + " keeps stored keys that its files lack; see --prune");
     }
 
     return notes;
+  }
+
+  /** Pruning keeps some keys too, such as those that have a lease or are overridden. */
+  private boolean pruningDeletesMore(Comparison one) {
+    try {
+      return !one.update()
+          .deletedKeys()
+          .containsAll(
+              new ApplicationUpdate(one.merged(), one.stored(), options, true, this::isEncrypted)
+                  .deletedKeys());
+    } catch (CommandFailure refused) {
+      // There is something to prune, and --prune explains what prevents it.
+      return true;
+    }
   }
 
   /** Changes that violate a schema alone may be valid after the earlier ones. */

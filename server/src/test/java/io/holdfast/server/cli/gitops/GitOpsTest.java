@@ -532,6 +532,20 @@ class GitOpsTest extends GitOpsFixture {
   }
 
   @Test
+  void pruneIsSuggestedOnlyIfItWouldDeleteAKey() throws IOException {
+    put("orders/%prod.name", "P");
+    put("orders/%staging.name", "S");
+    put("orders,staging/name", "S2");
+    pull().exits(0);
+    assertSettled("--prune");
+    plan().exits(0).omits("--prune");
+
+    put("orders/old", "1");
+    plan().exits(0).says("see --prune");
+    plan("--prune").exits(0).says("- old: 1");
+  }
+
+  @Test
   void theFolderKeysOfTheConsoleAreNoDrift() throws IOException {
     put("orders/", "");
     put("orders,prod/", "");
