@@ -256,7 +256,10 @@ class PublishSchemaTest extends ContainerWithStore {
   @Test
   void aVersionThatKeptRunningTakesOverFromAnAbandonedOne() throws Exception {
     other("1");
-    StoredSchemas first = new StoredSchemas(connection, "config/demo/", read(keys(SCHEMAS).get(0)));
+    ApplicationSchema own = read(keys(SCHEMAS).get(0));
+    StoredSchemas first =
+        new StoredSchemas(
+            connection, "config/demo/", own.id(), own.profiles(), SchemaJson.write(own));
     try (Lease second = run(other("2"))) {
       first.supersedeAbandoned();
       first.supersedeAbandoned();

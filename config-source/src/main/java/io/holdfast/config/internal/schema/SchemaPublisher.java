@@ -82,9 +82,13 @@ public final class SchemaPublisher implements AutoCloseable {
       NeighborSources others =
           NeighborSources.ofStore(application.config(), store, target.layers());
       ApplicationSchema schema = SchemaBuilder.build(application, target, others);
-      int bytes = SchemaJson.write(schema).getBytes(StandardCharsets.UTF_8).length;
+      String json = SchemaJson.write(schema);
+      int bytes = json.getBytes(StandardCharsets.UTF_8).length;
       if (bytes <= ApplicationSchema.BYTES_MAX) {
-        stored = Optional.of(new StoredSchemas(connection, target.prefix(), schema));
+        stored =
+            Optional.of(
+                new StoredSchemas(
+                    connection, target.prefix(), schema.id(), schema.profiles(), json));
       } else {
         LOG.log(
             System.Logger.Level.WARNING,

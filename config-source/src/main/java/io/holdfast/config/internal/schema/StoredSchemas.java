@@ -41,13 +41,14 @@ public final class StoredSchemas {
 
   private record Version(String id, long revision, boolean running) {}
 
-  public StoredSchemas(Connection connection, String target, ApplicationSchema schema) {
+  public StoredSchemas(
+      Connection connection, String target, String id, List<String> profiles, String json) {
     this.connection = connection;
     this.target = target;
-    this.id = schema.id();
-    this.profiles = Optional.of(schema.profiles());
-    this.put = PutRequest.of(key(Kind.APPLICATION, id), SchemaJson.write(schema));
-    knownProfiles.put(id, profiles);
+    this.id = id;
+    this.profiles = Optional.of(profiles);
+    this.put = PutRequest.of(key(Kind.APPLICATION, id), json);
+    knownProfiles.put(id, this.profiles);
   }
 
   private String key(Kind kind, String schemaId) {
