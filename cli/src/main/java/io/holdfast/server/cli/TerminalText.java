@@ -9,8 +9,8 @@ public final class TerminalText {
   /** A line stays one, and a terminal is not told to do anything, whatever a key holds. */
   public static String line(String text) {
     boolean plain = true;
-    for (char one : text.toCharArray()) {
-      plain &= !Character.isISOControl(one);
+    for (int at = 0; at < text.length(); at++) {
+      plain &= !Character.isISOControl(text.charAt(at));
     }
     if (plain) {
       return text;

@@ -34,6 +34,7 @@ final class FamiliarForms {
           "draft",
           "rollout",
           "approval",
+          "alert",
           "lease",
           "alarm");
 

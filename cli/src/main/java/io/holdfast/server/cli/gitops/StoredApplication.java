@@ -105,7 +105,7 @@ final class StoredApplication {
 
   /** A user with a role for one profile needs an option, not more permissions. */
   private CommandFailure advised(Connection store, CommandFailure denied, Set<String> wanted) {
-    SortedSet<String> profiles = new TreeSet<>(wanted);
+    Set<String> profiles = new TreeSet<>(wanted);
     layers(store, root).stream()
         .flatMap(List::stream)
         .flatMap(prefix -> Layer.of(prefix, root).stream())
