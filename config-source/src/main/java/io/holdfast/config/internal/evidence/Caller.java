@@ -104,7 +104,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
         || inner.stream().anyMatch(Caller::lists)) {
       return between.stream().anyMatch(Caller::injects) ? Purpose.INJECTION : Purpose.CHECK;
     }
-    if (inner.stream().anyMatch(Caller::maps)) {
+    // In earlier releases of SmallRye Config, a generated class calls the Config.
+    if (inner.stream().anyMatch(Caller::maps) || outer.stream().anyMatch(Caller::maps)) {
       return Purpose.MAPPING;
     }
     boolean byContainer = false;
@@ -180,7 +181,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
   }
 
   private static boolean maps(StackFrame frame) {
-    return isIn(frame, "io.smallrye.config.ConfigMappingContext");
+    return isIn(
+        frame, "io.smallrye.config.ConfigMappingContext", "io.smallrye.config.ConfigMappingLoader");
   }
 
   private static boolean injects(StackFrame frame) {
