@@ -5,7 +5,7 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 etcd=${ETCD:-etcd}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-compare.XXXXXX")
-running=()
+running=() scheme=http
 trap 'stop_all KILL; rm -rf "$work"' EXIT
 
 # usage: prints the comment at the top of the script
@@ -26,6 +26,7 @@ require() {
 describe_machine() {
   "$root/holdfast" server --help >/dev/null
   export HOLDFAST_BUILD=never
+  [ -z "${before:-}" ] || "$before/holdfast" server --help >/dev/null
   echo "Machine: $(nproc) cores, $(uname -sr), $("$etcd" --version | head -1), $("$root/holdfast" --version | head -1); $(date -u +%F)"
 }
 
@@ -33,7 +34,7 @@ describe_machine() {
 # Sets pid and log. The quota is above what a long run writes.
 start_member() {
   local store=$1 size=$2 port=$3 number=$4 i peers='' name
-  local client="http://127.0.0.1:$((port + number))" peer="http://127.0.0.1:$((port + 100 + number))"
+  local client="$scheme://127.0.0.1:$((port + number))" peer="$scheme://127.0.0.1:$((port + 100 + number))"
   local -a program
   shift 4
   name=$store
@@ -43,7 +44,7 @@ start_member() {
     before) program=("${before:?}/holdfast" server) ;;
     *) read -ra program <<<"$store"; name=other ;;
   esac
-  for ((i = 0; i < size; i++)); do peers+="${peers:+,}m$i=http://127.0.0.1:$((port + 100 + i))"; done
+  for ((i = 0; i < size; i++)); do peers+="${peers:+,}m$i=$scheme://127.0.0.1:$((port + 100 + i))"; done
   log=$work/$name-$size-$number.log
   "${program[@]}" --name "m$number" --data-dir "$work/$name-$size-$number" \
     --listen-client-urls "$client" --advertise-client-urls "$client" \
@@ -53,17 +54,23 @@ start_member() {
   running+=("$pid")
 }
 
-# start_cluster STORE SIZE FIRST_PORT: sets endpoints_STORE and pids_STORE
-start_cluster() {
+# start_members STORE SIZE FIRST_PORT [FLAG...]: sets endpoints_STORE and pids_STORE
+start_members() {
   local store=$1 size=$2 port=$3 i endpoints='' pids=''
   for ((i = 0; i < size; i++)); do
-    start_member "$store" "$size" "$port" "$i"
+    start_member "$store" "$size" "$port" "$i" "${@:4}"
     endpoints+="${endpoints:+,}127.0.0.1:$((port + i))"
     pids+="${pids:+,}$pid"
   done
-  for ((i = 0; i < size; i++)); do await_health "$((port + i))" "$work/$store-$size-$i.log"; done
   printf -v "endpoints_$store" '%s' "$endpoints"
   printf -v "pids_$store" '%s' "$pids"
+}
+
+# start_cluster STORE SIZE FIRST_PORT: the same without TLS, and waits until all are healthy
+start_cluster() {
+  local i
+  start_members "$@"
+  for ((i = 0; i < $2; i++)); do await_health "$(($3 + i))" "$work/$1-$2-$i.log"; done
 }
 
 # await_health PORT LOG
@@ -99,3 +106,22 @@ median() { xargs -n 1 | sort -n | awk '{ at[NR] = $1 } END { print (at[int((NR +
 
 # field NAME [LINE]: a number from the output of "holdfast bench --json" in $work/rows.json
 field() { sed -nE "${2:-1}s/.*\"$1\":([0-9.]+).*/\1/p" "$work/rows.json"; }
+
+# bench ARGUMENT...: the load generator. HOLDFAST_OPTS is for the members; this JVM gets $client_options.
+bench() { HOLDFAST_OPTS=${client_options:-} "$root/holdfast" bench "$@"; }
+
+now_millis() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
+
+# calculate EXPRESSION: with fractions
+calculate() { awk "BEGIN { print $1 }"; }
+
+# light_cpu: the members' CPU time in percent of one core, from the output of "bench light" at 220 requests a second
+light_cpu() { calculate "$(field cpuMicrosPerOperation) * 220 / 10000"; }
+
+# heading ROW: begins a Markdown table, unless it is the current one
+heading() {
+  [ "$1" != "${current_heading:-}" ] || return 0
+  current_heading=$1
+  printf '\n%s\n' "$1"
+  sed -E 's/[^|]+/---/g' <<<"$1"
+}

@@ -1,28 +1,35 @@
 #!/usr/bin/env bash
 # Measures Holdfast beside etcd on this machine: the same load on both, in alternating windows of one
-# warm client, with processor time per operation of every server process. Prints a Markdown table.
+# warm client, with processor time per operation of every server process. Prints Markdown tables.
+# The rows with mutual TLS and authentication come first; compare-secured.sh has their titles.
 #
 #   integration-tests/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
-#                                          [--only REGEX] [--before DIR]
+#                                          [--light-seconds S] [--idle S] [--only REGEX] [--before DIR]
 #
 #   --warm-up S     of load on each store before each row
 #   --break-in S    of load on Holdfast alone, which compiles itself meanwhile, before the first puts and the first gets
 #                   of one member; twice as long for three
 #   --age MINUTES   of light load before its second measurement (default 10; 0 leaves that out)
-#   --only REGEX    only the rows whose title matches
+#   --light-seconds S  of light load in each measurement (default 40)
+#   --idle S        without requests after the light load, before memory is read (default 40)
+#   --only REGEX    only the rows whose title matches, such as '^secured' or 'secured light load, (holdfast|etcd)'
 #   --before DIR    another source tree of Holdfast, built: it takes its turns too, a column has this build's rate by
 #                   that one's, and each of the three stores is also started sixteen times
 #
 # Windows in which others took a tenth of a processor are left out, unless a store has no other; the last column counts them.
 #
-# Needs an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder
+# HOLDFAST_OPTS applies to the members of both builds, and not to the load generator.
+#
+# Needs etcdctl, and an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder
 # on the disk of $TMPDIR (never a tmpfs), and is removed at the end. The quota is above what a long
 # run writes: nothing is compacted meanwhile.
 set -euo pipefail
 
 # shellcheck source=compare-lib.sh
 . "$(dirname "$0")/compare-lib.sh"
-windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 only=. before=
+# shellcheck source=compare-secured.sh
+. "$(dirname "$0")/compare-secured.sh"
+windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 light_seconds=40 idle=40 only=. before=
 while [ $# -gt 0 ]; do
   case $1 in
     --windows) windows=$2 ;;
@@ -30,6 +37,8 @@ while [ $# -gt 0 ]; do
     --warm-up) warm_up=$2 ;;
     --break-in) break_in=$2 ;;
     --age) age=$2 ;;
+    --light-seconds) light_seconds=$2 ;;
+    --idle) idle=$2 ;;
     --only) only=$2 ;;
     --before) before=$(cd "$2" && pwd) ;;
     *) usage ;;
@@ -38,7 +47,7 @@ while [ $# -gt 0 ]; do
 done
 require "$etcd"
 
-broken_in='' with_before=${before:+yes}
+broken_in='' pending_start='' with_before=${before:+yes}
 
 # status_field PORT NAME: one number of a member's status
 status_field() {
@@ -67,7 +76,7 @@ lead_by_first() {
 in_turns() {
   local -a others=(--against "$endpoints_etcd" --against-pids "$pids_etcd")
   [ -z "$before" ] || others+=(--also-against "$endpoints_before" --also-against-pids "$pids_before")
-  "$root/holdfast" bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${others[@]}" \
+  bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${others[@]}" \
     --windows "$windows" --seconds "$seconds" --warm-up "$warm_up"
 }
 
@@ -79,7 +88,7 @@ break_in_for() {
   broken_in+=" $1"
   [[ $pids_holdfast != *,* ]] || length=$((2 * break_in))
   for endpoints in "$endpoints_holdfast" ${before:+"$endpoints_before"}; do
-    "$root/holdfast" bench "$1" --clients 64 --conns 9 --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
+    bench "$1" --clients 64 --conns 9 --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
   done
 }
 
@@ -112,6 +121,8 @@ spread() {
 # compare_at NUMBER TITLE LOAD OPTIONS...: a row whose clients know one member alone; the first one leads
 compare_at() {
   local ours theirs former
+  [[ $2 =~ $only ]] || return 0
+  start_if_pending
   ours=$(cut -d, -f"$1" <<<"$endpoints_holdfast")
   theirs=$(cut -d, -f"$1" <<<"$endpoints_etcd")
   former=$(cut -d, -f"$1" <<<"${endpoints_before:-}")
@@ -125,6 +136,9 @@ compare() {
   shift
   [[ $title =~ $only ]] || return 0
   echo "measuring: $title" >&2
+  start_if_pending
+  heading "| load | Holdfast/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | etcd/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB |\
+ rate ratio | p99 ratio | CPU ratio |${with_before:+ by the build before |} disturbed windows |"
   break_in_for "$1"
   in_turns "$@" >"$work/row.json"
   awk -v title="$title" -v with_before="$with_before" '
@@ -185,7 +199,7 @@ idle_memory() {
   start_cluster holdfast 3 24500
   start_cluster etcd 3 24700
   for store in "$endpoints_holdfast" "$endpoints_etcd"; do
-    "$root/holdfast" bench get --endpoints "$store" --key-space 100000 --fill --total 1 >/dev/null
+    bench get --endpoints "$store" --key-space 100000 --fill --total 1 >/dev/null
   done
   sleep 60
   echo
@@ -200,7 +214,7 @@ rolling_restart() {
   rm -rf "$work/$store"-3-*
   start_cluster "$store" 3 "$port"
   lead_by_first 3 "$port"
-  "$root/holdfast" bench put --name "$store" --endpoints "${!addresses}" --clients 16 --conns 9 \
+  HOLDFAST_OPTS='' "$root/holdfast" bench put --name "$store" --endpoints "${!addresses}" --clients 16 --conns 9 \
     --windows 1 --seconds 45 --warm-up "$warm_up" >"$work/rolling.txt" 2>"$work/rolling.log" &
   load=$!
   running+=("$load")
@@ -225,20 +239,21 @@ cpu_ticks() {
   for one in ${1//,/ }; do sed 's/.*) //' "/proc/$one/stat"; done | awk '{ sum += $12 + $13 } END { print sum }'
 }
 
-# light_row TITLE STORE OPTIONS...: 40 s of 20 puts and 200 gets a second, then 40 s without requests
+# light_row TITLE STORE OPTIONS...: 20 puts and 200 gets a second, then no requests
 light_row() {
   local title=$1 store=$2 addresses=endpoints_$2 pids=pids_$2 ticks
   shift 2
   # shellcheck disable=SC2154
-  HOLDFAST_OPTS=-XX:TieredStopAtLevel=1 "$root/holdfast" bench light --json --seconds 40 --key-space 100 --fill --conns 3 \
+  client_options=-XX:TieredStopAtLevel=1 bench light --json --seconds "$light_seconds" --key-space 100 --fill --conns 3 \
     --endpoints "${!addresses}" --pids "${!pids}" --warm-client-on "$client_store" "$@" >"$work/rows.json"
-  sleep 20
+  sleep $((idle / 2))
   ticks=$(cpu_ticks "${!pids}")
-  sleep 20
+  sleep $((idle - idle / 2))
+  heading "| load | store | put p50 / p99 ms | get p50 / p99 ms | CPU % | idle CPU % | idle RSS MB per member | failed | disturbed |"
   printf '| %s | %s | %.2f / %.2f | %.2f / %.2f | %.0f | %.1f | %s | %d | %d |\n' "$title" "$store" \
     "$(field p50Millis)" "$(field p99Millis)" "$(field p50Millis 2)" "$(field p99Millis 2)" \
-    "$(awk "BEGIN { print $(field cpuMicrosPerOperation) * 220 / 10000 }")" \
-    "$(awk "BEGIN { print ($(cpu_ticks "${!pids}") - $ticks) / 20 }")" "$(resident "${!pids}" | median)" \
+    "$(light_cpu)" \
+    "$(calculate "$idle ? ($(cpu_ticks "${!pids}") - $ticks) / $((idle - idle / 2)) : 0")" "$(resident "${!pids}" | median)" \
     $(($(field failures) + $(field failures 2))) "$(field discarded)"
 }
 
@@ -256,7 +271,7 @@ light_load() {
     while [ $((SECONDS - began)) -lt 11 ]; do sleep 0.2; done
     light_row "$title, first minute" "$store" "$@"
     if [ "$age" != 0 ]; then
-      "$root/holdfast" bench light --seconds $((60 * age)) --key-space 100 --conns 3 --endpoints "${!addresses}" "$@" >/dev/null
+      bench light --seconds $((60 * age)) --key-space 100 --conns 3 --endpoints "${!addresses}" "$@" >/dev/null
       light_row "$title, after $age minutes" "$store" "$@"
     fi
     stop_all
@@ -268,8 +283,18 @@ start_before() {
   [ -z "$before" ] || start_cluster before "$1" "$2"
 }
 
+# start_if_pending: members start with the first row that needs them
+start_if_pending() { [ -z "$pending_start" ] || "$pending_start"; }
+
+start_single_members() {
+  broken_in='' pending_start=''
+  start_cluster holdfast 1 24100
+  start_cluster etcd 1 24300
+  start_before 1 25100
+}
+
 start_clusters_of_three() {
-  broken_in=''
+  broken_in='' pending_start=''
   start_cluster holdfast 3 24500
   start_cluster etcd 3 24700
   start_before 3 25300
@@ -279,20 +304,14 @@ start_clusters_of_three() {
 }
 
 describe_machine
-echo "Windows: $windows of $seconds s each per store, alternating, after $warm_up s of warm-up and $break_in s of break-in; 256-byte values, 10,000 keys."
-[[ -z $before || ! "start to healthy" =~ $only ]] || start_times
+secured_rows
 echo
-echo "| load | store | put p50 / p99 ms | get p50 / p99 ms | CPU % | idle CPU % | idle RSS MB per member | failed | disturbed |"
-echo "|---|---|---|---|---|---|---|---|---|"
+echo "Without TLS. Windows: $windows of $seconds s each per store, alternating, after $warm_up s of warm-up and $break_in s of break-in; 256-byte values, 10,000 keys."
+[[ -z $before || ! "start to healthy" =~ $only ]] || start_times
 light_load gRPC
 light_load JSON --gateway
-echo
-echo "| load | Holdfast/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | etcd/s | p50 / p99 / p99.9 ms | CPU us/op | RSS MB | rate ratio | p99 ratio | CPU ratio |${before:+ by the build before |} disturbed windows |"
-echo "|---|---|---|---|---|---|---|---|---|---|---|---|${before:+---|}---|"
 
-start_cluster holdfast 1 24100
-start_cluster etcd 1 24300
-start_before 1 25100
+pending_start=start_single_members
 compare "get, 1 member, 64 clients, fresh" get --clients 64
 compare "put, 1 member, 1 client" put --clients 1 --conns 1
 compare "put, 1 member, 64 clients" put --clients 64
@@ -305,7 +324,7 @@ compare "watch, 1000 watchers on 10 streams, 16 writers" watch --clients 16 --wa
 compare "watch, 1000 watchers on 1000 streams, 16 writers" watch --clients 16 --watchers 1000 --streams 1000 --conns 16
 stop_all
 
-start_clusters_of_three
+pending_start=start_clusters_of_three
 # The heaviest load first: it warms three members and the client for the rows that follow.
 compare "put, 3 members, 1000 clients" put --clients 1000 --conns 18
 compare "put, 3 members, 64 clients" put --clients 64 --conns 9
