@@ -10,10 +10,12 @@ import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.CipherSuites;
 import io.holdfast.server.tls.TlsOptions;
+import io.holdfast.server.tls.TlsProvider;
 import io.holdfast.server.tls.TlsVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -90,7 +92,8 @@ final class TlsOptionsReader {
             cipherSuites(min),
             min,
             max,
-            (int) values.whole(TlsFlags.SELF_SIGNED_CERT_VALIDITY)));
+            (int) values.whole(TlsFlags.SELF_SIGNED_CERT_VALIDITY),
+            TlsProvider.valueOf(values.text(TlsFlags.TLS_PROVIDER).toUpperCase(Locale.ROOT))));
   }
 
   /**

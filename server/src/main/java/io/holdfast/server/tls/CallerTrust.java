@@ -1,11 +1,17 @@
 package io.holdfast.server.tls;
 
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
+import io.netty.internal.tcnative.CertificateVerifier;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
@@ -16,7 +22,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * let in. Servers that this member calls are held to the first two only, and to the host's name by
  * the JDK.
  */
-final class CallerTrust extends X509ExtendedTrustManager {
+final class CallerTrust extends X509ExtendedTrustManager
+    implements ResumableX509ExtendedTrustManager {
+  private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+
   private final X509ExtendedTrustManager authorities;
   private final List<X509CRL> revoked;
   private final TlsOptions options;
@@ -30,8 +39,45 @@ final class CallerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    authorities.checkClientTrusted(chain, type, engine);
-    checkCaller(chain, engine.getPeerHost());
+    try {
+      authorities.checkClientTrusted(chain, type, engine);
+      checkCaller(chain, engine.getPeerHost());
+    } catch (CertificateException refusal) {
+      throw withAlert(refusal, engine);
+    }
+  }
+
+  /** Without a code, BoringSSL would report the refusal to the other side as an internal error. */
+  private static CertificateException withAlert(CertificateException refusal, SSLEngine engine) {
+    return engine instanceof ReferenceCountedOpenSslEngine
+        ? new OpenSslCertificateException(
+            refusal.getMessage(), refusal, CertificateVerifier.X509_V_ERR_CERT_REJECTED)
+        : refusal;
+  }
+
+  /**
+   * Only the time can have changed since the full handshake: after a change of the CA or CRL file,
+   * no earlier session is resumed. A chain may contain an expired certificate that is not needed.
+   */
+  @Override
+  public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine)
+      throws CertificateException {
+    if (hasExpired(chain)) {
+      authorities.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+    }
+  }
+
+  @Override
+  public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine)
+      throws CertificateException {
+    if (hasExpired(chain)) {
+      authorities.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+    }
+  }
+
+  private static boolean hasExpired(X509Certificate[] chain) {
+    Instant now = Instant.now();
+    return Arrays.stream(chain).anyMatch(one -> one.getNotAfter().toInstant().isBefore(now));
   }
 
   @Override
@@ -49,6 +95,15 @@ final class CallerTrust extends X509ExtendedTrustManager {
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    try {
+      checkServer(chain, type, engine);
+    } catch (CertificateException refusal) {
+      throw withAlert(refusal, engine);
+    }
+  }
+
+  private void checkServer(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     String host = engine.getPeerHost();
     if (host == null || isKnownToJdk(host)) {

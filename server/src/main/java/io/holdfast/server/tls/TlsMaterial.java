@@ -5,13 +5,7 @@ import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.pem.PemFile;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
-import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
@@ -36,7 +30,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -63,8 +56,10 @@ public final class TlsMaterial {
   private final List<String> protocols;
   private final KeyFiles own;
   private final LongSupplier nanoTime;
+  private final JdkRetries retries;
 
-  private volatile Contexts contexts;
+  private volatile Loaded loaded;
+  private Optional<String> learnedReason = Optional.empty();
   private long lookedAtNanos;
   private long warnedAtNanos;
   private List<Object> refused = List.of();
@@ -76,7 +71,8 @@ public final class TlsMaterial {
     this.own = own;
     this.nanoTime = nanoTime;
     lookedAtNanos = nanoTime.getAsLong();
-    contexts = read(stateOfFiles());
+    retries = new JdkRetries(nanoTime);
+    loaded = read(stateOfFiles());
     warnOfExpiry();
   }
 
@@ -99,9 +95,39 @@ public final class TlsMaterial {
     return new TlsMaterial(options, protocols, options.own().orElseThrow(), nanoTime);
   }
 
-  /** What a file said when it was read. */
-  private record Contexts(
-      List<Object> state, SslContext server, SslContext client, Validity validity) {}
+  /** One version of the files, and why it is served by the JDK, if it is. */
+  private record Loaded(
+      List<Object> state, TlsContexts contexts, Optional<String> jdkReason, Validity validity) {
+    SslProvider provider() {
+      return jdkReason.isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
+    }
+
+    SslContext server() {
+      return contexts.server(provider());
+    }
+
+    SslContext client() {
+      return contexts.client(provider());
+    }
+  }
+
+  /** The TLS implementation in use, for the server log; for the JDK, with the reason. */
+  public String provider() {
+    return loaded.jdkReason().map(reason -> "the JDK, because " + reason).orElse("BoringSSL");
+  }
+
+  /** Uses the JDK for all new connections until the process ends, and logs the reason. */
+  public synchronized void switchToJdk(String reason) {
+    if (loaded.jdkReason().isEmpty()) {
+      learnedReason = Optional.of(reason);
+      loaded = new Loaded(loaded.state(), loaded.contexts(), learnedReason, loaded.validity());
+      LOG.log(
+          Level.WARNING,
+          "TLS now uses "
+              + provider()
+              + "; set --tls-provider=jdk to avoid a failed handshake after each start");
+    }
+  }
 
   /** When the first certificate expires that this member shows. */
   public Instant expiry() {
@@ -125,14 +151,38 @@ public final class TlsMaterial {
    */
   public SslHandler serverHandler(
       ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis) {
-    SslContext context = server();
+    InetSocketAddress address = caller instanceof InetSocketAddress inet ? inet : null;
+    // All callers on Unix sockets count as one.
+    String host = address == null ? "" : address.getAddress().getHostAddress();
+    Loaded current = newest();
+    boolean prefersNative = current.jdkReason().isEmpty();
+    boolean isRetry = prefersNative && retries.take(host);
+    SslContext context = isRetry ? current.contexts().server(SslProvider.JDK) : current.server();
     SslHandler handler =
-        caller instanceof InetSocketAddress address
-            ? context.newHandler(
-                allocator, address.getAddress().getHostAddress(), address.getPort(), handshakes)
-            : context.newHandler(allocator, handshakes);
+        address == null
+            ? context.newHandler(allocator, handshakes)
+            : context.newHandler(allocator, host, address.getPort(), handshakes);
     handler.setHandshakeTimeoutMillis(timeoutMillis);
+    if (prefersNative) {
+      handler
+          .handshakeFuture()
+          .addListener(
+              handshake -> {
+                if (isRetry && handshake.isSuccess()) {
+                  switchToJdkIfNeededFor(handler.engine().getSession());
+                } else if (!isRetry && !handshake.isSuccess()) {
+                  retries.failed(host, handshake.cause());
+                }
+              });
+    }
     return handler;
+  }
+
+  /** Only a verified certificate changes the provider for other callers. */
+  private void switchToJdkIfNeededFor(SSLSession session) throws SSLPeerUnverifiedException {
+    BoringSsl.unsupportedKey(
+            Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList())
+        .ifPresent(this::switchToJdk);
   }
 
   /**
@@ -154,9 +204,9 @@ public final class TlsMaterial {
     }
   }
 
-  private Contexts newest() {
+  private Loaded newest() {
     refresh();
-    return contexts;
+    return loaded;
   }
 
   private synchronized void refresh() {
@@ -169,13 +219,15 @@ public final class TlsMaterial {
       warnOfExpiry();
     }
     List<Object> state = stateOfFiles();
-    if (state.equals(contexts.state()) || state.equals(refused)) {
+    if (state.equals(loaded.state()) || state.equals(refused)) {
       return;
     }
     try {
-      contexts = read(state);
+      String before = provider();
+      loaded = read(state);
       refused = List.of();
-      LOG.log(Level.INFO, "reloaded the TLS files after a change");
+      String change = provider().equals(before) ? "" : "; TLS now uses " + provider();
+      LOG.log(Level.INFO, "reloaded the TLS files after a change" + change);
       warnOfExpiry();
     } catch (StartupException unusable) {
       refused = state;
@@ -192,25 +244,26 @@ public final class TlsMaterial {
         options.own().isPresent()
             ? "replace the file; no restart is needed"
             : "restart this member to generate a new one";
-    contexts
+    loaded
         .validity()
         .warning(Instant.now(), renewal)
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
   }
 
-  private Contexts read(List<Object> state) {
+  private Loaded read(List<Object> state) {
     try {
       Identity identity = Identity.read(own);
       Identity asClient = options.asClient().map(Identity::read).orElse(identity);
-      X509ExtendedTrustManager trust = trust();
-      SslContextBuilder server =
-          SslContextBuilder.forServer(identity.key(), identity.certificates());
-      boolean demands = options.callerCertificates() != CallerCertificates.IGNORED;
-      server.trustManager(trust).clientAuth(demands ? ClientAuth.REQUIRE : ClientAuth.NONE);
-      SslContextBuilder client = SslContextBuilder.forClient();
-      client.trustManager(options.verifiesServers() ? trust : new TrustEverybody());
-      client.keyManager(asClient.key(), asClient.certificates());
-      return new Contexts(state, built(server), built(client), validity(identity, asClient));
+      TlsContexts contexts = new TlsContexts(options, protocols, identity, asClient, trust());
+      Loaded read =
+          new Loaded(
+              state, contexts, learnedReason.or(contexts::jdkReason), validity(identity, asClient));
+      // Fails now rather than at the first connection.
+      read.server();
+      if (options.asClient().isPresent()) {
+        read.client();
+      }
+      return read;
     } catch (GeneralSecurityException | IOException impossible) {
       throw new StartupException("TLS cannot be set up: " + impossible.getMessage(), impossible);
     }
@@ -222,28 +275,7 @@ public final class TlsMaterial {
         .orShorter(Validity.of(asClientFile, asClient.chain()));
   }
 
-  private SslContext built(SslContextBuilder builder) throws SSLException {
-    builder
-        .sslProvider(SslProvider.JDK)
-        .protocols(
-            Arrays.stream(TlsVersion.values())
-                .filter(one -> one.compareTo(options.min()) >= 0)
-                .filter(one -> one.compareTo(options.max()) <= 0)
-                .map(TlsVersion::protocol)
-                .toArray(String[]::new))
-        .applicationProtocolConfig(
-            new ApplicationProtocolConfig(
-                Protocol.ALPN,
-                SelectorFailureBehavior.NO_ADVERTISE,
-                SelectedListenerFailureBehavior.ACCEPT,
-                protocols));
-    if (!options.cipherSuites().isEmpty()) {
-      builder.ciphers(CipherSuites.with(options.cipherSuites(), options.max()));
-    }
-    return builder.build();
-  }
-
-  private X509ExtendedTrustManager trust() throws GeneralSecurityException, IOException {
+  private CallerTrust trust() throws GeneralSecurityException, IOException {
     KeyStore authorities = null;
     if (options.trustedCa().isPresent()) {
       authorities = KeyStore.getInstance(KeyStore.getDefaultType());

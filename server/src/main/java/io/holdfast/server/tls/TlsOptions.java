@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param verifiesServers whether others have to prove who they are where this member calls them
  * @param cipherSuites by their standard names; empty for the JDK's choice
  * @param selfSignedYears how long a certificate that this member signs itself is good
+ * @param provider which implementation of TLS is used
  */
 public record TlsOptions(
     Optional<KeyFiles> own,
@@ -35,7 +36,8 @@ public record TlsOptions(
     List<String> cipherSuites,
     TlsVersion min,
     TlsVersion max,
-    int selfSignedYears) {
+    int selfSignedYears,
+    TlsProvider provider) {
 
   public TlsOptions {
     allowedCommonNames = List.copyOf(allowedCommonNames);
@@ -58,24 +60,30 @@ public record TlsOptions(
         List.of(),
         TlsVersion.TLS_1_2,
         TlsVersion.TLS_1_3,
-        1);
+        1,
+        TlsProvider.AUTO);
   }
 
   /** The same, with certificates of callers that this authority has signed. */
   public TlsOptions demanding(Path trustedAuthority) {
-    return asking(CallerCertificates.DEMANDED, trustedAuthority);
+    return with(CallerCertificates.DEMANDED, Optional.of(trustedAuthority), provider);
   }
 
   /** The same, with such certificates that say which user calls. */
   public TlsOptions identifying(Path trustedAuthority) {
-    return asking(CallerCertificates.IDENTIFYING, trustedAuthority);
+    return with(CallerCertificates.IDENTIFYING, Optional.of(trustedAuthority), provider);
   }
 
-  private TlsOptions asking(CallerCertificates use, Path trustedAuthority) {
+  /** The same, with another implementation of TLS. */
+  public TlsOptions using(TlsProvider other) {
+    return with(callerCertificates, trustedCa, other);
+  }
+
+  private TlsOptions with(CallerCertificates use, Optional<Path> trusted, TlsProvider other) {
     return new TlsOptions(
         own,
         asClient,
-        Optional.of(trustedAuthority),
+        trusted,
         use,
         revoked,
         allowedCommonNames,
@@ -85,6 +93,7 @@ public record TlsOptions(
         cipherSuites,
         min,
         max,
-        selfSignedYears);
+        selfSignedYears,
+        other);
   }
 }

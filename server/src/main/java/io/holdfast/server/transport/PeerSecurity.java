@@ -2,10 +2,15 @@ package io.holdfast.server.transport;
 
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.server.input.MemberUrl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 
 /** How connections between members are protected: the one place that knows about encryption. */
 public interface PeerSecurity {
@@ -34,7 +39,7 @@ public interface PeerSecurity {
       public void protect(NettyChannelBuilder channel, MemberUrl url) {
         if (url.isSecure()) {
           // Nothing was said about whom to trust, so the system's authorities it is.
-          channel.useTransportSecurity();
+          channel.sslContext(trustingTheSystem());
         } else {
           channel.usePlaintext();
         }
@@ -70,6 +75,15 @@ public interface PeerSecurity {
         protectWith(certificates, channel, url);
       }
     };
+  }
+
+  /** gRPC's default would load the native library, which a member without TLS flags never does. */
+  private static SslContext trustingTheSystem() {
+    try {
+      return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK).build();
+    } catch (SSLException impossible) {
+      throw new IllegalStateException("every JDK has TLS", impossible);
+    }
   }
 
   private static void protectWith(

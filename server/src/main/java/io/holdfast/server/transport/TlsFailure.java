@@ -1,5 +1,6 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.server.tls.HandshakeErrors;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.CertPathBuilderException;
@@ -37,7 +38,7 @@ final class TlsFailure {
     for (int i = 0; root.getCause() != null && i < CAUSES_MAX; i++) {
       root = root.getCause();
     }
-    String said = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    String said = HandshakeErrors.describe(root);
     if (root instanceof CertificateExpiredException) {
       return "its certificate has expired (" + said + "): replace it";
     }

@@ -25,13 +25,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("unit")
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(TlsProvider.class)
 class TlsMaterialTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long DAY_SECONDS = 86_400;
 
+  @Parameter private TlsProvider provider;
   @TempDir Path directory;
   private final AtomicLong now = new AtomicLong();
   private TestAuthority authority;
@@ -44,7 +50,7 @@ class TlsMaterialTest {
   }
 
   private TlsMaterial load(TlsOptions options) {
-    return TlsMaterial.load(options, List.of("h2"), now::get);
+    return TlsMaterial.load(options.using(provider), List.of("h2"), now::get);
   }
 
   @Test
@@ -94,7 +100,8 @@ class TlsMaterialTest {
             List.of(),
             TlsVersion.TLS_1_2,
             TlsVersion.TLS_1_3,
-            1);
+            1,
+            provider);
     for (Path file :
         List.of(
             files.certificate(),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
@@ -20,6 +21,8 @@ import io.holdfast.server.raft.message.Heartbeat;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.snapshot.SnapshotFiles;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,11 +45,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two real transports on loopback that demand certificates of each other. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
+@ParameterizedClass
+@EnumSource(names = {"OPENSSL", "JDK"})
 class PeerTlsTest {
   private static final long CLUSTER = 0xc3;
   private static final long ONE = 1;
@@ -56,11 +63,14 @@ class PeerTlsTest {
   @TempDir Path directory;
 
   private final Queue<String> refusals = new ConcurrentLinkedQueue<>();
+  private final SslProvider provider;
   private final PeerAuthority authority;
   private final int[] ports = new int[3];
 
-  PeerTlsTest() throws Exception {
-    authority = new PeerAuthority("peers");
+  PeerTlsTest(SslProvider provider) throws Exception {
+    assumeTrue(provider == SslProvider.JDK || OpenSsl.isAvailable(), "no native library here");
+    this.provider = provider;
+    authority = new PeerAuthority("peers", provider);
   }
 
   @BeforeEach
@@ -89,7 +99,7 @@ class PeerTlsTest {
     PeerSecurity security = tls(authority.member(HOST));
     try (End one = new End(ONE, security)) {
       assertEquals(CLUSTER, MemberInquiry.ask(url("https", ONE), security, 10_000).clusterId());
-      PeerSecurity foreign = tls(new PeerAuthority("others").member(HOST));
+      PeerSecurity foreign = tls(new PeerAuthority("others", provider).member(HOST));
       IOException refused =
           assertThrows(
               IOException.class, () -> MemberInquiry.ask(url("https", ONE), foreign, 10_000));
@@ -100,7 +110,8 @@ class PeerTlsTest {
   @Test
   void refusesAnotherAuthority() throws Exception {
     assertRefused(
-        new PeerAuthority("others").member(HOST), "not signed by a CA in --peer-trusted-ca-file");
+        new PeerAuthority("others", provider).member(HOST),
+        "not signed by a CA in --peer-trusted-ca-file");
   }
 
   @Test
@@ -189,7 +200,7 @@ class PeerTlsTest {
       try (End two = new End(TWO, security)) {
         one.awaitArrivalAt(two);
         two.awaitArrivalAt(one);
-        PeerAuthority next = new PeerAuthority("next");
+        PeerAuthority next = new PeerAuthority("next", provider);
         ofOne.replace(next.member(HOST));
         ofTwo.replace(next.member(HOST));
         // What stands goes on.

@@ -85,6 +85,13 @@ public final class TlsFlags {
           new FlagType.Choice(List.of("", "TLS1.2", "TLS1.3")),
           "",
           "Maximum TLS version. Defaults to the newest supported version.");
+  public static final Flag TLS_PROVIDER =
+      used(
+          "tls-provider",
+          new FlagType.Choice(List.of("auto", "jdk")),
+          "auto",
+          "TLS implementation. auto uses BoringSSL where it supports the platform, the keys and"
+              + " the cipher suites, and otherwise the JDK.");
 
   private TlsFlags() {}
 

@@ -20,6 +20,7 @@ import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.TestAuthority;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
+import io.holdfast.server.tls.TlsProvider;
 import io.holdfast.server.tls.TlsVersion;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -46,18 +47,25 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same protocols as without TLS, and who is let in. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
+@ParameterizedClass
+@EnumSource(TlsProvider.class)
 class ClientListenerTlsTest {
   private static final String HTTP = "/tmp/holdfast-listener-tls-test";
   private static final long OPENING_TIMEOUT_MILLIS = 2000;
@@ -69,8 +77,9 @@ class ClientListenerTlsTest {
   private static KeyFiles own;
   private static KeyFiles known;
   private static KeyFiles revoked;
-  private static ClientListener open;
-  private static ClientListener guarded;
+  @Parameter private TlsProvider provider;
+  private ClientListener open;
+  private ClientListener guarded;
 
   @BeforeAll
   static void start() throws Exception {
@@ -86,6 +95,11 @@ class ClientListenerTlsTest {
     own = authority.issue("server", "server", "localhost", "127.0.0.1");
     known = authority.issue("known", "known", "client.example");
     revoked = authority.issue("revoked", "revoked", "client.example");
+  }
+
+  /** For each test, because a refusal can change the provider of the next connections. */
+  @BeforeEach
+  void listen() {
     open = listener(TlsOptions.ofServer(own));
     guarded =
         listener(
@@ -102,27 +116,34 @@ class ClientListenerTlsTest {
                 List.of(),
                 TlsVersion.TLS_1_2,
                 TlsVersion.TLS_1_3,
-                1));
+                1,
+                provider));
   }
 
-  private static ClientListener listener(TlsOptions tls) {
+  private ClientListener listener(TlsOptions tls) {
     return listener(tls, false);
   }
 
-  private static ClientListener listener(TlsOptions tls, boolean plaintextToo) {
+  private ClientListener listener(TlsOptions tls, boolean plaintextToo) {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     ListenerOptions options =
         ListenerOptions.defaults(List.of(anyPort))
             .withHttpServer(HTTP)
-            .withProtection(new Protection(TlsMaterial.load(tls, PROTOCOLS, null), plaintextToo))
+            .withProtection(
+                new Protection(
+                    TlsMaterial.load(tls.using(provider), PROTOCOLS, null), plaintextToo))
             .withLimits(new ListenerOptions.Limits(3 * 512 * 1024, 100, OPENING_TIMEOUT_MILLIS));
     return ClientListener.start(options, List.of(new Echo().bindService()));
   }
 
-  @AfterAll
-  static void stop() throws Exception {
+  @AfterEach
+  void close() {
     open.close();
     guarded.close();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
     vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 
@@ -161,9 +182,7 @@ class ClientListenerTlsTest {
   }
 
   @Test
-  void aCertificateOfAnotherAuthorityIsRefused() {
-    Path elsewhere = directory.resolve("elsewhere");
-    assertTrue(elsewhere.toFile().mkdir());
+  void aCertificateOfAnotherAuthorityIsRefused(@TempDir Path elsewhere) {
     TestAuthority foreign = new TestAuthority(elsewhere, "authority");
     assertRefused(Optional.of(foreign.issue("foreign", "known", "client.example")));
   }
@@ -178,7 +197,7 @@ class ClientListenerTlsTest {
     assertRefused(Optional.of(authority.issue("other", "known", "other.example")));
   }
 
-  private static void assertRefused(Optional<KeyFiles> shown) {
+  private void assertRefused(Optional<KeyFiles> shown) {
     assertEquals(Status.Code.UNAVAILABLE, call(guarded, shown));
     assertThrows(IOException.class, () -> page(guarded, shown));
   }

@@ -1,0 +1,9 @@
+package io.holdfast.server.tls;
+
+/** Which implementation of TLS a member uses (ADR 74). */
+public enum TlsProvider {
+  /** BoringSSL where it supports the platform, the keys and the cipher suites; else the JDK. */
+  AUTO,
+  /** Always the JDK. No native library is loaded. */
+  JDK
+}
