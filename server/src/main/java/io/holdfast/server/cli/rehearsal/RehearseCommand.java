@@ -2,6 +2,8 @@ package io.holdfast.server.cli.rehearsal;
 
 import io.holdfast.server.cli.bench.Rehearsal;
 import io.holdfast.server.error.StartupException;
+import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -9,7 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Spec;
     })
 public final class RehearseCommand implements Callable<Integer> {
   private static final int MEMBERS = 3;
+  private static final String HOST = "127.0.0.1";
 
   @Spec private CommandSpec spec;
 
@@ -64,29 +69,39 @@ public final class RehearseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    int[] ports = freePorts(2 * MEMBERS);
-    List<String> endpoints = new ArrayList<>();
-    StringBuilder cluster = new StringBuilder();
+    int[] ports = freePorts(3 * MEMBERS);
+    List<String> plain = new ArrayList<>();
+    List<String> secure = new ArrayList<>();
+    List<String> peers = new ArrayList<>();
+    StringJoiner cluster = new StringJoiner(",");
     for (int i = 0; i < MEMBERS; i++) {
-      endpoints.add("127.0.0.1:" + ports[i]);
-      cluster.append(i == 0 ? "" : ",").append(name(i)).append('=').append(url(ports[MEMBERS + i]));
+      plain.add(HOST + ":" + ports[i]);
+      secure.add(HOST + ":" + ports[MEMBERS + i]);
+      // The recording member has one peer with TLS and one without.
+      peers.add((i < MEMBERS - 1 ? "https://" : "http://") + HOST + ":" + ports[2 * MEMBERS + i]);
+      cluster.add(name(i) + "=" + peers.get(i));
     }
+    DevelopmentCa ca = DevelopmentCa.in(directory.resolve("certs"));
+    List<String> tlsFlags = tlsFlags(ca);
     List<RehearsingMember> members = new ArrayList<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> endAtOnce(members)));
     for (int i = 0; i < MEMBERS; i++) {
       List<String> options = new ArrayList<>(jvmOptions);
-      if (i == 0) {
-        options.add(recordOption);
-      }
-      List<String> flags =
-          List.of(
-              "--name=" + name(i),
-              "--data-dir=" + directory.resolve(name(i)),
-              "--listen-client-urls=" + url(ports[i]),
-              "--advertise-client-urls=" + url(ports[i]),
-              "--listen-peer-urls=" + url(ports[MEMBERS + i]),
-              "--initial-advertise-peer-urls=" + url(ports[MEMBERS + i]),
-              "--initial-cluster=" + cluster);
+      // The others record nothing, and get the compiler settings that cost the least.
+      options.addAll(
+          i == 0 ? List.of(recordOption) : List.of("-XX:TieredStopAtLevel=1", "-XX:+Inline"));
+      String clientUrls = "http://" + plain.get(i) + ",https://" + secure.get(i);
+      List<String> flags = new ArrayList<>(tlsFlags);
+      Collections.addAll(
+          flags,
+          "--name=" + name(i),
+          "--data-dir=" + directory.resolve(name(i)),
+          "--listen-client-urls=" + clientUrls,
+          "--advertise-client-urls=" + clientUrls,
+          "--listen-peer-urls=" + peers.get(i),
+          "--initial-advertise-peer-urls=" + peers.get(i),
+          "--initial-cluster=" + cluster,
+          "--bcrypt-cost=4");
       RehearsingMember member =
           RehearsingMember.start(options, flags, directory.resolve(name(i) + ".log"));
       synchronized (members) {
@@ -97,9 +112,14 @@ public final class RehearseCommand implements Callable<Integer> {
       member.awaitReady();
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.println("ready to serve client requests on " + endpoints.get(0));
+    out.println("ready to serve client requests on " + plain.get(0));
     out.flush();
-    Rehearsal.run(endpoints);
+    Rehearsal.run(
+        plain,
+        secure,
+        ca.certificate(),
+        ca.issueToClient(Rehearsal.ROOT, 1),
+        ca.issueToClient(Rehearsal.USER, 1));
     // The recording member last: writing down what it learnt takes the whole machine.
     for (int i = MEMBERS - 1; i >= 0; i--) {
       members.get(i).end();
@@ -117,8 +137,17 @@ public final class RehearseCommand implements Callable<Integer> {
     return "rehearsal-" + member;
   }
 
-  private static String url(int port) {
-    return "http://127.0.0.1:" + port;
+  /** Mutual TLS for clients and peers, with one certificate for all members. */
+  private static List<String> tlsFlags(DevelopmentCa ca) {
+    KeyFiles member = ca.issueToMember("member", List.of(HOST), 1);
+    List<String> flags = new ArrayList<>();
+    for (String side : List.of("--", "--peer-")) {
+      flags.add(side + "cert-file=" + member.certificate());
+      flags.add(side + "key-file=" + member.key());
+      flags.add(side + "trusted-ca-file=" + ca.certificate());
+      flags.add(side + "client-cert-auth");
+    }
+    return flags;
   }
 
   /** Ports that nobody listens on now; all held at once, so that they differ. */
