@@ -9,10 +9,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.transport.message.MessageCodec;
+import io.holdfast.server.transport.message.MessageQueue;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,21 +23,17 @@ import java.util.function.Consumer;
  * Thread-safe.
  *
  * <p>gRPC may be called on any thread, but each of its calls would wake the event loop anew.
+ *
+ * <p>Once a {@link DirectUpgrade} is ready, messages take its connection instead of the stream.
  */
 final class Lane {
-  /**
-   * FrameMarshaller of messages that are put into one frame; a larger message gets one of its own.
-   */
-  private static final int FRAME_BYTES = 256 << 10;
-
   private final MethodDescriptor<byte[], byte[]> method;
-  private final long queueBytesMax;
   private final Consumer<Status> onEnd;
   private final Runnable onAccepted;
   private final Consumer<Message> onUnsent;
   private final EventLoop eventLoop;
-  private final ArrayDeque<Message> queue = new ArrayDeque<>();
-  private long queueBytes;
+  private final MessageQueue queue;
+  private volatile Optional<DirectUpgrade> direct = Optional.empty();
   private ClientCall<byte[], byte[]> call;
   private boolean sending;
   private volatile SocketAddress remote;
@@ -57,7 +52,7 @@ final class Lane {
       Runnable onAccepted,
       Consumer<Message> onUnsent) {
     this.method = method;
-    this.queueBytesMax = queueBytesMax;
+    this.queue = new MessageQueue(queueBytesMax);
     this.eventLoop = eventLoop;
     this.onEnd = onEnd;
     this.onAccepted = onAccepted;
@@ -65,9 +60,9 @@ final class Lane {
   }
 
   /** Opens the stream on a channel; messages are taken from then on. */
-  void start(Channel channel) {
+  void start(Channel channel, DirectUpgrade upgrade) {
     ClientCall<byte[], byte[]> opened = channel.newCall(method, CallOptions.DEFAULT);
-    Events events = new Events(opened);
+    Events events = new Events(opened, upgrade);
     opened.start(events, new Metadata());
     opened.request(1);
     Status end;
@@ -75,6 +70,7 @@ final class Lane {
       end = events.end;
       if (end == null) {
         call = opened;
+        direct = Optional.of(upgrade);
       }
     }
     if (end != null) {
@@ -90,13 +86,17 @@ final class Lane {
   /** Closes the stream and forgets what waits. */
   void stop() {
     ClientCall<byte[], byte[]> closing;
+    Optional<DirectUpgrade> upgrade;
     List<Message> unsent;
     synchronized (this) {
       closing = call;
       call = null;
-      unsent = takeAll();
+      unsent = queue.takeAll();
+      upgrade = direct;
+      direct = Optional.empty();
     }
     unsent.forEach(onUnsent);
+    upgrade.ifPresent(open -> open.close().forEach(onUnsent));
     if (closing != null) {
       closing.cancel("the connection was abandoned", null);
     }
@@ -108,22 +108,24 @@ final class Lane {
    * @return false when it was dropped: there is no stream, or too much waits
    */
   boolean send(Message message) {
+    Optional<DirectUpgrade> upgrade = direct;
+    if (upgrade.isPresent() && upgrade.get().isReady()) {
+      return upgrade.get().send(message);
+    }
     synchronized (this) {
-      if (call == null) {
+      if (call == null || !queue.offer(message)) {
         return false;
       }
-      int size = MessageCodec.sizeOf(message);
-      if (queueBytes > 0 && queueBytes + size > queueBytesMax) {
-        return false;
-      }
-      queue.addLast(message);
-      queueBytes += size;
       if (sending) {
         return true;
       }
       sending = true;
     }
     return drainOnEventLoop();
+  }
+
+  void keepAlive() {
+    direct.ifPresent(DirectUpgrade::keepAlive);
   }
 
   private boolean drainOnEventLoop() {
@@ -150,7 +152,7 @@ final class Lane {
           return;
         }
         target = call;
-        batch = takeBatch();
+        batch = queue.takeFrame();
       }
       try {
         target.sendMessage(MessageCodec.encode(batch));
@@ -165,37 +167,17 @@ final class Lane {
     }
   }
 
-  private List<Message> takeAll() {
-    List<Message> all = List.copyOf(queue);
-    queue.clear();
-    queueBytes = 0;
-    return all;
-  }
-
-  private List<Message> takeBatch() {
-    List<Message> batch = new ArrayList<>();
-    int bytes = 0;
-    while (!queue.isEmpty()) {
-      int size = MessageCodec.sizeOf(queue.peekFirst());
-      if (!batch.isEmpty() && bytes + size > FRAME_BYTES) {
-        break;
-      }
-      batch.add(queue.pollFirst());
-      bytes += size;
-      queueBytes -= size;
-    }
-    return batch;
-  }
-
   /** What gRPC tells of the stream. */
   private final class Events extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> own;
+    private final DirectUpgrade upgrade;
 
     /** How the stream ended; null while it has not. Guarded by the lane. */
     private Status end;
 
-    Events(ClientCall<byte[], byte[]> own) {
+    Events(ClientCall<byte[], byte[]> own, DirectUpgrade upgrade) {
       this.own = own;
+      this.upgrade = upgrade;
     }
 
     @Override
@@ -213,10 +195,12 @@ final class Lane {
     public void onHeaders(Metadata headers) {
       remote = own.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       onAccepted.run();
+      upgrade.start(own, headers);
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      upgrade.close().forEach(onUnsent);
       List<Message> unsent;
       synchronized (Lane.this) {
         end = status;
@@ -224,7 +208,7 @@ final class Lane {
           return;
         }
         call = null;
-        unsent = takeAll();
+        unsent = queue.takeAll();
       }
       unsent.forEach(onUnsent);
       onEnd.accept(status);

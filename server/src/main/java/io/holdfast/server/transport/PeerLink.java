@@ -151,6 +151,8 @@ final class PeerLink {
   /** Asks the peer something that every member can answer at once, and takes the time. */
   void measure(Executor resolver) {
     changes.tick(System.nanoTime());
+    urgent.keepAlive();
+    bulk.keepAlive();
     Optional<ManagedChannel> standing = channel();
     if (standing.isEmpty()) {
       return;
@@ -296,8 +298,8 @@ final class PeerLink {
     config.security().protect(builder, url);
     ManagedChannel opened = builder.build();
     channel = opened;
-    urgent.start(opened);
-    bulk.start(opened);
+    urgent.start(opened, new DirectUpgrade(config, url, traffic, eventLoop));
+    bulk.start(opened, new DirectUpgrade(config, url, traffic, eventLoop));
   }
 
   /** Gives the connection up for good. */

@@ -9,6 +9,7 @@ import io.holdfast.server.input.MemberUrl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
@@ -26,6 +27,16 @@ public interface PeerSecurity {
    * members of both kinds for a while.
    */
   void protect(NettyChannelBuilder channel, MemberUrl url);
+
+  /** The certificates with which other members are called at https URLs, if any were given. */
+  default Optional<PeerCertificates> ofCalls() {
+    return Optional.empty();
+  }
+
+  /** The certificates of the peer port; empty if it has no TLS. */
+  default Optional<PeerCertificates> ofPort() {
+    return Optional.empty();
+  }
 
   /** The peer port without protection, for networks that are trusted. */
   static PeerSecurity plaintext() {
@@ -56,6 +67,16 @@ public interface PeerSecurity {
       }
 
       @Override
+      public Optional<PeerCertificates> ofCalls() {
+        return Optional.of(certificates);
+      }
+
+      @Override
+      public Optional<PeerCertificates> ofPort() {
+        return Optional.of(certificates);
+      }
+
+      @Override
       public void protect(NettyChannelBuilder channel, MemberUrl url) {
         protectWith(certificates, channel, url);
       }
@@ -65,6 +86,11 @@ public interface PeerSecurity {
   /** The peer port without protection, though other members are called with TLS at https URLs. */
   static PeerSecurity tlsForCallsOnly(PeerCertificates certificates) {
     return new PeerSecurity() {
+      @Override
+      public Optional<PeerCertificates> ofCalls() {
+        return Optional.of(certificates);
+      }
+
       @Override
       public ServerCredentials ofServer(Consumer<String> refused) {
         return InsecureServerCredentials.create();

@@ -22,6 +22,8 @@ import io.holdfast.server.node.port.TransportListener;
 import io.holdfast.server.raft.message.ForwardPropose;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.raft.message.ReadIndex;
+import io.holdfast.server.transport.direct.DirectPort;
+import io.holdfast.server.transport.direct.DirectReceiver;
 import io.holdfast.server.transport.message.MessageCodec;
 import io.holdfast.server.transport.wire.PeerLeaseRequest;
 import io.holdfast.server.transport.wire.PeerLeaseResponse;
@@ -29,11 +31,11 @@ import io.holdfast.server.transport.wire.PeerMembersRequest;
 import io.holdfast.server.transport.wire.PeerMembersResponse;
 import io.holdfast.server.transport.wire.PeerMembershipRequest;
 import io.holdfast.server.transport.wire.PeerMembershipResponse;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -46,12 +48,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import javax.net.ssl.SSLEngine;
 
 /** The listening side of the peer port. */
 final class PeerServer {
+  private static final System.Logger LOGGER = System.getLogger(PeerServer.class.getName());
   private static final int HEADER_BYTES_MAX = 8 << 10;
   private static final long KEEPALIVE_SECONDS_MIN = 5;
   private static final int STREAMS_PER_PEER = 2;
@@ -86,6 +91,8 @@ final class PeerServer {
 
   /** Told of a peer that opens more streams than one connection has. */
   private final LongConsumer calledAgain;
+
+  private final DirectPort directPort = new DirectPort();
 
   private Server server;
   private volatile SnapshotReceiver snapshotReceiver;
@@ -166,7 +173,7 @@ final class PeerServer {
 
   private ServerChannel newChannel() {
     return unixSockets().isEmpty()
-        ? new NioServerSocketChannel()
+        ? directPort.newChannel()
         : new NioServerDomainSocketChannel();
   }
 
@@ -202,6 +209,11 @@ final class PeerServer {
   OptionalLong incomingSnapshot() {
     SnapshotReceiver receiver = snapshotReceiver;
     return receiver == null ? OptionalLong.empty() : receiver.underWay();
+  }
+
+  /** Closes the direct connections that have stopped working. On the event loop. */
+  void closeSilent() {
+    directPort.closeSilent();
   }
 
   void close() {
@@ -274,8 +286,8 @@ final class PeerServer {
       SnapshotStore snapshots, Executor disk, EventLoopGroup eventLoops) {
     snapshotReceiver = new SnapshotReceiver(snapshots, listener, disk, eventLoops);
     return ServerServiceDefinition.builder(PeerMethods.SERVICE)
-        .addMethod(PeerMethods.URGENT, new FrameHandler())
-        .addMethod(PeerMethods.BULK, new FrameHandler())
+        .addMethod(PeerMethods.URGENT, new FrameHandler(eventLoops))
+        .addMethod(PeerMethods.BULK, new FrameHandler(eventLoops))
         .addMethod(PeerMethods.SNAPSHOT, snapshotReceiver)
         .addMethod(PeerMethods.KEEP_LEASE_ALIVE, ServerCalls.asyncUnaryCall(this::keepAlive))
         .addMethod(PeerMethods.LEASE_TIME_TO_LIVE, ServerCalls.asyncUnaryCall(this::timeToLive))
@@ -333,41 +345,85 @@ final class PeerServer {
 
   /** Opens streams of messages. */
   private final class FrameHandler implements ServerCallHandler<byte[], byte[]> {
+    private final Executor eventLoop;
+
+    FrameHandler(Executor eventLoop) {
+      this.eventLoop = eventLoop;
+    }
+
     @Override
     public ServerCall.Listener<byte[]> startCall(
         ServerCall<byte[], byte[]> call, Metadata headers) {
-      FrameStream stream = new FrameStream(call, Handshake.FROM.get());
+      FrameStream stream = new FrameStream(call, Handshake.FROM.get(), eventLoop);
       streams.computeIfAbsent(stream.from, peer -> ConcurrentHashMap.newKeySet()).add(stream);
       if (streams.get(stream.from).size() > STREAMS_PER_PEER) {
         calledAgain.accept(stream.from);
       }
       // Tells the caller that it was accepted.
-      call.sendHeaders(new Metadata());
+      Metadata accepted = new Metadata();
+      accepted.put(DirectUpgrade.TICKET, directPort.expect(stream.direct));
+      call.sendHeaders(accepted);
       call.request(1);
       return stream;
     }
   }
 
-  /** Hands the messages of one stream to the node; all on the stream's event loop. */
-  private final class FrameStream extends ServerCall.Listener<byte[]> {
+  /**
+   * Hands the messages of one stream to the node; on the stream's event loop, except for the events
+   * of its direct connection.
+   */
+  private final class FrameStream extends ServerCall.Listener<byte[]>
+      implements DirectReceiver.Events {
     private final ServerCall<byte[], byte[]> call;
     private final long from;
-    private boolean closed;
+    private final Executor eventLoop;
+    private final DirectReceiver direct = new DirectReceiver(config.frameBytesMax(), this);
+    private volatile boolean closed;
 
-    FrameStream(ServerCall<byte[], byte[]> call, long from) {
+    FrameStream(ServerCall<byte[], byte[]> call, long from, Executor eventLoop) {
       this.call = call;
       this.from = from;
+      this.eventLoop = eventLoop;
+    }
+
+    @Override
+    public Optional<SSLEngine> tls(SocketAddress caller) {
+      return config
+          .security()
+          .ofPort()
+          .map(tls -> tls.serverHandler(ByteBufAllocator.DEFAULT, caller, 0).engine());
+    }
+
+    @Override
+    public void received(byte[] frame) throws IOException {
+      links.apply(from).ifPresent(link -> link.traffic().received(frame.length));
+      if (!closed) {
+        deliver(frame);
+      }
+    }
+
+    @Override
+    public void ended(Exception cause, boolean wasReady) {
+      System.Logger.Level level =
+          cause instanceof IOException || cause instanceof RejectedExecutionException
+              ? System.Logger.Level.DEBUG
+              : System.Logger.Level.WARNING;
+      LOGGER.log(level, "a direct connection from " + Long.toHexString(from) + " ended", cause);
+      if (wasReady && !closed) {
+        Status status = Status.UNAVAILABLE.withDescription(DirectUpgrade.ENDED);
+        DirectUpgrade.runUnlessClosed(eventLoop, () -> close(status, new Metadata()));
+      }
     }
 
     // One of these two is called once, when the stream has ended.
     @Override
     public void onCancel() {
-      ended();
+      forget();
     }
 
     @Override
     public void onComplete() {
-      ended();
+      forget();
     }
 
     @Override
@@ -376,11 +432,9 @@ final class PeerServer {
         return;
       }
       try {
-        deliver(MessageCodec.decode(frame));
+        deliver(frame);
         call.request(1);
-      } catch (IOException e) {
-        refusals.refused(
-            "invalid frame from peer " + Long.toHexString(from) + ": " + e.getMessage());
+      } catch (IOException logged) {
         close(Status.INVALID_ARGUMENT.withDescription("invalid frame"), new Metadata());
       }
     }
@@ -396,13 +450,25 @@ final class PeerServer {
     void close(Status status, Metadata trailers) {
       if (!closed) {
         closed = true;
+        directPort.remove(direct);
         call.close(status, trailers);
       }
     }
 
-    private void ended() {
+    private void forget() {
       closed = true;
+      directPort.remove(direct);
       streams.get(from).remove(this);
+    }
+
+    private void deliver(byte[] frame) throws IOException {
+      try {
+        deliver(MessageCodec.decode(frame));
+      } catch (IOException e) {
+        refusals.refused(
+            "invalid frame from peer " + Long.toHexString(from) + ": " + e.getMessage());
+        throw e;
+      }
     }
 
     private void deliver(List<Message> messages) throws IOException {

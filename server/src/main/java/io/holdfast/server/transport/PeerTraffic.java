@@ -26,6 +26,16 @@ final class PeerTraffic {
   private final ClientStreamTracer asClient = new AsClient();
   private final ServerStreamTracer asServer = new AsServer();
 
+  /** Counts what was written to a direct connection. */
+  void sent(int bytes) {
+    sentBytes.add(bytes);
+  }
+
+  /** Counts what was read from a direct connection. */
+  void received(int bytes) {
+    receivedBytes.add(bytes);
+  }
+
   void sendFailed() {
     sendFailures.increment();
   }

@@ -125,7 +125,10 @@ public final class PeerTransport implements Peers {
     }
     connectAll();
     eventLoops.scheduleAtFixedRate(
-        () -> links.values().forEach(link -> link.measure(resolver)),
+        () -> {
+          links.values().forEach(link -> link.measure(resolver));
+          Optional.ofNullable(server).ifPresent(PeerServer::closeSilent);
+        },
         MEASURING_SECONDS,
         MEASURING_SECONDS,
         TimeUnit.SECONDS);
