@@ -149,6 +149,7 @@ class ArchitectureTest {
                   "backup",
                   "backupfile",
                   "backend",
+                  "transport.direct",
                   "member",
                   "tls",
                   "pem",

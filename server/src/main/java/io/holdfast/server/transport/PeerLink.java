@@ -26,7 +26,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +71,7 @@ final class PeerLink {
   /** The channel that {@link #close} has shut down. */
   private ManagedChannel ending;
 
+  private volatile Future<?> retry = CompletableFuture.completedFuture(null);
   private int attempts;
   private boolean closed;
   private volatile long connectedAtNanos;
@@ -302,6 +305,16 @@ final class PeerLink {
     bulk.start(opened, new DirectUpgrade(config, url, traffic, eventLoop));
   }
 
+  /** The peer has just connected to this member, so it is running: ends a pause before a retry. */
+  void retryNow() {
+    if (retry.cancel(false)) {
+      synchronized (this) {
+        attempts %= urls.size();
+      }
+      connect();
+    }
+  }
+
   /** Gives the connection up for good. */
   void close() {
     ManagedChannel closing;
@@ -370,7 +383,7 @@ final class PeerLink {
       listener.gone(peerId);
     }
     try {
-      eventLoops.schedule(this::connect, pauseMillis, TimeUnit.MILLISECONDS);
+      retry = eventLoops.schedule(this::connect, pauseMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       LOGGER.log(System.Logger.Level.DEBUG, "no new connection: the transport is closed");
     }

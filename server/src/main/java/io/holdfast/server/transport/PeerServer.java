@@ -172,9 +172,7 @@ final class PeerServer {
   }
 
   private ServerChannel newChannel() {
-    return unixSockets().isEmpty()
-        ? directPort.newChannel()
-        : new NioServerDomainSocketChannel();
+    return unixSockets().isEmpty() ? directPort.newChannel() : new NioServerDomainSocketChannel();
   }
 
   /** A caller from the network must not make this member connect to a local socket file. */
@@ -359,6 +357,7 @@ final class PeerServer {
       if (streams.get(stream.from).size() > STREAMS_PER_PEER) {
         calledAgain.accept(stream.from);
       }
+      links.apply(stream.from).ifPresent(PeerLink::retryNow);
       // Tells the caller that it was accepted.
       Metadata accepted = new Metadata();
       accepted.put(DirectUpgrade.TICKET, directPort.expect(stream.direct));
