@@ -15,12 +15,14 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.SchemaJson;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
@@ -257,18 +259,29 @@ class PublishSchemaTest extends ContainerWithStore {
   void aVersionThatKeptRunningTakesOverFromAnAbandonedOne() throws Exception {
     other("1");
     ApplicationSchema own = read(keys(SCHEMAS).get(0));
-    StoredSchemas first =
-        new StoredSchemas(
-            connection, "config/demo/", own.id(), own.profiles(), SchemaJson.write(own));
-    try (Lease second = run(other("2"))) {
+    // In the packaged jar the driver is relocated, so the test's own connection has another type.
+    Constructor<?> constructor = StoredSchemas.class.getConstructors()[0];
+    Class<?> drivers =
+        Class.forName(constructor.getParameterTypes()[0].getPackageName() + ".Drivers");
+    try (AutoCloseable library =
+        (AutoCloseable)
+            drivers
+                .getMethod("connect", String.class, Properties.class)
+                .invoke(null, store.url(), new Properties())) {
+      StoredSchemas first =
+          (StoredSchemas)
+              constructor.newInstance(
+                  library, "config/demo/", own.id(), own.profiles(), SchemaJson.write(own));
+      try (Lease second = run(other("2"))) {
+        first.supersedeAbandoned();
+        first.supersedeAbandoned();
+        second.revoke().toCompletableFuture().join();
+      }
       first.supersedeAbandoned();
+      assertEquals(List.of("2", "1"), versions());
       first.supersedeAbandoned();
-      second.revoke().toCompletableFuture().join();
+      assertEquals(List.of("1", "2"), versions());
     }
-    first.supersedeAbandoned();
-    assertEquals(List.of("2", "1"), versions());
-    first.supersedeAbandoned();
-    assertEquals(List.of("1", "2"), versions());
   }
 
   @Test
