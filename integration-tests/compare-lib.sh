@@ -5,8 +5,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 etcd=${ETCD:-etcd}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-compare.XXXXXX")
-running=() scheme=http
-trap 'stop_all KILL; rm -rf "$work"' EXIT
+running=() scheme=http client_pid=''
+trap 'stop_client; stop_all KILL; rm -rf "$work"' EXIT
 
 # usage: prints the comment at the top of the script
 usage() {
@@ -107,8 +107,33 @@ median() { xargs -n 1 | sort -n | awk '{ at[NR] = $1 } END { print (at[int((NR +
 # field NAME [LINE]: a number from the output of "holdfast bench --json" in $work/rows.json
 field() { sed -nE "${2:-1}s/.*\"$1\":([0-9.]+).*/\1/p" "$work/rows.json"; }
 
-# bench ARGUMENT...: the load generator. HOLDFAST_OPTS is for the members; this JVM gets $client_options.
-bench() { HOLDFAST_OPTS=${client_options:-} "$root/holdfast" bench "$@"; }
+# start_client JVM_OPTIONS: a load generator that stays warm from one call of warm_bench to the next. HOLDFAST_OPTS is for the
+# members only. It runs in $work, because its arguments cannot contain spaces.
+start_client() {
+  stop_client
+  coproc generator { cd "$work" && HOLDFAST_OPTS=$1 exec "$root/holdfast" bench batch; }
+  client_pid=$!
+}
+
+stop_client() {
+  [ -n "$client_pid" ] || return 0
+  kill "$client_pid" 2>/dev/null || true
+  wait "$client_pid" 2>/dev/null || true
+  client_pid=''
+}
+
+# warm_bench ARGUMENT...: "holdfast bench" in that load generator. Does not work in a pipeline.
+warm_bench() {
+  local line
+  [ -n "$client_pid" ] || start_client ''
+  echo "$*" >&"${generator[1]}"
+  while read -r line <&"${generator[0]}"; do
+    [ -n "$line" ] || return 0
+    echo "$line"
+  done
+  echo "the load generator failed: bench $*" >&2
+  exit 1
+}
 
 now_millis() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
 

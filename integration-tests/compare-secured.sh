@@ -3,7 +3,8 @@
 # enabled, and a user with a role, named by its certificate. Each store runs alone. The titles for --only end in the store,
 # which is holdfast, etcd or before:
 #
-#   secured light load, STORE
+#   secured light load, STORE     secured read of 40 MB, STORE     secured saturation, STORE
+#   secured change, STORE         secured start, STORE
 
 certificates=$work/certificates
 member_tls=(--cert-file "$certificates/member.pem" --key-file "$certificates/member.key"
@@ -11,8 +12,9 @@ member_tls=(--cert-file "$certificates/member.pem" --key-file "$certificates/mem
   --peer-cert-file "$certificates/member.pem" --peer-key-file "$certificates/member.key"
   --peer-trusted-ca-file "$certificates/ca.pem" --peer-client-cert-auth)
 as_root=(--cacert "$certificates/ca.pem" --cert "$certificates/root.pem" --key "$certificates/root.key")
-as_user=(--cacert "$certificates/ca.pem" --cert "$certificates/writer.pem" --key "$certificates/writer.key")
-declare -A samples=()
+# Relative to $work, where the load generator runs.
+as_user=(--cacert certificates/ca.pem --cert certificates/writer.pem --key certificates/writer.key)
+declare -A samples=() start_millis=()
 measures=()
 
 # select_stores TITLE: sets stores to those that --only selects for this row, and fails if there are none
@@ -69,11 +71,18 @@ await_write() {
 
 # start_with_tls STORE SIZE FIRST_PORT: returns after the first write. Sets endpoints, pids, and first_write to its time in ms.
 start_with_tls() {
-  local scheme=https addresses=endpoints_$1 processes=pids_$1
+  local scheme=https addresses=endpoints_$1 processes=pids_$1 began
+  began=$(now_millis)
   start_members "$@" "${member_tls[@]}"
   await_write "$3" "$work/$1-$2-0.log"
   first_write=$(now_millis)
+  [ "$2" != 3 ] || start_millis[$1]+=" $((first_write - began))"
   endpoints=https://${!addresses//,/,https://} pids=${!processes}
+}
+
+discard_members() {
+  stop_all KILL
+  remove_data
 }
 
 administer() { etcdctl --endpoints "${endpoints%%,*}" "${as_root[@]}" --command-timeout 20s "$@" >/dev/null; }
@@ -101,19 +110,27 @@ sleep_until() {
   [ "$left" -le 0 ] || sleep "$(calculate "$left / 1000")"
 }
 
-# 20 puts and 200 gets a second, from 20 s after the first write
+# check_rows STORE: warns of what makes the figures in $work/rows.json doubtful
+check_rows() {
+  ! grep -q '"failures":[1-9]' "$work/rows.json" || echo "warning: requests to $1 failed: $(cat "$work/rows.json")" >&2
+  ! grep -q '"discarded":[1-9]' "$work/rows.json" || echo "warning: other processes used a tenth of a core beside $1" >&2
+}
+
+# 20 puts and 200 gets a second, from 20 s after the first write. Meanwhile the client warms up on another etcd.
 secured_light_load() {
   local store client_store
-  select_stores "light load" || return 0
+  local -a load=(light --json --key-space 100 --fill --conns 3 "${as_user[@]}")
   for store in "${stores[@]}"; do
-    echo "measuring: secured light load, $store" >&2
     start_secured etcd 1 24900
     client_store=$endpoints
     start_secured "$store" 3 24500
-    # The client takes another 12 s to start and warm up.
-    sleep_until $((first_write + 8000))
-    client_options=-XX:TieredStopAtLevel=1 bench light --json --seconds "$light_seconds" --key-space 100 --fill --conns 3 \
-      --endpoints "$endpoints" --pids "$pids" "${as_user[@]}" --warm-client-on "$client_store" >"$work/rows.json"
+    # C2 would take a core from the members, and the messages are too small for the speed of AES to matter.
+    start_client -XX:TieredStopAtLevel=1
+    warm_bench "${load[@]}" --endpoints "$client_store" --rate 1000 --seconds 10 >/dev/null
+    sleep_until $((first_write + 20000))
+    record "$store" "idle RSS of a member before the light load, MB" "$(resident "$pids" | median)"
+    warm_bench "${load[@]}" --endpoints "$endpoints" --pids "$pids" --seconds "$light_seconds" >"$work/rows.json"
+    stop_client
     check_rows "$store"
     record "$store" "light load: put p50, ms" "$(field p50Millis)"
     record "$store" "light load: put p99, ms" "$(field p99Millis)"
@@ -122,21 +139,127 @@ secured_light_load() {
     record "$store" "light load: CPU of three members, % of a core" "$(light_cpu)"
     sleep "$idle"
     record "$store" "RSS of a member $idle s after the light load, MB" "$(resident "$pids" | median)"
-    stop_all KILL
-    remove_data
+    discard_members
   done
+}
+
+# The first read of one member, three times. The member is restarted before each, so that no earlier request has warmed its TLS.
+secured_read() {
+  local store i began bytes
+  head -c 750000 /dev/urandom | base64 -w 0 >"$work/megabyte"
+  for store in "${stores[@]}"; do
+    start_secured "$store" 1 24100
+    for ((i = 0; i < 40; i++)); do administer put "bench/$i" <"$work/megabyte"; done
+    for ((i = 0; i < 3; i++)); do
+      stop_all
+      start_with_tls "$store" 1 24100
+      began=$(now_millis)
+      bytes=$(cd "$work" && etcdctl --endpoints "$endpoints" "${as_user[@]}" --command-timeout 60s get bench/ --prefix --print-value-only | wc -c)
+      record "$store" "read 40 MB from one new member, ms" $(($(now_millis) - began))
+      [ "$bytes" = 40000040 ] || { echo "$store returned $bytes bytes instead of 40 MB" >&2; exit 1; }
+    done
+    discard_members
+  done
+}
+
+# Title, requests, and arguments of bench. Each takes etcd about as long as the others.
+saturating_loads=(
+  "puts by 1 client:6000:put --clients 1 --conns 3"
+  "puts by 64 clients:40000:put --clients 64 --conns 9"
+  "puts by 1,000 clients:60000:put --clients 1000 --conns 18"
+  "gets by 64 clients:80000:get --clients 64 --conns 9"
+  "ranges of 1,000 keys by 16 clients:2500:range --clients 16 --conns 9"
+)
+
+# The same requests for each store, as soon as its members run, from one client that has run all these loads on another etcd.
+secured_saturation() {
+  local store load title requests arguments elapsed total
+  start_secured etcd 1 24900
+  start_client ''
+  for load in "${saturating_loads[@]}"; do warm_bench "${load##*:}" --endpoints "$endpoints" "${as_user[@]}" --seconds 5 >/dev/null; done
+  discard_members
+  for store in "${stores[@]}"; do
+    start_secured "$store" 3 24500
+    total=0
+    for load in "${saturating_loads[@]}"; do
+      IFS=: read -r title requests arguments <<<"$load"
+      requests=$((requests * work_percent / 100))
+      warm_bench "$arguments" --json --endpoints "$endpoints" --pids "$pids" "${as_user[@]}" --total "$requests" >"$work/rows.json"
+      check_rows "$store"
+      elapsed=$(calculate "$requests / $(field perSecond)")
+      total=$(calculate "$total + $elapsed")
+      record "$store" "saturation: $requests $title, s" "$elapsed"
+    done
+    record "$store" "saturation: all five loads, s" "$total"
+    echo "  $store finished $((($(now_millis) - first_write) / 1000)) s after its first write" >&2
+    discard_members
+  done
+  stop_client
+}
+
+# From a put to the changed field in the last of 100 instances. They run this build's library, whatever the store.
+secured_change() {
+  local store url built=$root/integration-tests/benchmarks/target
+  printf 'handlers=java.util.logging.ConsoleHandler\n.level=WARNING\n' >"$work/logging.properties"
+  for store in "${stores[@]}"; do
+    start_secured "$store" 3 24500
+    administer role grant-permission writer readwrite config/ --prefix
+    url="etcd://${endpoints//https:\/\//}?tls=verify-full&rootcert=certificates/ca.pem&cert=certificates/writer.pem&key=certificates/writer.key"
+    (cd "$work" && "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xmn256m \
+      -Djava.util.logging.config.file=logging.properties -cp "$built/classes:$built/lib/*" \
+      io.holdfast.benchmarks.FleetMeasurement "$url" 100) >"$work/rows.json"
+    echo "  $store: $(field changes) changes" >&2
+    record "$store" "from a put to the changed field in all of 100 instances, p50, ms" "$(field p50Millis)"
+    record "$store" "from a put to the changed field in all of 100 instances, p90, ms" "$(field p90Millis)"
+    discard_members
+  done
+}
+
+# The starts of three members in the other rows count too.
+secured_start() {
+  local store round millis
+  for ((round = 1; round <= starts; round++)); do
+    for store in "${stores[@]}"; do
+      [ "$(wc -w <<<"${start_millis[$store]:-}")" -lt "$round" ] || continue
+      start_with_tls "$store" 3 24500
+      discard_members
+    done
+  done
+  for store in "${stores[@]}"; do
+    for millis in ${start_millis[$store]}; do
+      record "$store" "from starting three members to the first write, s" "$(calculate "$millis / 1000")"
+    done
+  done
+}
+
+# secured_row TITLE FUNCTION
+secured_row() {
+  local began=$SECONDS
+  select_stores "$1" || return 0
+  require etcdctl
+  [ -d "$certificates" ] ||
+    HOLDFAST_OPTS='' "$root/holdfast" cert --directory "$certificates" --member member --client root --client writer >/dev/null
+  echo "measuring: secured $1" >&2
+  "$2"
+  echo "  that took $((SECONDS - began)) s" >&2
   report
 }
 
-# check_rows STORE: warns of what makes the figures in $work/rows.json doubtful
-check_rows() {
-  ! grep -q '"failures":[1-9]' "$work/rows.json" || echo "warning: requests to $1 failed: $(cat "$work/rows.json")" >&2
-  ! grep -q '"discarded":[1-9]' "$work/rows.json" || echo "warning: other processes used a tenth of a core beside $1" >&2
+# build_instances: for "secured change", before anything is timed
+build_instances() {
+  select_stores change || return 0
+  [ "${HOLDFAST_BUILD:-}" = never ] ||
+    (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am >&2)
+  [ -f "$root/integration-tests/benchmarks/target/classes/io/holdfast/benchmarks/FleetMeasurement.class" ] || {
+    echo "the benchmarks module is not built: unset HOLDFAST_BUILD, or build with -Pbenchmarks" >&2
+    exit 1
+  }
 }
 
 secured_rows() {
-  select_stores "light load" || return 0
-  require etcdctl
-  HOLDFAST_OPTS='' "$root/holdfast" cert --directory "$certificates" --member member --client root --client writer >/dev/null
-  secured_light_load
+  secured_row "light load" secured_light_load
+  secured_row "read of 40 MB" secured_read
+  secured_row saturation secured_saturation
+  secured_row change secured_change
+  secured_row start secured_start
 }

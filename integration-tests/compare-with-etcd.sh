@@ -4,7 +4,7 @@
 # The rows with mutual TLS and authentication come first; compare-secured.sh has their titles.
 #
 #   integration-tests/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
-#                                          [--light-seconds S] [--idle S] [--only REGEX] [--before DIR]
+#                                          [--light-seconds S] [--idle S] [--work PERCENT] [--starts N] [--only REGEX] [--before DIR]
 #
 #   --warm-up S     of load on each store before each row
 #   --break-in S    of load on Holdfast alone, which compiles itself meanwhile, before the first puts and the first gets
@@ -12,6 +12,8 @@
 #   --age MINUTES   of light load before its second measurement (default 10; 0 leaves that out)
 #   --light-seconds S  of light load in each measurement (default 40)
 #   --idle S        without requests after the light load, before memory is read (default 40)
+#   --work PERCENT  of the requests at saturation in the secured rows (default 100, about a minute for etcd on two cores)
+#   --starts N      of three secured members, for the median time to the first write (default 5)
 #   --only REGEX    only the rows whose title matches, such as '^secured' or 'secured light load, (holdfast|etcd)'
 #   --before DIR    another source tree of Holdfast, built: it takes its turns too, a column has this build's rate by
 #                   that one's, and each of the three stores is also started sixteen times
@@ -29,7 +31,7 @@ set -euo pipefail
 . "$(dirname "$0")/compare-lib.sh"
 # shellcheck source=compare-secured.sh
 . "$(dirname "$0")/compare-secured.sh"
-windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 light_seconds=40 idle=40 only=. before=
+windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 light_seconds=40 idle=40 work_percent=100 starts=5 only=. before=
 while [ $# -gt 0 ]; do
   case $1 in
     --windows) windows=$2 ;;
@@ -39,6 +41,8 @@ while [ $# -gt 0 ]; do
     --age) age=$2 ;;
     --light-seconds) light_seconds=$2 ;;
     --idle) idle=$2 ;;
+    --work) work_percent=$2 ;;
+    --starts) starts=$2 ;;
     --only) only=$2 ;;
     --before) before=$(cd "$2" && pwd) ;;
     *) usage ;;
@@ -76,20 +80,20 @@ lead_by_first() {
 in_turns() {
   local -a others=(--against "$endpoints_etcd" --against-pids "$pids_etcd")
   [ -z "$before" ] || others+=(--also-against "$endpoints_before" --also-against-pids "$pids_before")
-  bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${others[@]}" \
+  warm_bench "$@" --json --endpoints "$endpoints_holdfast" --pids "$pids_holdfast" "${others[@]}" \
     --windows "$windows" --seconds "$seconds" --warm-up "$warm_up"
 }
 
 # break_in_for LOAD: once for puts and once for gets, for the members that run now. With many clients whatever the
-# row has: a single one does not get a member compiled in that time.
+# row has: a single one does not get a member compiled in that time. Two builds take turns in slices of 3 s: one that was
+# idle for 30 s would begin the row with a shrunken heap and empty caches (ADR 50), beside one that is still compiling.
 break_in_for() {
-  local endpoints length=$break_in
+  local length=$break_in
   [[ $1 =~ ^(put|get)$ && $broken_in != *$1* && $break_in != 0 ]] || return 0
   broken_in+=" $1"
   [[ $pids_holdfast != *,* ]] || length=$((2 * break_in))
-  for endpoints in "$endpoints_holdfast" ${before:+"$endpoints_before"}; do
-    bench "$1" --clients 64 --conns 9 --endpoints "$endpoints" --windows 1 --seconds "$length" >/dev/null
-  done
+  warm_bench "$1" --clients 64 --conns 9 --endpoints "$endpoints_holdfast" ${before:+--against "$endpoints_before"} \
+    --windows $(((length + 2) / 3)) --seconds 3 >/dev/null
 }
 
 # start_times: milliseconds from the start of one member until it is healthy; the stores take turns
@@ -199,7 +203,7 @@ idle_memory() {
   start_cluster holdfast 3 24500
   start_cluster etcd 3 24700
   for store in "$endpoints_holdfast" "$endpoints_etcd"; do
-    bench get --endpoints "$store" --key-space 100000 --fill --total 1 >/dev/null
+    warm_bench get --endpoints "$store" --key-space 100000 --fill --total 1 >/dev/null
   done
   sleep 60
   echo
@@ -243,9 +247,10 @@ cpu_ticks() {
 light_row() {
   local title=$1 store=$2 addresses=endpoints_$2 pids=pids_$2 ticks
   shift 2
-  # shellcheck disable=SC2154
-  client_options=-XX:TieredStopAtLevel=1 bench light --json --seconds "$light_seconds" --key-space 100 --fill --conns 3 \
+  start_client -XX:TieredStopAtLevel=1
+  warm_bench light --json --seconds "$light_seconds" --key-space 100 --fill --conns 3 \
     --endpoints "${!addresses}" --pids "${!pids}" --warm-client-on "$client_store" "$@" >"$work/rows.json"
+  stop_client
   sleep $((idle / 2))
   ticks=$(cpu_ticks "${!pids}")
   sleep $((idle - idle / 2))
@@ -271,7 +276,7 @@ light_load() {
     while [ $((SECONDS - began)) -lt 11 ]; do sleep 0.2; done
     light_row "$title, first minute" "$store" "$@"
     if [ "$age" != 0 ]; then
-      bench light --seconds $((60 * age)) --key-space 100 --conns 3 --endpoints "${!addresses}" "$@" >/dev/null
+      warm_bench light --seconds $((60 * age)) --key-space 100 --conns 3 --endpoints "${!addresses}" "$@" >/dev/null
       light_row "$title, after $age minutes" "$store" "$@"
     fi
     stop_all
@@ -303,10 +308,10 @@ start_clusters_of_three() {
   [ -z "$before" ] || lead_by_first 3 25300
 }
 
+build_instances
 describe_machine
+echo "Without TLS: $windows windows of $seconds s per store, alternating, after $warm_up s of warm-up and $break_in s of break-in; 256-byte values, 10,000 keys."
 secured_rows
-echo
-echo "Without TLS. Windows: $windows of $seconds s each per store, alternating, after $warm_up s of warm-up and $break_in s of break-in; 256-byte values, 10,000 keys."
 [[ -z $before || ! "start to healthy" =~ $only ]] || start_times
 light_load gRPC
 light_load JSON --gateway

@@ -5,10 +5,15 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Terminal;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,7 +33,10 @@ import picocli.CommandLine.Spec;
           + " comparison and two puts); watch (--watchers on one key over --streams,"
           + " while --clients write to it); light (one put for every ten gets, on a fixed"
           + " schedule of --rate requests per second).",
-      "With --against, two clusters are measured in alternating windows and compared."
+      "With --against, two clusters are measured in alternating windows and compared.",
+      "'bench batch' reads the arguments of one benchmark from each line of standard input and"
+          + " runs them in one JVM, so that the client stays warm. An empty line follows each"
+          + " report."
     },
     footer = {
       "",
@@ -49,14 +57,15 @@ public final class BenchCommand implements Callable<Integer> {
     range,
     txn,
     watch,
-    light
+    light,
+    batch
   }
 
   @Spec private CommandSpec spec;
 
   @Parameters(
       paramLabel = "LOAD",
-      description = "The workload: put, get, range, txn, watch or light.")
+      description = "The workload: put, get, range, txn, watch or light; or batch.")
   private Load load;
 
   @Mixin private ConnectionOptions connection;
@@ -243,7 +252,10 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean json;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
+    if (load == Load.batch) {
+      return runBatch();
+    }
     checkBounds();
     Access access = connection.access();
     List<Target> targets = new ArrayList<>();
@@ -297,6 +309,31 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
+  /** Stops at the first benchmark that fails, with its exit code. */
+  private int runBatch() throws IOException {
+    if (!spec.commandLine().getParseResult().matchedOptions().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "batch takes no options: put them on each line of its input");
+    }
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      if (line.isBlank()) {
+        continue;
+      }
+      CommandLine next = new CommandLine(new BenchCommand());
+      next.setExecutionExceptionHandler(spec.commandLine().getExecutionExceptionHandler());
+      next.setParameterExceptionHandler(spec.commandLine().getParameterExceptionHandler());
+      int exitCode = next.execute(line.strip().split("\\s+", -1));
+      if (exitCode != 0) {
+        return exitCode;
+      }
+      System.out.println();
+      System.out.flush();
+    }
+    return 0;
+  }
+
   private void runLight(Access access, Loads loads) {
     LightLoad light = loads.light();
     if (warmClientOn != null) {
@@ -338,7 +375,7 @@ public final class BenchCommand implements Callable<Integer> {
       case range -> loads.range(rangeSize, serializable);
       case txn -> loads.txn();
       case watch -> loads.watch(watchers, idleWatchers, streams, ownKeys);
-      case light -> throw new IllegalStateException("the light load has a schedule of its own");
+      case light, batch -> throw new IllegalStateException(load + " is not a closed loop");
     };
   }
 

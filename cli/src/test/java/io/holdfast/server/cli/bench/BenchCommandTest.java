@@ -17,13 +17,16 @@ import io.holdfast.api.etcdserverpb.TxnResponse;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchRequest;
 import io.holdfast.api.etcdserverpb.WatchResponse;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -196,11 +199,34 @@ class BenchCommandTest {
     assertEquals(0, puts.get());
   }
 
+  @Test
+  void aBatchRunsEachLineUntilOneFails() {
+    String options = " --json --endpoints 127.0.0.1:" + server.getPort() + "\n";
+    String lines =
+        String.join(options, "put --total 3", "\nput  --total 4", "put --total 0", "put", "");
+    InputStream originalIn = System.in;
+    System.setIn(new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)));
+    try {
+      assertTrue(run("batch").err.contains("batch takes no options"));
+      Run run = execute("batch");
+      assertEquals(2, run.exitCode, run.err);
+      assertEquals(7, puts.get());
+      assertEquals(
+          List.of(false, true, false, true), run.out.lines().map(String::isEmpty).toList());
+    } finally {
+      System.setIn(originalIn);
+    }
+  }
+
   private Run run(String... arguments) {
     String[] all = new String[arguments.length + 2];
     System.arraycopy(arguments, 0, all, 0, arguments.length);
     all[arguments.length] = "--endpoints";
     all[arguments.length + 1] = "127.0.0.1:" + server.getPort();
+    return execute(all);
+  }
+
+  private static Run execute(String... all) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     PrintStream originalOut = System.out;
