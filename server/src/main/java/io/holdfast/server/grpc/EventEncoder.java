@@ -130,10 +130,11 @@ final class EventEncoder {
     return joined;
   }
 
-  private static int putVarint(byte[] target, int at, int value) {
+  /** Returns the position after it. */
+  static int putVarint(byte[] target, int at, long value) {
     int position = at;
-    int rest = value;
-    while ((rest & ~0x7F) != 0) {
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
       target[position++] = (byte) (rest & 0x7F | 0x80);
       rest >>>= 7;
     }

@@ -1,6 +1,11 @@
 package io.holdfast.server.grpc;
 
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.CompactionRequest;
 import io.holdfast.api.etcdserverpb.CompactionResponse;
@@ -10,7 +15,6 @@ import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.PutRequest;
 import io.holdfast.api.etcdserverpb.PutResponse;
 import io.holdfast.api.etcdserverpb.RangeRequest;
-import io.holdfast.api.etcdserverpb.RangeResponse;
 import io.holdfast.api.etcdserverpb.RangeStreamResponse;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.etcdserverpb.TxnResponse;
@@ -18,9 +22,15 @@ import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.service.KeyValueService;
+import java.util.ArrayList;
+import java.util.List;
 
-/** {@code etcdserverpb.KV}. */
-final class KvGrpcService extends KVGrpc.KVImplBase {
+/** {@code etcdserverpb.KV}. Range is bound by hand, because it returns a {@link RangeFrame}. */
+final class KvGrpcService implements KVGrpc.AsyncService, BindableService {
+  private static final MethodDescriptor<RangeRequest, RangeFrame> RANGE =
+      KVGrpc.getRangeMethod().toBuilder(
+              KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeFrame.FrameMarshaller())
+          .build();
 
   private final KeyValueService keyValues;
   private final int requestBytesMax;
@@ -30,6 +40,15 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
     this.budget = budget;
     this.keyValues = keyValues;
     this.requestBytesMax = requestBytesMax;
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    List<ServerMethodDefinition<?, ?>> methods =
+        new ArrayList<>(KVGrpc.bindService(this).getMethods());
+    methods.removeIf(method -> method.getMethodDescriptor().equals(KVGrpc.getRangeMethod()));
+    methods.add(ServerMethodDefinition.create(RANGE, ServerCalls.asyncUnaryCall(this::sendRange)));
+    return ReadableRequests.withMethods(KVGrpc.getServiceDescriptor(), methods);
   }
 
   /** The use cases on behalf of the call that is being handled. */
@@ -49,12 +68,12 @@ final class KvGrpcService extends KVGrpc.KVImplBase {
         .orElse(own);
   }
 
-  @Override
-  public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
+  private void sendRange(RangeRequest request, StreamObserver<RangeFrame> observer) {
+    boolean inProcess = CallMemory.isOfGateway();
     Answers.send(
         observer,
         () -> keyValues(true).range(Requests.range(request), request.getSerializable()),
-        Responses::range);
+        (header, result) -> new RangeFrame(header, result, inProcess));
   }
 
   @Override

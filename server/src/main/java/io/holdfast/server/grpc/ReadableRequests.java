@@ -31,9 +31,15 @@ final class ReadableRequests {
     for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
       methods.add(readable(method));
     }
+    return withMethods(service.getServiceDescriptor(), methods);
+  }
+
+  /** Binds a service to methods with other marshallers than its own. */
+  static ServerServiceDefinition withMethods(
+      ServiceDescriptor service, List<ServerMethodDefinition<?, ?>> methods) {
     ServiceDescriptor.Builder descriptor =
-        ServiceDescriptor.newBuilder(service.getServiceDescriptor().getName())
-            .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
+        ServiceDescriptor.newBuilder(service.getName())
+            .setSchemaDescriptor(service.getSchemaDescriptor());
     methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
     ServerServiceDefinition.Builder result = ServerServiceDefinition.builder(descriptor.build());
     methods.forEach(result::addMethod);
