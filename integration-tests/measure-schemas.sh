@@ -2,13 +2,14 @@
 # Measures what schemas cost: puts on three members that have schemas and on three that have none, in alternating
 # windows of one client. The keys are those of an application with 500 properties, those under a JSON Schema, and others.
 #
-#   integration-tests/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP]]
+#   integration-tests/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP [REGEX]]]
 #
-# Fails if a rate with schemas is below 85% of that without. The last row, which needs the full check, has no limit.
+# Measures only the rows whose title matches REGEX. Fails if a rate with schemas is below 85% of that without, or below 30% for
+# properties with an expression, whose check reads the store.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-windows=${1:-7} warm_up=${2:-25}
+windows=${1:-7} warm_up=${2:-25} only=${3:-.}
 export HOLDFAST_DIAL_TIMEOUT=30s HOLDFAST_COMMAND_TIMEOUT=30s
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-schemas.XXXXXX")
 members=()
@@ -57,23 +58,34 @@ puts() {
     --name schemas --endpoints "$checked" --against-name none --against "$plain" "${@:3}"
 }
 
-# compare TITLE PREFIX VALUE: prints the table, and fails if the ratio is below 0.85
-compare() {
-  echo "== $1"
-  puts "$2" "$3" --windows "$windows" --seconds 2 --warm-up 5 | tee "$work/rates"
-  awk '$1 == "ratio" && $2 >= 0.85 { kept = 1 } END { exit !kept }' "$work/rates"
+# rows COMMAND: calls it with the PREFIX, VALUE, LIMIT and TITLE of each selected row
+rows() {
+  local prefix value limit title
+  while read -r -u 3 prefix value limit title; do
+    [[ ! $title =~ $only ]] || "$1" "$prefix" "$value" "$limit" "$title"
+  done 3<<'ROWS'
+other/ 42 0.85 keys without a schema
+config/shop/limit/ 42 0.85 an application's properties
+routes/ {"host":"shop.example","port":8080} 0.85 values under a JSON Schema
+config/shop/limit/ ${base:42} 0.3 properties with an expression
+ROWS
 }
 
-route='{"host":"shop.example","port":8080}'
-# The members compile all three paths before any is measured.
-puts routes/ "$route" --windows 1 --seconds 1 --warm-up "$warm_up" >/dev/null
-puts config/shop/limit/ 42 --windows 1 --seconds 1 --warm-up "$warm_up" >/dev/null
-puts other/ 42 --windows 1 --seconds 1 --warm-up "$warm_up" >/dev/null
+# shellcheck disable=SC2317,SC2329
+warm() {
+  puts "$1" "$2" --windows 1 --seconds 1 --warm-up "$warm_up" >/dev/null
+}
+
+# Prints the table, and notes a ratio below the limit.
+# shellcheck disable=SC2317,SC2329
+compare() {
+  echo "== $4"
+  puts "$1" "$2" --windows "$windows" --seconds 2 --warm-up 5 | tee "$work/rates"
+  awk -v limit="$3" '$1 == "ratio" && $2 >= limit { kept = 1 } END { exit !kept }' "$work/rates" || missed=1
+}
 
 missed=0
-compare 'keys without a schema' other/ 42 || missed=1
-compare "an application's properties" config/shop/limit/ 42 || missed=1
-compare 'values under a JSON Schema' routes/ "$route" || missed=1
-# shellcheck disable=SC2016
-compare 'properties with an expression' config/shop/limit/ '${base:42}' || true
+# The members compile all paths before any is measured.
+rows warm
+rows compare
 exit "$missed"

@@ -6,14 +6,16 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.AffectedKeys;
 import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.ApplicationRule;
 import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.application.Dependencies;
 import io.holdfast.server.schema.application.Findings;
+import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.application.StoredLayers;
 import io.holdfast.server.schema.rule.Finding;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks one application, one list of profiles at a time. Each reads only its own layers, so an
@@ -39,6 +42,9 @@ final class ApplicationCheck {
 
   /** Less for a write to a shared layer, which is checked for every application. */
   private static final long SHARED_STEPS_MAX = 50_000_000;
+
+  /** The most that is spent on trying to avoid reading whole layers. */
+  private static final long AFFECTED_STEPS_MAX = 8_000_000;
 
   private final StoreView store;
   private final StoreView values;
@@ -87,8 +93,9 @@ final class ApplicationCheck {
    * What a write makes invalid.
    *
    * @param shared whether it changes only layers that all applications read
+   * @param allWarnings false if only those that a write returns are needed
    */
-  List<Finding> of(SortedWrite write, boolean shared) {
+  List<Finding> of(SortedWrite write, boolean shared, boolean allWarnings) {
     Set<String> named = WorkMeter.part(() -> profilesIn(write.under(place.prefixes())));
     catalog
         .environments(named)
@@ -100,6 +107,9 @@ final class ApplicationCheck {
               if (!changed.isEmpty()) {
                 Environment environment = new Environment(profiles, versions, shared);
                 Write part = write.under(changed);
+                if (!allWarnings && environment.acceptsByAffectedKeys(part)) {
+                  return;
+                }
                 // Layers that are too large together stop only the writes that add to a large one.
                 Limit.attempt(
                         shared ? SHARED_STEPS_MAX : STEPS_MAX,
@@ -210,6 +220,41 @@ final class ApplicationCheck {
           .forEach(unread::add);
     }
 
+    /** Whether a write is certainly valid, judging by the keys that it can affect. */
+    boolean acceptsByAffectedKeys(Write write) {
+      boolean[] accepted = {false};
+      if (write.isSmall()) {
+        Limit.attempt(
+            AFFECTED_STEPS_MAX,
+            () -> accepted[0] = write.byKey().filter(this::accepts).isPresent());
+      }
+      return accepted[0];
+    }
+
+    private boolean accepts(Map<Octets, Optional<StoredValue>> write) {
+      List<LayerIndex> indexes = new ArrayList<>();
+      for (String layer : layers) {
+        if (!unread.contains(layer)) {
+          Optional<LayerIndex> index = cache.indexAt(store, place, layer);
+          if (index.isEmpty()) {
+            return false;
+          }
+          indexes.add(index.get());
+        } else if (!viewer.readableParts(KeyRange.prefix(layer)).isEmpty()) {
+          return false;
+        }
+      }
+      List<Declarations> others = List.copyOf(newest.values());
+      List<ApplicationRule> rules =
+          Stream.concat(versions.stream(), catalog.previous(profiles).stream())
+              .map(one -> new ApplicationRule(place, declarationsOf(one), profiles, others))
+              .toList();
+      return indexes.stream().mapToLong(LayerIndex::storedBytes).sum() <= KeyState.BYTES_MAX
+          && new AffectedKeys(
+                  place, unread, indexes, ranges -> KeyState.read(values, ranges).values())
+              .accept(write, store.revision() + 1, rules);
+    }
+
     /** Checks a write against some of the layers. */
     void check(List<String> included, Write write) {
       layers.stream()
@@ -220,9 +265,15 @@ final class ApplicationCheck {
       SortedMap<Octets, StoredValue> after = state.after(write).values();
       StoredLayers stored = new StoredLayers(place, before, unread);
       for (String layer : included) {
-        Dependencies found = stored.dependenciesOf(layer);
+        // Parses the documents here, because they outlive the indexing.
+        stored.dependenciesOf(layer);
         if (!unread.contains(layer)) {
-          cache.learn(layer, values.revision(), found);
+          Limit.attempt(
+              () -> {
+                LayerIndex index = new LayerIndex(layer);
+                index.add(stored, state.bytesUnder(layer));
+                cache.learn(layer, values.revision(), index);
+              });
         }
       }
       StoredLayers written = stored.with(after);

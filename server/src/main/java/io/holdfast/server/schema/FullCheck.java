@@ -103,6 +103,18 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
    * @throws StoreException INVALID_SCHEMA for a put of an unusable schema
    */
   public List<Result> ofWrites(List<Write> writes) {
+    return ofWrites(writes, true);
+  }
+
+  /**
+   * The same, but it may leave out the warnings that only a check reports. A small write then reads
+   * only the keys that it can affect.
+   */
+  public List<Result> forWriter(List<Write> writes) {
+    return ofWrites(writes, false);
+  }
+
+  private List<Result> ofWrites(List<Write> writes, boolean allWarnings) {
     // Each kind has its own limit, so that no number of warnings or vetoes hides another refusal.
     Map<List<?>, Integer> counts = new HashMap<>();
     Set<Result> results = new LinkedHashSet<>();
@@ -110,7 +122,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
       new SchemaChanges(this).check(write);
       SortedWrite sorted = new SortedWrite(write);
       for (String target : cache.index().targetsOf(write.ranges())) {
-        for (Result result : check(target, sorted)) {
+        for (Result result : check(target, sorted, allWarnings)) {
           List<?> kind = List.of(result.finding.violation(), result.refuses(), result.sharedLayer);
           if (counts.merge(kind, 1, Integer::sum) <= Finding.COUNT_MAX) {
             WorkMeter.hold(result.finding.heapBytes());
@@ -122,7 +134,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return List.copyOf(results);
   }
 
-  private List<Result> check(String target, SortedWrite write) {
+  private List<Result> check(String target, SortedWrite write, boolean allWarnings) {
     Mode mode = Catalog.modeOf(store, target);
     if (mode == Mode.OFF || write.deletesAll(Catalog.keysOf(target))) {
       return List.of();
@@ -148,7 +160,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
                   .ifPresent(
                       place ->
                           findings.addAll(
-                              application(catalog, place).of(write, sharedLayer.isPresent())));
+                              application(catalog, place)
+                                  .of(write, sharedLayer.isPresent(), allWarnings)));
               catalog
                   .json()
                   .filter(json -> !write.deletes(json.name()))

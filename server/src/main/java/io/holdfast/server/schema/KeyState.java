@@ -9,6 +9,7 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 
 /** A copy of some ranges of the store, to which a write can be applied. Immutable. */
 final class KeyState {
-  private static final long BYTES_MAX = 16 << 20;
+  static final long BYTES_MAX = 16 << 20;
   private static final int BYTES_PER_KEY = 100;
   private static final Octets TYPE_SUFFIX = Octets.of(CompanionKey.suffix());
 
@@ -62,11 +63,28 @@ final class KeyState {
 
   /** Reads one key, with its content type. */
   static KeyState read(StoreView store, Octets key) {
-    return read(
-        store,
-        List.of(
-            KeyRange.single(key.toByteArray()),
-            KeyRange.single(key.concat(TYPE_SUFFIX).toByteArray())));
+    return read(store, rangesOf(key));
+  }
+
+  /** Reads the keys of a range that were written after a revision, and perhaps others. */
+  static KeyState readChanged(StoreView store, KeyRange range, long revision) {
+    List<KeyRange> ranges = new ArrayList<>();
+    store.forEachChanged(
+        range, revision, key -> ranges.addAll(rangesOf(Octets.of(Write.ownerOf(key).start()))));
+    return read(store, ranges);
+  }
+
+  private static List<KeyRange> rangesOf(Octets key) {
+    return List.of(
+        KeyRange.single(key.toByteArray()), KeyRange.single(key.concat(TYPE_SUFFIX).toByteArray()));
+  }
+
+  /** What the keys under a prefix count toward {@link #BYTES_MAX}. */
+  long bytesUnder(String prefix) {
+    KeyRange range = KeyRange.prefix(prefix);
+    return versions.subMap(Octets.of(range.start()), Octets.of(range.end())).entrySet().stream()
+        .mapToLong(one -> BYTES_PER_KEY + one.getKey().length() + one.getValue().value().length())
+        .sum();
   }
 
   private static Version versionOf(KeyValue pair) {

@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.apply.Command;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.ApplicationRule;
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
  * other key. It refuses nothing; what it does not accept goes to {@link FullCheck}.
  */
 public record QuickCheck(SchemaCache cache, Viewer viewer) {
-  private static final int BYTES_MAX = 8 << 10;
-
   /** It runs on a network thread. */
   private static final long STEPS_MAX = 1 << 20;
 
@@ -44,11 +41,7 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
     if (write.puts().isEmpty() && cache.index().isEmpty()) {
       return true;
     }
-    long bytes = 0;
-    for (Command.Put put : write.puts()) {
-      bytes += put.key().bytes().length + put.value().length;
-    }
-    if (bytes > BYTES_MAX || write.touches(Catalog.KEYS)) {
+    if (!write.isSmall() || write.touches(Catalog.KEYS)) {
       return false;
     }
     Optional<Map<Octets, Optional<StoredValue>>> changes = write.byKey();

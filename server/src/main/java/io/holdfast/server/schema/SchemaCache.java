@@ -10,8 +10,11 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Dependencies;
+import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.SecretNames;
+import io.holdfast.server.schema.application.StoredLayers;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +36,7 @@ public final class SchemaCache {
   private final SchemaIndex index = new SchemaIndex();
   private final Cache<String, Cached<Catalog>> catalogs;
   private final Cache<String, Cached<ParsedSchema>> schemas;
-  private final Cache<String, Cached<Dependencies>> layers;
+  private final Cache<String, Cached<LayerIndex>> layers;
   private final SharedSections sections;
 
   private final Cache<String, Cached<Predicate<String>>> secrets;
@@ -153,9 +156,27 @@ public final class SchemaCache {
     return names;
   }
 
-  /** Takes what was found in a whole layer. */
-  void learn(String layer, long revision, Dependencies found) {
+  /** Takes the index of a whole layer. */
+  void learn(String layer, long revision, LayerIndex found) {
     layers.put(layer, new Cached<>(found, revision, found.heapBytes()));
+  }
+
+  /**
+   * The index of a layer for the store's revision, if one is cached. It asks the store what has
+   * changed since, so it cannot be stale. The caller must be allowed to read the whole layer.
+   */
+  Optional<LayerIndex> indexAt(StoreView store, ApplicationKeys place, String layer) {
+    Cached<LayerIndex> known = layers.getIfPresent(layer);
+    if (known == null || known.revision > store.revision()) {
+      return Optional.empty();
+    }
+    if (known.revision < store.revision()) {
+      KeyState changed = KeyState.readChanged(store, KeyRange.prefix(layer), known.revision);
+      known.value.add(
+          new StoredLayers(place, changed.values(), Set.of()), changed.bytesUnder(layer));
+      learn(layer, store.revision(), known.value);
+    }
+    return Optional.of(known.value);
   }
 
   /** The index follows a layer only while a target has a schema for it. */
@@ -163,6 +184,6 @@ public final class SchemaCache {
     return Optional.ofNullable(layers.getIfPresent(layer))
         .filter(one -> index.isUnchanged(layer, one.revision))
         .filter(one -> index.isUnchanged(SchemaKey.prefixOf(target), one.revision))
-        .map(Cached::value);
+        .map(one -> one.value.dependencies());
   }
 }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
   private static final Write NOTHING = new Write(List.of(), List.of());
   private static final int OUTCOMES_MAX = 64;
+  private static final int SMALL_BYTES = 8 << 10;
 
   /**
    * Each combination of branches that writes to the keys in question. Comparisons are not
@@ -82,6 +83,15 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
   /** A content type belongs to its key. */
   static KeyRange ownerOf(byte[] key) {
     return KeyRange.single(CompanionKey.owner(key).orElse(key));
+  }
+
+  /** Whether its keys and values have at most 8 KiB. */
+  boolean isSmall() {
+    long bytes = 0;
+    for (Command.Put put : puts) {
+      bytes += put.key().bytes().length + put.value().length;
+    }
+    return bytes <= SMALL_BYTES;
   }
 
   boolean isEmpty() {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 
@@ -178,6 +179,14 @@ public final class MvccStore {
       // A compaction went past what was pinned while it was read. The latest revision is read
       // again; one that was asked for is compacted now, which the next settling says.
     }
+  }
+
+  /**
+   * Shows the keys of a range whose latest put or delete is newer than a revision, unless that
+   * delete has been compacted. It skips the unchanged leaves of the index. Any thread.
+   */
+  public void keysChangedAfter(KeyRange range, long revision, Consumer<byte[]> visitor) {
+    reader.keysChangedAfter(range, revision, visitor);
   }
 
   /**

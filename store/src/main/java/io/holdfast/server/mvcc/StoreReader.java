@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Answers questions about one pinned revision from the index and, where a value is not cached, the
@@ -109,6 +110,25 @@ final class StoreReader {
       tree.walk(from, range.endOrNull(), stretch);
     }
     return next[0];
+  }
+
+  void keysChangedAfter(KeyRange range, long revision, Consumer<byte[]> visitor) {
+    walk(
+        range,
+        new KeyTree.Visitor() {
+          @Override
+          public boolean visit(KeyVersion latest) {
+            if (latest.modRevision > revision) {
+              visitor.accept(latest.key);
+            }
+            return true;
+          }
+
+          @Override
+          public boolean skipsLeaf(long newestRevision) {
+            return newestRevision <= revision;
+          }
+        });
   }
 
   KeyValue materialise(KeyVersion version) {

@@ -52,4 +52,19 @@ public record PinnedView(MvccStore store, long revision, ResultMeter meter) impl
               visitor.accept(pair);
             }));
   }
+
+  @Override
+  public void forEachChanged(KeyRange range, long afterRevision, Consumer<byte[]> visitor) {
+    store.keysChangedAfter(
+        range,
+        afterRevision,
+        key -> {
+          WorkMeter.hold(PAIR_BYTES + 2L * key.length);
+          visitor.accept(key);
+        });
+    // A later deletion of a key may have been compacted away.
+    if (revision < store.compactRevision()) {
+      throw EtcdError.COMPACTED.asException();
+    }
+  }
 }

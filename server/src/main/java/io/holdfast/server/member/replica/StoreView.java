@@ -10,4 +10,11 @@ public interface StoreView {
 
   /** Shows the keys of a range in order, one at a time. */
   void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor);
+
+  /**
+   * Shows each key of a range that was put after a revision and exists now. It may show others too.
+   */
+  default void forEachChanged(KeyRange range, long afterRevision, Consumer<byte[]> visitor) {
+    forEach(range, false, pair -> visitor.accept(pair.key()));
+  }
 }

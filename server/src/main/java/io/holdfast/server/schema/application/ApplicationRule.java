@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
@@ -93,8 +94,34 @@ public record ApplicationRule(
       Set<Octets> changed,
       Predicate<String> allowed,
       Findings findings) {
-    new Check(before, after, changed, allowed, findings).run();
+    new Check(before, after, changed, allowed, findings).run(version.exactNames());
     return findings;
+  }
+
+  /**
+   * Whether {@link #check} would have nothing to tell the writer, judging by {@link AffectedKeys}.
+   */
+  boolean acceptsAmong(StoredLayers before, StoredLayers after, Set<Octets> changed) {
+    Findings findings = new Findings();
+    Check check = new Check(Optional.of(before), after, changed, name -> false, findings);
+    EffectiveConfig earlier = check.earlier.orElseThrow();
+    Set<String> declared = new LinkedHashSet<>();
+    for (String name : Sets.union(earlier.allNames(), check.now.allNames())) {
+      if (!presence(earlier, name).equals(presence(check.now, name))
+          && version.affectsOthersByPresence(name)) {
+        return false;
+      }
+      declared.add(name);
+      declared.add(version.declaredName(name));
+    }
+    declared.retainAll(version.exactNames());
+    check.run(declared);
+    return findings.all().stream()
+        .noneMatch(one -> one.violation() || one.isWithoutEffect() || one.suggestsName());
+  }
+
+  private static Optional<Boolean> presence(EffectiveConfig config, String name) {
+    return config.winner(name).map(claim -> claim.property().isListed());
   }
 
   List<Dependencies> dependenciesIn(StoredLayers stored) {
@@ -123,6 +150,8 @@ public record ApplicationRule(
     private final List<Dependencies> dependencies;
     private final Predicate<String> allowed;
     private final Findings findings;
+    private final EffectiveConfig now;
+    private final Optional<EffectiveConfig> earlier;
 
     private int suggestions;
 
@@ -141,15 +170,15 @@ public record ApplicationRule(
               .map(Octets::toString)
               .collect(Collectors.toCollection(LinkedHashSet::new));
       this.dependencies = dependenciesIn(after);
-    }
-
-    void run() {
-      boolean complete = profiles.equals(version.schema().profiles());
       boolean documents = version.schema().documents();
       StoredKey.Profiles active = version.activeUnder(profiles);
-      EffectiveConfig now = new EffectiveConfig(after, active, documents);
-      Optional<EffectiveConfig> earlier =
-          before.map(stored -> new EffectiveConfig(stored, active, documents));
+      this.now = new EffectiveConfig(after, active, documents);
+      this.earlier = before.map(stored -> new EffectiveConfig(stored, active, documents));
+    }
+
+    /** Checks the stored properties, and these declared ones. */
+    void run(Set<String> declared) {
+      boolean complete = profiles.equals(version.schema().profiles());
       String origin =
           " ["
               + version.label()
@@ -162,15 +191,15 @@ public record ApplicationRule(
                   findings.add(Finding.violation(key.toString(), "", problem), origin);
                 }
               });
-      Set<Problem> problems = PropertyProblems.of(now, version, complete);
+      Set<Problem> problems = PropertyProblems.of(now, version, complete, declared);
       Set<Problem> known =
           earlier
               .filter(any -> !problems.isEmpty())
-              .map(config -> PropertyProblems.of(config, version, complete))
+              .map(config -> PropertyProblems.of(config, version, complete, declared))
               .orElse(Set.of());
       for (Problem problem : problems) {
         boolean isNew = !known.contains(problem);
-        String key = keyOf(problem.name(), now, earlier, isNew);
+        String key = keyOf(problem.name(), isNew);
         if (isNew || !problem.isUnchecked()) {
           String message = problem + (isNew ? "" : " (as before)");
           findings.add(
@@ -194,8 +223,7 @@ public record ApplicationRule(
     }
 
     /** The changed key that caused a problem, as far as one stands out. */
-    private String keyOf(
-        String name, EffectiveConfig now, Optional<EffectiveConfig> earlier, boolean isNew) {
+    private String keyOf(String name, boolean isNew) {
       Optional<String> present = now.winner(name).map(claim -> claim.property().key());
       Optional<String> former =
           earlier.flatMap(config -> config.winner(name)).map(claim -> claim.property().key());
@@ -241,7 +269,7 @@ public record ApplicationRule(
       String message =
           name
               + " is not a known property"
-              + meant.map(one -> "; did you mean " + one + "?").orElse("");
+              + meant.map(one -> Finding.SUGGESTION + one + "?").orElse("");
       return Optional.of(
           new Finding(key, name, message, mayRefuse && meant.isPresent() && !allowed.test(name)));
     }

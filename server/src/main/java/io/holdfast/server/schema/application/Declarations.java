@@ -164,6 +164,19 @@ public final class Declarations {
     return defaults.mayBeReferenced(name);
   }
 
+  /** The roots that default values refer to; empty if those are not known. */
+  Optional<Set<String>> rootsInDefaults() {
+    return defaults.referencedRoots();
+  }
+
+  /** Whether it matters to the check of other names that this one has a value. */
+  boolean affectsOthersByPresence(String name) {
+    String declared = declaredName(name);
+    return aliasesOf(declared) != 0
+        || !requiredWith(name).isEmpty()
+        || rulesOf(declared).stream().anyMatch(rule -> rule.property().group().isPresent());
+  }
+
   List<ValueRule> rulesOf(String name) {
     List<ValueRule> rules = exact.get(name);
     if (rules == null) {

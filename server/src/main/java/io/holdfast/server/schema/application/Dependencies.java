@@ -5,26 +5,31 @@ import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.WorkMeter;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What makes a key's effect depend on other keys: it is a document, or {@code ${...}} refers to its
- * property. It covers all profiles. Immutable outside this package.
+ * property. It covers all profiles. Any thread may read it while one adds to it.
  */
 public final class Dependencies {
   /** A name, and the dollar sign of an expression inside it. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)(?=(\\$)?)");
 
+  /** A name that is looked up as it is written, also after list elements are joined. */
+  private static final Pattern LITERAL = Pattern.compile("(?!%)[^:}$,\\\\\\p{Cntrl}]*+[:}]");
+
   private static final long NAME_BYTES = 100;
 
-  private final Set<String> documents = new HashSet<>();
-  private final Set<String> referenced = new HashSet<>();
-  private boolean computedNames;
+  private final Set<String> documents = ConcurrentHashMap.newKeySet();
+  private final Set<String> referenced = ConcurrentHashMap.newKeySet();
+  private volatile boolean computedNames;
+  private boolean onlyLiterals = true;
   private long heapBytes;
 
   Dependencies() {}
@@ -54,11 +59,25 @@ public final class Dependencies {
     return heapBytes;
   }
 
-  private void add(Set<String> names, String name) {
-    if (names.add(name)) {
-      heapBytes += NAME_BYTES + name.length();
-      WorkMeter.hold(NAME_BYTES + name.length());
+  /** Does not count for the meter, which therefore cannot interrupt it. */
+  void addAll(Dependencies other) {
+    other.documents.forEach(key -> keep(documents, key));
+    other.referenced.forEach(name -> keep(referenced, name));
+    if (other.computedNames) {
+      computedNames = true;
     }
+    onlyLiterals &= other.onlyLiterals;
+  }
+
+  private void add(Set<String> names, String name) {
+    WorkMeter.hold(keep(names, name));
+  }
+
+  /** Returns the bytes that it adds. */
+  private long keep(Set<String> names, String name) {
+    long bytes = names.add(name) ? NAME_BYTES + name.length() : 0;
+    heapBytes += bytes;
+    return bytes;
   }
 
   private void scan(StoredKey key) {
@@ -84,7 +103,10 @@ public final class Dependencies {
     Matcher reference = REFERENCE.matcher(value);
     while (reference.find()) {
       add(referenced, reference.group(1));
-      computedNames |= reference.group(2) != null;
+      if (reference.group(2) != null) {
+        computedNames = true;
+      }
+      onlyLiterals &= LITERAL.matcher(value).region(reference.start(1), value.length()).lookingAt();
     }
   }
 
@@ -99,5 +121,12 @@ public final class Dependencies {
   /** Empty if a reference computes its name, which may then be any. */
   Optional<Set<String>> referenced() {
     return computedNames ? Optional.empty() : Optional.of(referenced);
+  }
+
+  /** Empty unless each reference certainly has the name that is written in it. */
+  Optional<Set<String>> referencedRoots() {
+    return onlyLiterals
+        ? Optional.of(referenced.stream().map(KeyLinks::rootOf).collect(Collectors.toSet()))
+        : Optional.empty();
   }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -91,6 +92,11 @@ final class EffectiveConfig {
   /** Whether no layer that was left unread can give the name another value, or any. */
   boolean isCertain(String name) {
     return winner(name).map(claim -> claim.rank().layer()).orElse(layers.size() - 1) < knownLayers;
+  }
+
+  /** The names that have a value, including those that the application does not list. */
+  Set<String> allNames() {
+    return winners.keySet();
   }
 
   /** The property names, as the application lists them. */

@@ -67,7 +67,7 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
           references.scan(entry.value().toString());
         }
       }
-      names.forEach(name -> dependentRoots.add(ListNames.root(withoutProfiles(name))));
+      names.forEach(name -> dependentRoots.add(KeyLinks.rootOf(name)));
     }
 
     /** Whether {@code a.value} is a secret depends on {@code a.name}. */
@@ -79,14 +79,6 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
           && !name.endsWith(".name")
           && !name.endsWith(".value")
           && claim.property().value().indexOf('$') < 0;
-    }
-
-    private static String withoutProfiles(String name) {
-      int start = 0;
-      while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
-        start = name.indexOf('.', start) + 1;
-      }
-      return name.substring(start);
     }
 
     IndependentKeys result(Set<Octets> changed) {

@@ -63,8 +63,14 @@ final class PropertyProblems {
    *     known what the application's own files provide
    */
   static Set<Problem> of(EffectiveConfig config, Declarations declarations, boolean complete) {
+    return of(config, declarations, complete, declarations.exactNames());
+  }
+
+  /** The same for the stored properties and only some of the declared ones. */
+  static Set<Problem> of(
+      EffectiveConfig config, Declarations declarations, boolean complete, Set<String> declared) {
     PropertyProblems check = new PropertyProblems(config, declarations, complete);
-    Set<String> names = new LinkedHashSet<>(declarations.exactNames());
+    Set<String> names = new LinkedHashSet<>(declared);
     List<String> stored = config.names();
     stored.forEach(name -> names.add(declarations.declaredName(name)));
     // The runtime reads only one of the names of a setting.

@@ -17,6 +17,9 @@ public record Finding(String key, String property, String message, boolean viola
   public static final String FIXED_AT_BUILD_TIME =
       " is fixed at build time, so a stored value has no effect; set it in the application's build";
 
+  /** Precedes the known name that an unknown one is probably a misspelling of. */
+  public static final String SUGGESTION = "; did you mean ";
+
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final long OVERHEAD_BYTES = 200;
   private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
@@ -32,6 +35,16 @@ public record Finding(String key, String property, String message, boolean viola
   /** What it takes on the heap, about. */
   public long heapBytes() {
     return OVERHEAD_BYTES + key.length() + property.length() + message.length();
+  }
+
+  /** Whether it is about a value that has no effect. A write returns this warning. */
+  public boolean isWithoutEffect() {
+    return message.contains(FIXED_AT_BUILD_TIME);
+  }
+
+  /** Whether it names what was probably meant. A refusal includes this warning. */
+  public boolean suggestsName() {
+    return message.contains(SUGGESTION);
   }
 
   public Finding asWarning() {

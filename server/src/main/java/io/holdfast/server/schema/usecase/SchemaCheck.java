@@ -124,7 +124,7 @@ public final class SchemaCheck implements WriteCheck {
   private static List<String> withoutEffect(List<FullCheck.Result> results) {
     return results.stream()
         .map(FullCheck.Result::finding)
-        .filter(finding -> finding.message().contains(Finding.FIXED_AT_BUILD_TIME))
+        .filter(Finding::isWithoutEffect)
         .map(finding -> "accepted, but " + finding.property() + Finding.FIXED_AT_BUILD_TIME)
         .distinct()
         .limit(DETAIL_FINDINGS_MAX)
@@ -138,7 +138,7 @@ public final class SchemaCheck implements WriteCheck {
     if (new QuickCheck(cache, check.viewer()).accepts(writes)) {
       return new Checked(List.of(), check.viewer(), Set.of());
     }
-    return new Checked(check.ofWrites(writes), check.viewer(), check.deletedBy(writes));
+    return new Checked(check.forWriter(writes), check.viewer(), check.deletedBy(writes));
   }
 
   private void written(Caller caller, List<Write> writes, Set<String> deletedTargets) {
@@ -190,7 +190,7 @@ public final class SchemaCheck implements WriteCheck {
       List<Finding> all =
           results.stream()
               .sorted((one, other) -> Boolean.compare(other.refuses(), one.refuses()))
-              .filter(one -> one.refuses() || one.finding().message().contains("did you mean"))
+              .filter(one -> one.refuses() || one.finding().suggestsName())
               .map(FullCheck.Result::finding)
               .toList();
       throw new StoreException(EtcdError.SCHEMA_VIOLATION, text(all) + remedy);

@@ -30,6 +30,11 @@ public final class KeyTree {
     default Passing pass(LazyLeaf leaf) {
       return Passing.OPEN;
     }
+
+    /** Whether to leave out an open leaf in which no version is newer than this. */
+    default boolean skipsLeaf(long newestRevision) {
+      return false;
+    }
   }
 
   /** How a walk deals with a packed leaf. */
@@ -252,7 +257,7 @@ public final class KeyTree {
         new LeafVisitor() {
           @Override
           public boolean visit(Leaf leaf, int first, int last) {
-            for (int i = first; i < last; i++) {
+            for (int i = visitor.skipsLeaf(leaf.newestRevision) ? last : first; i < last; i++) {
               if (!visitor.visit(leaf.get(i))) {
                 return false;
               }

@@ -1,0 +1,163 @@
+package io.holdfast.server.schema.application;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.mvcc.KeyRange;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Checks a write against only the keys that matter to it: those that give its properties, those
+ * that refer to them, and those that any of these refer to. It refuses nothing. Used once.
+ */
+public final class AffectedKeys {
+  /** Beyond this, reading whole layers is cheaper. */
+  private static final int READS_MAX = 1_000;
+
+  /** A key and its content type sort before the key with this byte appended. */
+  private static final Octets AFTER_TYPE = Octets.of(new byte[] {1});
+
+  private final SortedMap<Octets, StoredValue> values = new TreeMap<>();
+  private final StoredLayers before;
+  private final List<LayerIndex> indexes;
+  private final Function<List<KeyRange>, SortedMap<Octets, StoredValue>> store;
+  private final Set<KeyRange> read = new HashSet<>();
+  private final SetMultimap<String, String> references = HashMultimap.create();
+  private final SetMultimap<String, String> referrers = HashMultimap.create();
+  private boolean opaque;
+
+  /**
+   * Takes the layers of one list of profiles.
+   *
+   * @param unread those of which the store shows no key
+   * @param indexes of the others, each for the revision that the store shows
+   */
+  public AffectedKeys(
+      ApplicationKeys place,
+      Set<String> unread,
+      List<LayerIndex> indexes,
+      Function<List<KeyRange>, SortedMap<Octets, StoredValue>> store) {
+    this.before = new StoredLayers(place, values, unread);
+    this.indexes = indexes;
+    this.store = store;
+    this.opaque = indexes.stream().anyMatch(LayerIndex::isOpaque);
+  }
+
+  /**
+   * Whether a check of the whole layers would certainly have nothing to tell the writer.
+   *
+   * @param write each key's new value, or nothing for a deletion
+   * @param revision that of the write
+   * @throws WorkMeter.Exceeded if the write affects many keys
+   */
+  public boolean accept(
+      Map<Octets, Optional<StoredValue>> write, long revision, List<ApplicationRule> rules) {
+    SortedMap<Octets, StoredValue> puts = new TreeMap<>();
+    write.forEach((key, value) -> value.ifPresent(one -> puts.put(key, one.at(revision))));
+    Set<String> roots = load(rangesOf(write.keySet()));
+    roots.addAll(link(puts));
+    Set<String> ofDefaults = new HashSet<>();
+    for (ApplicationRule rule : rules) {
+      rule.version().rootsInDefaults().ifPresentOrElse(ofDefaults::addAll, () -> opaque = true);
+    }
+    if (opaque) {
+      return false;
+    }
+    follow(roots, this::referrersOf, referrers);
+    // Which defaults refer to a root is not indexed.
+    if (!Collections.disjoint(roots, ofDefaults)) {
+      return false;
+    }
+    roots.addAll(ofDefaults);
+    follow(roots, this::keysOf, references);
+    SortedMap<Octets, StoredValue> next = new TreeMap<>(values);
+    next.keySet().removeAll(write.keySet());
+    next.putAll(puts);
+    Set<Octets> changed = new HashSet<>(write.keySet());
+    changed.removeIf(key -> !values.containsKey(key) && !puts.containsKey(key));
+    StoredLayers after = before.with(next);
+    return rules.stream().allMatch(rule -> rule.acceptsAmong(before, after, changed));
+  }
+
+  /** Adds the roots that these lead to, and reads the keys on the way. */
+  private void follow(
+      Set<String> roots, Function<String, List<KeyRange>> keys, SetMultimap<String, String> links) {
+    Deque<String> open = new ArrayDeque<>(roots);
+    while (!open.isEmpty()) {
+      String root = open.pop();
+      load(keys.apply(root));
+      links.get(root).stream().filter(roots::add).forEach(open::add);
+    }
+  }
+
+  private List<KeyRange> referrersOf(String root) {
+    List<KeyRange> ranges = new ArrayList<>();
+    indexes.forEach(index -> ranges.addAll(rangesOf(index.referrersOf(root))));
+    return ranges;
+  }
+
+  private List<KeyRange> keysOf(String root) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (LayerIndex index : indexes) {
+      ranges.addAll(rangesOf(index.unusualKeysOf(root)));
+      for (String path : KeyLinks.pathsOf(root)) {
+        ranges.add(rangeOf(Octets.utf8(index.layer() + path)));
+        ranges.add(KeyRange.prefix(index.layer() + path + "["));
+      }
+    }
+    return ranges;
+  }
+
+  private static List<KeyRange> rangesOf(Collection<Octets> keys) {
+    List<KeyRange> ranges = new ArrayList<>(keys.size());
+    keys.forEach(key -> ranges.add(rangeOf(key)));
+    return ranges;
+  }
+
+  private static KeyRange rangeOf(Octets key) {
+    return KeyRange.of(key.toByteArray(), key.concat(AFTER_TYPE).toByteArray());
+  }
+
+  /** Reads the keys that are not known yet, and returns the roots that they give. */
+  private Set<String> load(List<KeyRange> ranges) {
+    ranges.removeIf(range -> !read.add(range));
+    if (read.size() > READS_MAX) {
+      throw WorkMeter.exceeded();
+    }
+    SortedMap<Octets, StoredValue> found = store.apply(ranges);
+    values.putAll(found);
+    return link(found);
+  }
+
+  private Set<String> link(SortedMap<Octets, StoredValue> keys) {
+    StoredLayers stored = before.with(keys);
+    Set<String> roots = new HashSet<>();
+    for (Octets key : keys.keySet()) {
+      KeyLinks links = new KeyLinks(stored, key);
+      opaque |= links.isOpaque();
+      roots.addAll(links.references().keySet());
+      links
+          .references()
+          .forEach(
+              (root, referred) -> {
+                references.putAll(root, referred);
+                referred.forEach(one -> referrers.put(one, root));
+              });
+    }
+    return roots;
+  }
+}

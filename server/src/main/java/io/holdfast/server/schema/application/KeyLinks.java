@@ -1,0 +1,99 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The properties that one key may give under any profiles, and those that each of them refers to.
+ * They are named by their roots, because only names with the same root compete.
+ */
+final class KeyLinks {
+  private static final StoredValue EMPTY = StoredValue.of(Octets.EMPTY, Optional.empty());
+  private static final long ROOT_BYTES = 150;
+
+  private final Map<String, Set<String>> references = new HashMap<>();
+  private boolean opaque;
+
+  KeyLinks(StoredLayers stored, Octets key) {
+    stored.parse(key, true).ifPresent(parsed -> add(stored, parsed, stored.values().get(key)));
+  }
+
+  /** The name of the outermost list, or the whole name; without the prefixes of profiles. */
+  static String rootOf(String name) {
+    int start = 0;
+    while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
+      start = name.indexOf('.', start) + 1;
+    }
+    return ListNames.root(name.substring(start));
+  }
+
+  /** The usual paths of the keys that give a root: with dots, and with slashes. */
+  static List<String> pathsOf(String root) {
+    return root.indexOf('.') < 0 ? List.of(root) : List.of(root, root.replace('.', '/'));
+  }
+
+  private void add(StoredLayers stored, StoredKey key, StoredValue value) {
+    String name = key.key().toString();
+    String layer = stored.place().layerOf(name).orElseThrow();
+    String text = value.value().toString();
+    // UTF-16 is read as well: its zero bytes are dropped.
+    Set<String> referred = rootsIn(text.replace("\0", ""));
+    opaque |= !referred.isEmpty() && (text.indexOf('\0') >= 0 || value.value().text().isEmpty());
+    // It becomes a document if only its content type is deleted.
+    opaque |=
+        value.isVerbatim()
+            && StoredDocument.of(name.substring(layer.length()), Optional.empty()).isPresent();
+    new StoredKey(key.key(), Octets.utf8(layer).length(), EMPTY, false)
+        .read(0, StoredKey.Profiles.NONE, List::of)
+        .claims()
+        .forEach(claim -> add(claim.name(), referred));
+    for (Section section : Dependencies.sectionsOf(key)) {
+      section.entries().values().forEach(entry -> add(key, entry));
+      section.aliases().forEach(entry -> add(key, entry));
+    }
+  }
+
+  private void add(StoredKey key, Entry entry) {
+    key.document()
+        .flatMap(document -> document.name(entry.name()))
+        .ifPresent(name -> add(name, rootsIn(entry.value().toString())));
+  }
+
+  private void add(String name, Set<String> referred) {
+    WorkMeter.hold(ROOT_BYTES * (1 + referred.size()) + name.length());
+    references.computeIfAbsent(rootOf(name), first -> new HashSet<>(0)).addAll(referred);
+  }
+
+  private Set<String> rootsIn(String text) {
+    if (text.indexOf('$') < 0) {
+      return Set.of();
+    }
+    Dependencies found = new Dependencies();
+    found.scan(text);
+    Optional<Set<String>> roots = found.referencedRoots();
+    opaque |= roots.isEmpty();
+    return roots.orElse(Set.of());
+  }
+
+  /** For each root that the key gives, those that it refers to. */
+  Map<String, Set<String>> references() {
+    return references;
+  }
+
+  /** Whether it may give or refer to other roots than these. */
+  boolean isOpaque() {
+    return opaque;
+  }
+}

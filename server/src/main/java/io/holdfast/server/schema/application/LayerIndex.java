@@ -1,0 +1,125 @@
+package io.holdfast.server.schema.application;
+
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the keys of one layer that give a property or refer to it. It holds no values, and no plain
+ * key that is found by its name. It only grows, so it may name too many keys, but never too few for
+ * a revision that it has been given. Thread-safe.
+ */
+public final class LayerIndex {
+  private static final long KEY_BYTES = 100;
+  private static final long ROOT_BYTES = 250;
+
+  private final String layer;
+  private final Dependencies dependencies = new Dependencies();
+  private final SetMultimap<String, Octets> referrers = multimap();
+
+  /** The plain keys whose path is not a usual one for their root. */
+  private final SetMultimap<String, Octets> unusual = multimap();
+
+  /** The sorted hashes of the roots in each document. */
+  private final Map<Octets, int[]> documents = new HashMap<>();
+
+  private boolean opaque;
+  private long storedBytes;
+  private long heapBytes;
+
+  public LayerIndex(String layer) {
+    this.layer = layer;
+  }
+
+  private static SetMultimap<String, Octets> multimap() {
+    return MultimapBuilder.hashKeys(0).hashSetValues(1).build();
+  }
+
+  /**
+   * Adds some or all keys of the layer. If the meter ends the work, the index is unchanged.
+   *
+   * @param bytes their size in the store
+   */
+  public void add(StoredLayers stored, long bytes) {
+    Dependencies found = stored.dependenciesOf(layer);
+    Map<Octets, KeyLinks> links = new HashMap<>();
+    stored.valuesOf(layer).keySet().forEach(key -> links.put(key, new KeyLinks(stored, key)));
+    synchronized (this) {
+      dependencies.addAll(found);
+      links.forEach((key, one) -> add(key, one, found.isDocument(key.toString())));
+      storedBytes += bytes;
+    }
+  }
+
+  private void add(Octets key, KeyLinks links, boolean isDocument) {
+    opaque |= links.isOpaque();
+    links.references().values().forEach(roots -> roots.forEach(root -> put(referrers, root, key)));
+    if (isDocument) {
+      int[] known = documents.getOrDefault(key, new int[0]);
+      IntStream added = links.references().keySet().stream().mapToInt(String::hashCode);
+      int[] all = IntStream.concat(Arrays.stream(known), added).sorted().distinct().toArray();
+      heapBytes += (long) Integer.BYTES * (all.length - known.length);
+      heapBytes += documents.put(key, all) == null ? KEY_BYTES + key.length() : 0;
+      return;
+    }
+    String path = ListNames.root(key.toString().substring(layer.length()));
+    for (String root : links.references().keySet()) {
+      if (!KeyLinks.pathsOf(root).contains(path)) {
+        put(unusual, root, key);
+      }
+    }
+  }
+
+  private void put(SetMultimap<String, Octets> keys, String root, Octets key) {
+    heapBytes += keys.containsKey(root) ? 0 : ROOT_BYTES + 2L * root.length();
+    heapBytes += keys.put(root, key) ? KEY_BYTES + key.length() : 0;
+  }
+
+  String layer() {
+    return layer;
+  }
+
+  public Dependencies dependencies() {
+    return dependencies;
+  }
+
+  synchronized List<Octets> referrersOf(String root) {
+    return List.copyOf(referrers.get(root));
+  }
+
+  /** The keys that may give a root, beside those with {@linkplain KeyLinks#pathsOf usual paths}. */
+  synchronized List<Octets> unusualKeysOf(String root) {
+    WorkMeter.spend(KEY_BYTES * documents.size());
+    List<Octets> keys = new ArrayList<>(unusual.get(root));
+    documents.forEach(
+        (key, hashes) -> {
+          if (Arrays.binarySearch(hashes, root.hashCode()) >= 0) {
+            keys.add(key);
+          }
+        });
+    return keys;
+  }
+
+  /** Whether a key may give or refer to any property, so that the index finds too few. */
+  synchronized boolean isOpaque() {
+    return opaque;
+  }
+
+  /** The layer's size in the store, or more. */
+  public synchronized long storedBytes() {
+    return storedBytes;
+  }
+
+  /** What it takes on the heap, about. */
+  public synchronized long heapBytes() {
+    return 4 * ROOT_BYTES + heapBytes + dependencies.heapBytes();
+  }
+}
