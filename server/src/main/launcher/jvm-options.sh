@@ -56,13 +56,15 @@ if [ "$java_major" -eq 25 ]; then
   # These methods are profiled only after 50,000 calls, and compiled by C2 after another 15,000.
   server_options="$server_options -XX:Tier4InvocationThreshold=15000"
   server_options="$server_options -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 -XX:Tier4BackEdgeThreshold=120000"
-  # Only C2 gives these methods the CPU's AES instructions, and a value of any size is a few calls. At the thresholds above,
-  # each encrypted megabyte would hold up the Raft loop for tens of milliseconds, for thousands of values.
-  server_options="$server_options -XX:CompileCommand=quiet"
-  for crypto_method in GaloisCounterMode::implGCMCrypt GHASH::update CounterMode::crypt; do
-    server_options="$server_options -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.$crypto_method,0.0001"
-  done
 fi
+# Only C2 uses the CPU's instructions for AES-GCM and SHA-256, which are up to 100 times faster, and a value of any size is a few
+# calls. These methods are therefore compiled at once, whatever the thresholds are (ADR 74).
+crypto_options=-XX:CompileCommand=quiet
+for crypto_method in com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt com.sun.crypto.provider.GHASH::update \
+    com.sun.crypto.provider.CounterMode::crypt sun.security.provider.DigestBase::implCompressMultiBlock; do
+  crypto_options="$crypto_options -XX:CompileCommand=CompileThresholdScaling,$crypto_method,0.0001"
+done
+server_options="$server_options $crypto_options"
 # With pages of 4 KiB, page faults take half of a GC pause (ADR 50).
 huge_pages_option=-XX:+UseTransparentHugePages
 

@@ -1,7 +1,5 @@
 package io.holdfast.server.tls;
 
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -9,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The addresses whose next handshakes use the JDK. A caller with a key that BoringSSL does not
- * accept presents no certificate, so only a second attempt distinguishes it from a caller that has
- * none (ADR 74). Thread-safe.
+ * accept cannot present its certificate, so only a second attempt distinguishes it from a caller
+ * that has none (ADR 74). Thread-safe.
  */
 final class JdkRetries {
   /** Other connections from the same address may come before the caller's second attempt. */
@@ -27,7 +25,7 @@ final class JdkRetries {
 
   /** Notes a failed BoringSSL handshake, if an unsupported key may be the cause. */
   synchronized void failed(String address, Throwable failure) {
-    if (mayBeUnsupportedKey(failure)) {
+    if (HandshakeErrors.mayBeUnsupportedKey(failure)) {
       failedAtNanos.put(address, nanoTime.getAsLong());
       if (failedAtNanos.size() > ADDRESSES_MAX) {
         failedAtNanos.remove(failedAtNanos.keySet().iterator().next());
@@ -42,16 +40,5 @@ final class JdkRetries {
       failedAtNanos.remove(address);
     }
     return failedAt != null;
-  }
-
-  private static boolean mayBeUnsupportedKey(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (HandshakeErrors.describe(cause).equals(HandshakeErrors.NO_CERTIFICATE)
-          || (cause instanceof CertPathValidatorException invalid
-              && invalid.getReason() == BasicReason.ALGORITHM_CONSTRAINED)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -48,6 +49,7 @@ public final class TlsMaterial {
   private static final long WARN_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int HANDSHAKE_THREADS = 2;
   private static final long IDLE_SECONDS = 5;
+  private static final AttributeKey<TlsMaterial> OWNER = AttributeKey.valueOf("holdfast-tls");
 
   /** Handshakes compute for milliseconds, and look up names: not on the threads of connections. */
   private final Executor handshakes = handshakeThreads();
@@ -117,7 +119,7 @@ public final class TlsMaterial {
   }
 
   /** Uses the JDK for all new connections until the process ends, and logs the reason. */
-  public synchronized void switchToJdk(String reason) {
+  private synchronized void switchToJdk(String reason) {
     if (loaded.jdkReason().isEmpty()) {
       learnedReason = Optional.of(reason);
       loaded = new Loaded(loaded.state(), loaded.contexts(), learnedReason, loaded.validity());
@@ -141,7 +143,21 @@ public final class TlsMaterial {
 
   /** For connections that this member opens. */
   public SslContext client() {
-    return newest().client();
+    SslContext context = newest().client();
+    context.attributes().attr(OWNER).set(this);
+    return context;
+  }
+
+  /**
+   * Reports why a connection failed that was opened with a context from {@link #client}. If the
+   * other side's key may be the cause, the next connections use the JDK.
+   */
+  public static void connectionFailed(SslContext context, String host, Throwable failure) {
+    TlsMaterial owner = context.attributes().attr(OWNER).get();
+    if (owner != null && HandshakeErrors.mayBeUnsupportedKey(failure)) {
+      owner.switchToJdk(
+          "BoringSSL has no signature algorithm or cipher suite in common with " + host);
+    }
   }
 
   /**
@@ -163,7 +179,7 @@ public final class TlsMaterial {
             ? context.newHandler(allocator, handshakes)
             : context.newHandler(allocator, host, address.getPort(), handshakes);
     handler.setHandshakeTimeoutMillis(timeoutMillis);
-    if (prefersNative) {
+    if (prefersNative && options.callerCertificates() != CallerCertificates.IGNORED) {
       handler
           .handshakeFuture()
           .addListener(

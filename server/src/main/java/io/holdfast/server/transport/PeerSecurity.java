@@ -115,7 +115,8 @@ public interface PeerSecurity {
   private static void protectWith(
       PeerCertificates certificates, NettyChannelBuilder channel, MemberUrl url) {
     if (url.isSecure()) {
-      channel.sslContext(certificates.client());
+      SslContext context = certificates.client();
+      channel.sslContext(context).intercept(new TlsFailureReporter(context, url.host()));
     } else {
       channel.usePlaintext();
     }

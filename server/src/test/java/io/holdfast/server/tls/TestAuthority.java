@@ -77,7 +77,8 @@ public final class TestAuthority {
     return issue(file, commonName, "EC", Instant.now().minusSeconds(60), hosts);
   }
 
-  KeyFiles issue(String file, String commonName, String algorithm, Instant until, String... hosts) {
+  public KeyFiles issue(
+      String file, String commonName, String algorithm, Instant until, String... hosts) {
     KeyPair own = newPair(algorithm);
     KeyFiles files =
         new KeyFiles(directory.resolve(file + ".pem"), directory.resolve(file + ".key"));
@@ -154,8 +155,11 @@ public final class TestAuthority {
 
   static KeyPair newPair(String algorithm) {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-      if (!algorithm.equals("Ed25519")) {
+      boolean p521 = algorithm.equals("P-521");
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(p521 ? "EC" : algorithm);
+      if (p521) {
+        generator.initialize(521);
+      } else if (!algorithm.equals("Ed25519")) {
         generator.initialize(algorithm.equals("EC") ? 256 : 2048);
       }
       return generator.generateKeyPair();

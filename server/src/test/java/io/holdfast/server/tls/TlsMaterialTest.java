@@ -3,6 +3,7 @@ package io.holdfast.server.tls;
 import static io.holdfast.server.disk.FilePrivacy.assertPrivate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,8 @@ import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +67,20 @@ class TlsMaterialTest {
     assertSame(first, material.server(), "not looked at again yet");
     now.addAndGet(SECOND);
     assertNotSame(first, material.server());
+  }
+
+  /** Native memory is freed when its context is collected. */
+  @Test
+  void nothingKeepsAReplacedContext() {
+    TlsMaterial material = load(TlsOptions.ofServer(files).demanding(authority.authorityFile()));
+    var replaced =
+        List.of(new WeakReference<>(material.server()), new WeakReference<>(material.client()));
+    authority.issue("server", "renewed", "localhost");
+    now.addAndGet(2 * SECOND);
+    material.server();
+    System.gc();
+    replaced.forEach(context -> assertNull(context.get()));
+    Reference.reachabilityFence(material);
   }
 
   @Test

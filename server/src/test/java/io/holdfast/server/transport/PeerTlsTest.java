@@ -13,6 +13,7 @@ import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
 import io.holdfast.server.node.port.TransportListener;
+import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.port.FreePort;
 import io.holdfast.server.raft.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
@@ -21,12 +22,19 @@ import io.holdfast.server.raft.message.Heartbeat;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.snapshot.SnapshotFiles;
+import io.holdfast.server.tls.TestAuthority;
+import io.holdfast.server.tls.TlsMaterial;
+import io.holdfast.server.tls.TlsOptions;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -104,6 +112,18 @@ class PeerTlsTest {
           assertThrows(
               IOException.class, () -> MemberInquiry.ask(url("https", ONE), foreign, 10_000));
       assertTrue(refused.getMessage().startsWith("TLS: "), refused::getMessage);
+    }
+  }
+
+  @Test
+  void callsAPeerWhoseKeyOnlyTheJdkAccepts() throws Exception {
+    assumeTrue(provider == SslProvider.OPENSSL);
+    TestAuthority files = new TestAuthority(directory, "files");
+    Instant until = Instant.now().plusSeconds(3600);
+    PeerSecurity caller = tls(files, files.issue("caller", "caller", "EC", until, HOST));
+    try (End one = new End(ONE, tls(files, files.issue("one", "one", "Ed25519", until, HOST)))) {
+      assertThrows(IOException.class, () -> MemberInquiry.ask(url("https", ONE), caller, 10_000));
+      assertEquals(CLUSTER, MemberInquiry.ask(url("https", ONE), caller, 10_000).clusterId());
     }
   }
 
@@ -243,6 +263,7 @@ class PeerTlsTest {
 
   @Test
   void silentConnectionsAreClosed() throws Exception {
+    assumeTrue(provider == SslProvider.JDK, "the timeout does not depend on the provider");
     try (End member = new End(ONE, tls(authority.member(HOST)));
         Socket silent = new Socket(InetAddress.getLoopbackAddress(), ports[1])) {
       silent.setSoTimeout((int) (2 * TlsNegotiator.HANDSHAKE_MILLIS_MAX));
@@ -253,6 +274,24 @@ class PeerTlsTest {
 
   private static PeerSecurity tls(PeerAuthority.Shown shown) throws Exception {
     return PeerSecurity.tls(new PeerAuthority.Replaceable(shown));
+  }
+
+  private static PeerSecurity tls(TestAuthority files, KeyFiles own) {
+    TlsOptions options = TlsOptions.ofServer(own).demanding(files.authorityFile());
+    TlsMaterial material = TlsMaterial.load(options, List.of("h2"), null);
+    return PeerSecurity.tls(
+        new PeerCertificates() {
+          @Override
+          public SslHandler serverHandler(
+              ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis) {
+            return material.serverHandler(allocator, caller, timeoutMillis);
+          }
+
+          @Override
+          public SslContext client() {
+            return material.client();
+          }
+        });
   }
 
   private String url(String scheme, long id) {
