@@ -103,6 +103,11 @@ final class SerialHeap implements Heap {
     for (int tries = 0; tries < 2 && !isNearlyWide(); tries++) {
       long livePercent = Math.max(1, 100 * liveBytes / (oldPerYoung * youngBytesMax));
       collect((int) Math.max(usualFreeMin, 100 - livePercent), NEVER_SHRINKS_PERCENT);
+      // Live objects stay in eden if the narrow old generation had no room for them. HotSpot then
+      // takes the heap for almost full, and allocates in the old generation until that is full.
+      if (eden.getCollectionUsage().getUsed() > 0) {
+        System.gc();
+      }
     }
     keepFree(usualFreeMin, NEVER_SHRINKS_PERCENT);
   }
