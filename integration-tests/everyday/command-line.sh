@@ -288,6 +288,7 @@ launcher_finds_the_command() {
     touch -d "$name" package/prepared/client.jar
     expect 'lib/main/[^:]* [a-z.]*Main get k$' "$(started get k)"
   done
+  expect 'TieredStopAtLevel=4 .*GHASH' "$(started get k --endpoints https://h)"
   expect 'TieredStopAtLevel=1 .*Main --user demo get k$' "$(started --user demo get k)"
   expect 'TieredStopAtLevel=1 .*Main role add server$' "$(started role add server)"
   expect 'ExitOnOutOfMemoryError' "$(started --name n1 server)"

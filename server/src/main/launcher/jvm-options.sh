@@ -72,6 +72,7 @@ huge_pages_option=-XX:+UseTransparentHugePages
 client_options="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData"
 # Each saves about 10 ms: reflection without generated method handles, and a cache at the address that it was created for.
 client_options="$client_options -Djdk.reflect.useNativeAccessorOnly=true -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
+client_tls_options="-XX:TieredStopAtLevel=4 $crypto_options"
 # Most commands run from one jar, which is created with the class caches (ADR 57). It has no JBoss Log Manager, and logs nothing.
 client_jar=$target/client$build_suffix.jar
 client_jar_options="-Djava.util.logging.manager=java.util.logging.LogManager -Djava.util.logging.config.file=/dev/null"

@@ -21,6 +21,8 @@ final class ClientTls {
   static SslContext of(Access access) {
     SslContextBuilder builder =
         GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+    // Only in memory. PKCS12 would derive a key from an empty password, in 10,000 rounds.
+    builder.keyStoreType("JKS");
     try {
       access
           .authority()
