@@ -164,19 +164,21 @@ secured_read() {
 
 # Title, requests, and arguments of bench. Each takes etcd about as long as the others.
 saturating_loads=(
-  "puts by 1 client:6000:put --clients 1 --conns 3"
-  "puts by 64 clients:40000:put --clients 64 --conns 9"
-  "puts by 1,000 clients:60000:put --clients 1000 --conns 18"
-  "gets by 64 clients:80000:get --clients 64 --conns 9"
-  "ranges of 1,000 keys by 16 clients:2500:range --clients 16 --conns 9"
+  "puts by 1 client:5000:put --clients 1 --conns 3"
+  "puts by 64 clients:25000:put --clients 64 --conns 9"
+  "puts by 1,000 clients:35000:put --clients 1000 --conns 18"
+  "gets by 64 clients:50000:get --clients 64 --conns 9"
+  "ranges of 1,000 keys by 16 clients:2000:range --clients 16 --conns 9"
 )
 
 # The same requests for each store, as soon as its members run, from one client that has run all these loads on another etcd.
 secured_saturation() {
   local store load title requests arguments elapsed total
+  # Gets and ranges first write every key, which is not timed: few keys keep that short.
+  local -a options=(--key-space 2000 "${as_user[@]}")
   start_secured etcd 1 24900
   start_client ''
-  for load in "${saturating_loads[@]}"; do warm_bench "${load##*:}" --endpoints "$endpoints" "${as_user[@]}" --seconds 5 >/dev/null; done
+  for load in "${saturating_loads[@]}"; do warm_bench "${load##*:}" --endpoints "$endpoints" "${options[@]}" --seconds 5 >/dev/null; done
   discard_members
   for store in "${stores[@]}"; do
     start_secured "$store" 3 24500
@@ -184,7 +186,7 @@ secured_saturation() {
     for load in "${saturating_loads[@]}"; do
       IFS=: read -r title requests arguments <<<"$load"
       requests=$((requests * work_percent / 100))
-      warm_bench "$arguments" --json --endpoints "$endpoints" --pids "$pids" "${as_user[@]}" --total "$requests" >"$work/rows.json"
+      warm_bench "$arguments" --json --endpoints "$endpoints" --pids "$pids" "${options[@]}" --total "$requests" >"$work/rows.json"
       check_rows "$store"
       elapsed=$(calculate "$requests / $(field perSecond)")
       total=$(calculate "$total + $elapsed")
