@@ -13,7 +13,7 @@ member_tls=(--cert-file "$certificates/member.pem" --key-file "$certificates/mem
   --peer-trusted-ca-file "$certificates/ca.pem" --peer-client-cert-auth)
 as_root=(--cacert "$certificates/ca.pem" --cert "$certificates/root.pem" --key "$certificates/root.key")
 # Relative to $work, where the load generator runs.
-as_user=(--cacert certificates/ca.pem --cert certificates/writer.pem --key certificates/writer.key)
+as_user=(--cacert certificates/ca.pem --cert certificates/writer.pem --key certificates/writer.key --dial-timeout 20s --command-timeout 20s)
 declare -A samples=() start_millis=()
 measures=()
 
@@ -154,7 +154,7 @@ secured_read() {
       stop_all
       start_with_tls "$store" 1 24100
       began=$(now_millis)
-      bytes=$(cd "$work" && etcdctl --endpoints "$endpoints" "${as_user[@]}" --command-timeout 60s get bench/ --prefix --print-value-only | wc -c)
+      bytes=$(cd "$work" && etcdctl --endpoints "$endpoints" "${as_user[@]}" get bench/ --prefix --print-value-only | wc -c)
       record "$store" "read 40 MB from one new member, ms" $(($(now_millis) - began))
       [ "$bytes" = 40000040 ] || { echo "$store returned $bytes bytes instead of 40 MB" >&2; exit 1; }
     done
@@ -207,6 +207,7 @@ secured_change() {
     start_secured "$store" 3 24500
     administer role grant-permission writer readwrite config/ --prefix
     url="etcd://${endpoints//https:\/\//}?tls=verify-full&rootcert=certificates/ca.pem&cert=certificates/writer.pem&key=certificates/writer.key"
+    url+="&connectTimeout=20s&requestTimeout=30s"
     (cd "$work" && "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xmn256m \
       -Djava.util.logging.config.file=logging.properties -cp "$built/classes:$built/lib/*" \
       io.holdfast.benchmarks.FleetMeasurement "$url" 100) >"$work/rows.json"
