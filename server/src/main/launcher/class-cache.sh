@@ -45,8 +45,13 @@ discard_unusable_archives() {
 without_profiles="-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
 # Notes which methods are called often, but no profiles: members then compile these methods early and without the slow
 # profiling code. Without inlining, every such method is noted, not only its callers (ADR 58). The threshold stays at its default
-# of 256 calls, because the JVM's compile queue takes quadratic time in the number of noted methods.
-counting_calls="-XX:TieredStopAtLevel=2 -XX:-Inline -XX:Tier0InvokeNotifyFreqLog=7"
+# of 256 calls, which keeps most of the code that only a start needs from being noted.
+counting_calls="-XX:TieredStopAtLevel=2 -XX:-Inline -XX:Tier0InvokeNotifyFreqLog=7 -XX:CompileCommand=quiet"
+# The training run loads and generates thousands of classes, which a member then finds in the cache.
+for loading in jdk.internal.classfile. java.lang.classfile. jdk.internal.constant. java.lang.invoke.Method \
+    jdk.internal.loader. java.util.jar. java.util.zip.Zip java.net.UR; do
+  counting_calls="$counting_calls -XX:CompileCommand=CompileThresholdScaling,$loading*::*,32.0"
+done
 # A trial is over before a thorough compilation would pay.
 briefly=-XX:TieredStopAtLevel=1
 

@@ -29,6 +29,8 @@ if [ "$java_major" -ge 25 ]; then
   common_options="$common_options -Xlog:aot*=off"
   # Cached adapters are machine code for the CPU that created the cache, and can end in SIGILL on another one.
   common_options="$common_options -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
+  # Saves four bytes an object. A cache works only with the setting that it was created with.
+  common_options="$common_options -XX:+UseCompactObjectHeaders"
 else
   archive_option=-XX:SharedArchiveFile archive_ending=$java_version$build_suffix.jsa
 fi
@@ -47,12 +49,14 @@ server_options="$server_options -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinI
 server_options="$server_options -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
 # Between light requests Netty's pooled objects leave the CPU's caches, and new ones are cheaper.
 server_options="$server_options -Dio.netty.recycler.maxCapacityPerThread=0"
+# Netty's arenas each keep one chunk, even when idle: 2 MiB instead of 4, which still holds the largest request by default.
+server_options="$server_options -Dio.netty.allocator.maxOrder=8"
 # Diagnostic and experimental options, which a later Java may reject.
 if [ "$java_major" -eq 25 ]; then
   # Leaves the read-only half of the AOT cache as it is in the file, so that it is shared and can be reclaimed.
   server_options="$server_options -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-  # Compiles the methods that the training run noted when their classes are ready, or else after 16 calls (ADR 58).
-  server_options="$server_options -XX:+UnlockExperimentalVMOptions -XX:+AOTCompileEagerly -XX:Tier0InvokeNotifyFreqLog=4"
+  # Compiles the methods that the training run noted after 16 calls, instead of 256 (ADR 58).
+  server_options="$server_options -XX:Tier0InvokeNotifyFreqLog=4"
   # These methods are profiled only after 50,000 calls, and compiled by C2 after another 15,000.
   server_options="$server_options -XX:Tier4InvocationThreshold=15000"
   server_options="$server_options -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 -XX:Tier4BackEdgeThreshold=120000"
