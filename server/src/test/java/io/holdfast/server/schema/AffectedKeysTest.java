@@ -137,6 +137,22 @@ class AffectedKeysTest {
     assertTrue(valuesRead < 10, () -> valuesRead + " values were read");
   }
 
+  @Test
+  void keysThatWereWrittenAfterTheIndexCount() {
+    publish("one", "", List.of("'name':'size','type':'int'"));
+    List<Operation> valid = List.of(put(SHOP + "size", "${base:1}"));
+    assertEquals(List.of(), check(cache, pinned(), "root", valid, false));
+    apply(valid);
+    assertEquals(1, check(cache, pinned(), "root", List.of(put(SHOP + "base", "x")), false).size());
+
+    for (String key : List.of("a/b.c", "application.properties")) {
+      deleteEverything();
+      apply(List.of(put(SHOP + key, "a.b.c=x")));
+      List<Operation> invalid = List.of(put(SHOP + "size", "${a.b.c:1}"));
+      assertEquals(1, check(cache, pinned(), "root", invalid, false).size(), key);
+    }
+  }
+
   @ParameterizedTest
   @SeedSource(last = 3)
   void theWriterIsToldTheSame(long seed) {
