@@ -70,7 +70,7 @@ make_client_jar() {
 }
 
 make_archives() {
-  say "creating the class cache for faster startup on Java $java_version, once $(if_learns '(half a minute)' '(a few seconds)')"
+  say "creating the class cache for faster startup on Java $java_version, once $(if_learns '(about a minute)' '(a few seconds)')"
   trial=${TMPDIR:-/tmp}/holdfast-trial.$$.$(od -A n -N 6 -t x1 /dev/urandom | tr -d ' \n')
   mkdir -m 700 "$trial" || return 0
   : > "$trial/log"
@@ -82,6 +82,9 @@ make_archives() {
       -- $common_options $server_options $counting_calls >"$trial/rehearsal.log" 2>&1 &
     trial_pid=$!
     wait "$trial_pid" 2>/dev/null || true
+    # For the first seconds of a member; see EagerCompilation.
+    echo '{match: "*.*", c1: {BackgroundCompilation: false}, c2: {BackgroundCompilation: true}}' >"$target/compiler-directives.json"
+    chmod a+r "$target/compiler-directives.json"
     set --
   else
     set -- "$(recording_to "$trial/server")"

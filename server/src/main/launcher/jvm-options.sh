@@ -31,6 +31,8 @@ if [ "$java_major" -ge 25 ]; then
   common_options="$common_options -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
   # Saves four bytes an object. A cache works only with the setting that it was created with.
   common_options="$common_options -XX:+UseCompactObjectHeaders"
+  # For EagerCompilation.
+  common_options="$common_options --add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED"
 else
   archive_option=-XX:SharedArchiveFile archive_ending=$java_version$build_suffix.jsa
 fi
@@ -55,8 +57,8 @@ server_options="$server_options -Dio.netty.allocator.maxOrder=8"
 if [ "$java_major" -eq 25 ]; then
   # Leaves the read-only half of the AOT cache as it is in the file, so that it is shared and can be reclaimed.
   server_options="$server_options -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-  # Compiles the methods that the training run noted after 16 calls, instead of 256 (ADR 58).
-  server_options="$server_options -XX:Tier0InvokeNotifyFreqLog=4"
+  # Compiles the methods that the training run noted when their classes are ready, or else after 32 calls (ADR 58).
+  server_options="$server_options -XX:+UnlockExperimentalVMOptions -XX:+AOTCompileEagerly -XX:Tier0InvokeNotifyFreqLog=5"
   # These methods are profiled only after 50,000 calls, and compiled by C2 after another 15,000.
   server_options="$server_options -XX:Tier4InvocationThreshold=15000"
   server_options="$server_options -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 -XX:Tier4BackEdgeThreshold=120000"

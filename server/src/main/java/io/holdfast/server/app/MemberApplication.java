@@ -67,6 +67,7 @@ public class MemberApplication implements QuarkusApplication {
     observed.observe(member::health, member::counters, member.extensions().all(MetricSource.class));
     GracefulEnd end = GracefulEnd.onSignal(clients, member);
     process.stop().guard(member);
+    process.compilation().started();
     RunningProcess.register(DataFiles.of(options));
     member.removed().thenAccept(end::afterRemoval);
     member

@@ -34,6 +34,7 @@ record ServerProcess(
     String httpServer,
     WorkTimings timings,
     DelayedStop stop,
+    EagerCompilation compilation,
     MemberStart member) {
   private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
 
@@ -45,6 +46,7 @@ record ServerProcess(
    * @throws StartupException when the start failed before the framework took over
    */
   static int run(FlagValues values) {
+    EagerCompilation compilation = EagerCompilation.begin();
     DnsCache.shorten();
     ServerOptions options = ServerOptionsReader.read(values);
     NamedFiles.check(values, options);
@@ -67,7 +69,7 @@ record ServerProcess(
     // Before the data directory is touched; the member opens the file later.
     logging.audit().ifPresent(audit -> audit.check(new DryRunDisk()));
     MemberStart member = MemberStart.begin(options, tls, timings);
-    Beans.process = new ServerProcess(options, tls, httpServer, timings, stop, member);
+    Beans.process = new ServerProcess(options, tls, httpServer, timings, stop, compilation, member);
     Failure failure = new Failure();
     Quarkus.run(MemberApplication.class, failure::report);
     member.abandon();

@@ -1,0 +1,79 @@
+package io.holdfast.server.app;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the C1 compiler's queue short while Java 25 compiles the methods that the AOT training run
+ * noted (ADR 58). The JVM scans the whole queue for each method that it compiles, which for
+ * thousands of methods costs several times as much as compiling them. A compiler directive makes
+ * each thread wait for the method that it has queued.
+ */
+final class EagerCompilation {
+  private static final Logger LOG = System.getLogger(EagerCompilation.class.getName());
+
+  /** The launcher writes it next to the AOT cache. */
+  private static final String DIRECTIVES = "compiler-directives.json";
+
+  /** What is left to compile when a member has started takes up to 3 s of CPU time. */
+  private static final long SECONDS_AFTER_START = 10;
+
+  private final boolean paced;
+
+  private EagerCompilation(boolean paced) {
+    this.paced = paced;
+  }
+
+  /** Adds the directive, if this JVM compiles eagerly. */
+  static EagerCompilation begin() {
+    if (Runtime.version().feature() != 25 || !option("AOTCompileEagerly").equals("true")) {
+      return new EagerCompilation(false);
+    }
+    String cache = option("AOTCache");
+    Path file = Path.of(cache).resolveSibling(DIRECTIVES);
+    return new EagerCompilation(
+        !cache.isEmpty() && Files.exists(file) && run("Compiler.directives_add \"" + file + "\""));
+  }
+
+  /** Removes the directive a little later, so that requests do not wait for the compiler. */
+  void started() {
+    if (paced) {
+      CompletableFuture.delayedExecutor(SECONDS_AFTER_START, TimeUnit.SECONDS, Runnable::run)
+          .execute(() -> run("Compiler.directives_remove"));
+    }
+  }
+
+  private static String option(String name) {
+    try {
+      return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+          .getVMOption(name)
+          .getValue();
+    } catch (IllegalArgumentException notUnlocked) {
+      return "";
+    }
+  }
+
+  /** The public way to a diagnostic command would start the whole MBean server. */
+  private static boolean run(String command) {
+    try {
+      Class<?> commands = Class.forName("com.sun.management.internal.DiagnosticCommandImpl");
+      Method instance = commands.getDeclaredMethod("getDiagnosticCommandMBean");
+      Method execute = commands.getDeclaredMethod("executeDiagnosticCommand", String.class);
+      instance.setAccessible(true);
+      execute.setAccessible(true);
+      execute.invoke(instance.invoke(null), command);
+      return true;
+    } catch (ReflectiveOperationException | InaccessibleObjectException refused) {
+      LOG.log(Level.WARNING, "the JVM refused " + command + "; startup takes more CPU: " + refused);
+      return false;
+    }
+  }
+}
