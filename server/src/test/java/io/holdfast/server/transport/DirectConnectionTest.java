@@ -21,6 +21,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class DirectConnectionTest {
   private static final String HOST = "127.0.0.1";
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final byte[] PROBE = {};
 
   @TempDir Path directory;
@@ -149,7 +151,7 @@ class DirectConnectionTest {
     start("plaintext");
     awaitDirect();
     await(() -> proxy.greetings().size() >= 2);
-    try (Socket again = new Socket(HOST, ports[2])) {
+    try (Socket again = new Socket(LOOPBACK, ports[2])) {
       again.getOutputStream().write(proxy.greetings().get(0));
       assertEquals(-1, again.getInputStream().read());
     }
@@ -161,14 +163,14 @@ class DirectConnectionTest {
     proxy.refuseDirect();
     start(security);
     await(() -> proxy.greetings().size() >= 2);
-    try (Socket stranger = new Socket(HOST, ports[2])) {
+    try (Socket stranger = new Socket(LOOPBACK, ports[2])) {
       stranger.getOutputStream().write(proxy.greetings().get(0));
       assertEquals('A', stranger.getInputStream().read());
       // With the same name, so that the certificate is presented.
       PeerAuthority others = new PeerAuthority("peers", SslProvider.JDK);
       assertFalse(isAccepted(others.member(HOST), stranger));
     }
-    try (Socket member = new Socket(HOST, ports[2])) {
+    try (Socket member = new Socket(LOOPBACK, ports[2])) {
       member.getOutputStream().write(proxy.greetings().get(1));
       assertEquals('A', member.getInputStream().read());
       assertTrue(isAccepted(authority.member(HOST), member));
@@ -241,7 +243,7 @@ class DirectConnectionTest {
               PeerTransportConfig.plaintext(
                       0xc4,
                       id,
-                      List.of(new InetSocketAddress(HOST, ports[id])),
+                      List.of(new InetSocketAddress(LOOPBACK, ports[id])),
                       both.members().get((long) id).peerUrls(),
                       "3.6.0")
                   .withSecurity(security),
