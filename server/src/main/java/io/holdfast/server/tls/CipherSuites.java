@@ -1,12 +1,14 @@
 package io.holdfast.server.tls;
 
-import java.security.NoSuchAlgorithmException;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /** The cipher suites that flags may name. */
 public final class CipherSuites {
@@ -20,11 +22,12 @@ public final class CipherSuites {
   /** All that can be named, in the order of the alphabet. */
   public static List<String> known() {
     try {
+      // The default context would load the system's CA certificates.
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[0], new TrustManager[0], null);
       return List.copyOf(
-          new TreeSet<>(
-              Arrays.asList(
-                  SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites())));
-    } catch (NoSuchAlgorithmException impossible) {
+          new TreeSet<>(Arrays.asList(context.getSupportedSSLParameters().getCipherSuites())));
+    } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("every JDK has TLS", impossible);
     }
   }
@@ -33,6 +36,11 @@ public final class CipherSuites {
   public static Optional<String> named(String name) {
     String full = name.endsWith(CHACHA) ? name + "_SHA256" : name;
     return known().contains(full) ? Optional.of(full) : Optional.empty();
+  }
+
+  /** Leaves out the suites that the JDK has disabled, such as those without forward secrecy. */
+  static String[] allowedAmong(List<String> suites) {
+    return suites.stream().filter(known()::contains).toArray(String[]::new);
   }
 
   /** Those given are for TLS 1.2: the suites of TLS 1.3 cannot be chosen, as in Go. */

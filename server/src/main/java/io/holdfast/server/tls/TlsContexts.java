@@ -104,6 +104,8 @@ final class TlsContexts {
                 protocols));
     if (!options.cipherSuites().isEmpty()) {
       builder.ciphers(CipherSuites.with(options.cipherSuites(), options.max()));
+    } else if (provider != SslProvider.JDK) {
+      builder.ciphers(null, (chosen, defaults, supported) -> CipherSuites.allowedAmong(defaults));
     }
     try {
       return builder.build();

@@ -134,6 +134,18 @@ class TlsProvidersTest {
     assertTrue(material.provider().startsWith("the JDK, because the key"), material::provider);
   }
 
+  /** Java 24 and later have disabled the suites without forward secrecy, and BoringSSL has not. */
+  @Test
+  void theDefaultCipherSuitesAreThoseOfTheJdk() throws Exception {
+    assertEquals(
+        ofTls12(load(options.using(TlsProvider.JDK)).server().cipherSuites()),
+        ofTls12(load(options).server().cipherSuites()));
+  }
+
+  private static List<String> ofTls12(List<String> suites) {
+    return suites.stream().filter(name -> name.contains("_WITH_")).sorted().toList();
+  }
+
   @Test
   void aCallerWithoutACertificateDoesNotChangeTheProvider() throws Exception {
     TlsMaterial material = load(options);
