@@ -311,7 +311,8 @@ final class PeerLink {
       synchronized (this) {
         attempts %= urls.size();
       }
-      connect();
+      // Not here: calls that begin in the peer's gRPC context would be cancelled with its call.
+      eventLoop.execute(this::connect);
     }
   }
 
