@@ -70,7 +70,7 @@ class CommandLineRunnerTest {
         "--endpoints a get|KEY is missing, as in \"holdfast get greeting\" (see --help)",
         "get a --limit few|--limit few: must be a number (see --help)",
         "get a -w yaml|--write-out yaml: must be one of simple, json, table (see --help)",
-        "bench puts|LOAD puts: must be one of put, get, range, txn, watch, light (see --help)",
+        "bench puts|LOAD puts: must be one of put, get, range, txn, watch, light, batch (see --help)",
         "snapshot|missing subcommand; expected one of save, status, restore, list, extract"
             + " (see --help)",
         "snapshot save|FILE is missing, as in \"holdfast snapshot save backup.db\" (see --help)",
