@@ -160,7 +160,7 @@ class ReturnedProposalsTest {
     return ready.messages().stream().map(Outgoing::message).toList();
   }
 
-  private static RaftCore leader() {
+  static RaftCore leader() {
     RaftCore core = core(1);
     Ready ready = core.step(Input.Tick.INSTANCE);
     for (int i = 0; i < 20 && core.status().term() == 0; i++) {
@@ -176,12 +176,12 @@ class ReturnedProposalsTest {
     return core;
   }
 
-  private static Ready receive(RaftCore core, Message message) {
+  static Ready receive(RaftCore core, Message message) {
     return core.step(new Input.Receive(message));
   }
 
   /** One of three members, without pre-votes. */
-  private static RaftCore core(long id) {
+  static RaftCore core(long id) {
     RaftConfig defaults = RaftConfig.defaults(id, bound -> 0);
     RaftConfig config =
         new RaftConfig(
