@@ -24,7 +24,9 @@
     <module>driver</module>
     <module>driver-cdi</module>
     <module>jdbc</module>
+    <module>config-core</module>
     <module>config-source</module>
+    <module>spring-boot-starter</module>
     <module>common</module>
     <module>raft</module>
     <module>store</module>
@@ -74,6 +76,11 @@
 
     <!-- Parsing every file takes a minute, which "mvnw test" does not wait for. -->
     <format.check.phase>verify</format.check.phase>
+
+    <!-- The starter is compiled against the one version that has the extension points of both 3.5 and 4. -->
+    <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
 
     <weld.version>6.0.4.Final</weld.version>
     <archunit.version>1.4.1</archunit.version>
@@ -166,6 +173,16 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-config-source</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-config-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -330,6 +347,91 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>${shade-plugin.version}</version>
+          <executions>
+            <!-- A library with its dependencies inside, below shaded.package. A module adds the goal. -->
+            <execution>
+              <id>bundle</id>
+              <phase>package</phase>
+              <configuration>
+                <skip>${holdfast.relocated.skip}</skip>
+                <dependencyReducedPomLocation>${project.build.directory}/reduced-pom.xml</dependencyReducedPomLocation>
+                <createSourcesJar>false</createSourcesJar>
+                <artifactSet>
+                  <excludes>
+                    <!-- Annotations only: nothing needs them at run time. -->
+                    <exclude>com.google.code.findbugs:*</exclude>
+                    <exclude>com.google.errorprone:*</exclude>
+                    <exclude>com.google.j2objc:*</exclude>
+                    <exclude>org.codehaus.mojo:*</exclude>
+                    <exclude>org.jspecify:*</exclude>
+                    <!-- Messages of other services. -->
+                    <exclude>com.google.api.grpc:*</exclude>
+                    <exclude>org.jetbrains:annotations</exclude>
+                  </excludes>
+                </artifactSet>
+                <relocations>
+                  <relocation>
+                    <pattern>io.holdfast.api</pattern>
+                    <shadedPattern>${shaded.package}.api</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.holdfast.formats</pattern>
+                    <shadedPattern>${shaded.package}.formats</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.yaml.snakeyaml</pattern>
+                    <shadedPattern>${shaded.package}.yaml</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.grpc</pattern>
+                    <shadedPattern>${shaded.package}.grpc</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>io.perfmark</pattern>
+                    <shadedPattern>${shaded.package}.perfmark</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>com.google</pattern>
+                    <shadedPattern>${shaded.package}.google</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>android.annotation</pattern>
+                    <shadedPattern>${shaded.package}.android</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>okio</pattern>
+                    <shadedPattern>${shaded.package}.okio</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>kotlin</pattern>
+                    <shadedPattern>${shaded.package}.kotlin</shadedPattern>
+                  </relocation>
+                </relocations>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/proguard/**</exclude>
+                      <exclude>META-INF/*.kotlin_module</exclude>
+                      <!-- These are not relocated, and would replace the classes of the application in an uber-jar. -->
+                      <exclude>META-INF/versions/**</exclude>
+                      <exclude>module-info.class</exclude>
+                      <exclude>kotlin/**/*.kotlin_builtins</exclude>
+                      <exclude>**/*.kotlin_metadata</exclude>
+                      <!-- Nothing here is a server. -->
+                      <exclude>META-INF/services/io.grpc.ServerProvider</exclude>
+                      <exclude>**/*.proto</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+                <transformers>
+                  <transformer
+                      implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                </transformers>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>

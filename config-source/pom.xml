@@ -15,6 +15,7 @@
   <properties>
     <!-- Whoever only runs the programs need not wait for the relocated jar. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
+    <shaded.package>io.holdfast.config.shaded</shaded.package>
     <!-- The command of the server that tests run against; empty: etcd, if it is on the path. -->
     <holdfast.test.server/>
   </properties>
@@ -22,11 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-formats</artifactId>
+      <artifactId>holdfast-config-core</artifactId>
     </dependency>
     <!-- The specification implemented here; the runtime brings the implementation. -->
     <dependency>
@@ -158,7 +155,6 @@
               <!-- The beans and their annotations. Other classes extend types that are relocated
                    later, or optional, and each would be a warning in an application's build. -->
               <includes>
-                <include>io/holdfast/config/Live.class</include>
                 <include>io/holdfast/config/LiveConfig.class</include>
                 <include>io/holdfast/config/PinnedConfig.class</include>
                 <include>io/holdfast/config/RefreshScoped.class</include>
@@ -172,6 +168,12 @@
                 <include>io/holdfast/config/inject/RequestInstances.class</include>
               </includes>
             </fileSet>
+            <fileSet>
+              <directory>${project.basedir}/../config-core/target/classes</directory>
+              <includes>
+                <include>io/holdfast/config/Live.class</include>
+              </includes>
+            </fileSet>
           </fileSets>
         </configuration>
       </plugin>
@@ -181,91 +183,17 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
+            <id>bundle</id>
             <goals>
               <goal>shade</goal>
             </goals>
             <configuration>
-              <skip>${holdfast.relocated.skip}</skip>
-              <dependencyReducedPomLocation>${project.build.directory}/reduced-pom.xml</dependencyReducedPomLocation>
-              <createSourcesJar>false</createSourcesJar>
-              <artifactSet>
-                <excludes>
-                  <!-- Annotations only: nothing needs them at run time. -->
-                  <exclude>com.google.code.findbugs:*</exclude>
-                  <exclude>com.google.errorprone:*</exclude>
-                  <exclude>com.google.j2objc:*</exclude>
-                  <exclude>org.codehaus.mojo:*</exclude>
-                  <exclude>org.jspecify:*</exclude>
-                  <!-- Messages of other services. -->
-                  <exclude>com.google.api.grpc:*</exclude>
-                  <exclude>org.jetbrains:annotations</exclude>
-                </excludes>
-              </artifactSet>
-              <relocations>
+              <relocations combine.children="append">
                 <relocation>
                   <pattern>io.holdfast.driver</pattern>
                   <shadedPattern>io.holdfast.config.shaded.driver</shadedPattern>
                 </relocation>
-                <relocation>
-                  <pattern>io.holdfast.api</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.api</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.holdfast.formats</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.formats</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>org.yaml.snakeyaml</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.yaml</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.grpc</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.grpc</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.perfmark</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.perfmark</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>com.google</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.google</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>android.annotation</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.android</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>okio</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.okio</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>kotlin</pattern>
-                  <shadedPattern>io.holdfast.config.shaded.kotlin</shadedPattern>
-                </relocation>
               </relocations>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/*.kotlin_module</exclude>
-                    <!-- These are not relocated, and would replace the classes of the application in an uber-jar. -->
-                    <exclude>META-INF/versions/**</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>kotlin/**/*.kotlin_builtins</exclude>
-                    <exclude>**/*.kotlin_metadata</exclude>
-                    <!-- Nothing here is a server. -->
-                    <exclude>META-INF/services/io.grpc.ServerProvider</exclude>
-                    <exclude>**/*.proto</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -293,7 +221,7 @@
               <target>
                 <ant antfile="${project.basedir}/../driver/src/build/shrink.xml" inheritRefs="true">
                   <property name="jar" value="${project.build.directory}/${project.build.finalName}.jar"/>
-                  <property name="libraries" value="io.holdfast.config.shaded"/>
+                  <property name="libraries" value="${shaded.package}"/>
                   <property name="folder" value="${project.build.directory}/shrink"/>
                 </ant>
               </target>

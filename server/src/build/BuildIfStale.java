@@ -19,7 +19,7 @@ final class BuildIfStale {
     boolean demo = arguments[1].equals("demo");
     String modules =
         "api,formats,driver,common,raft,store,cli,server"
-            + (demo ? ",config-source,integration-tests/demo" : "");
+            + (demo ? ",config-core,config-source,integration-tests/demo" : "");
     Path target = Files.createDirectories(root.resolve("server/target"));
     Path stamp = target.resolve(demo ? "demo.stamp" : "holdfast.stamp");
     try (FileChannel lock =

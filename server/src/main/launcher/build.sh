@@ -13,7 +13,7 @@ is_stale() {
   [ -f "$app/quarkus-run.jar" ] || return 0
   if [ "$command" = demo ]; then
     [ -f "$demo_jar" ] || return 0
-    newest_build=$demo_stamp modules="$modules config-source integration-tests/demo"
+    newest_build=$demo_stamp modules="$modules config-core config-source integration-tests/demo"
   fi
   [ "${HOLDFAST_BUILD:-}" != never ] || return 1
   [ -f "$newest_build" ] || return 0
@@ -36,7 +36,7 @@ build() {
   : > "$stamp.next"
   # Formatting, tests and the relocated jar are the business of ./mvnw verify.
   if [ "$command" = demo ]; then
-    modules=api,formats,driver,config-source,common,raft,store,cli,server,integration-tests/demo tests=-DskipTests
+    modules=api,formats,driver,config-core,config-source,common,raft,store,cli,server,integration-tests/demo tests=-DskipTests
   else
     modules=api,formats,driver,common,raft,store,cli,server tests=-Dmaven.test.skip=true
   fi

@@ -63,14 +63,14 @@ final class ChangeEvidence {
   private record Examined(
       ConfigSnapshot snapshot, WeakReference<Readers> readers, List<Subject> subjects) {}
 
-  private final LiveStore store;
+  private final MicroProfileStore store;
   private final Reads reads;
   private final Map<String, Examined> runs = new ConcurrentHashMap<>();
 
   /** The latest changes that are not known to be applied. Guarded by itself. */
   private final Map<String, Recent> recent = new LinkedHashMap<>();
 
-  ChangeEvidence(LiveStore store, Reads reads) {
+  ChangeEvidence(MicroProfileStore store, Reads reads) {
     this.store = store;
     this.reads = reads;
   }
@@ -109,7 +109,7 @@ final class ChangeEvidence {
   }
 
   private void add(HoldfastConfigSource source, String name, Recent change, List<Evidence> found) {
-    boolean quiet = source.isQuiet();
+    boolean quiet = source.hasTold();
     ConfigSnapshot present = store.snapshot();
     if (change.subject.isEmpty()) {
       ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
@@ -156,7 +156,7 @@ final class ChangeEvidence {
 
   /** A runtime may build several Configs; the container's or the watch's is the application's. */
   private Optional<HoldfastConfigSource> source() {
-    return store.sources().max(Comparator.comparing(HoldfastConfigSource::hasReaders));
+    return store.readers().max(Comparator.comparing(HoldfastConfigSource::hasReaders));
   }
 
   private List<Subject> subjects(

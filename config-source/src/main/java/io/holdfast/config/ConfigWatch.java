@@ -184,7 +184,7 @@ public final class ConfigWatch implements AutoCloseable {
    * for tests that change the store and then check the application.
    */
   public static boolean isQuiet(Config config) {
-    return HoldfastConfigSource.among(config).stream().allMatch(HoldfastConfigSource::isQuiet);
+    return HoldfastConfigSource.among(config).stream().allMatch(HoldfastConfigSource::hasTold);
   }
 
   /**

@@ -7,14 +7,11 @@ import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
-import io.holdfast.formats.rollout.Evidence;
-import java.time.Duration;
+import io.holdfast.config.internal.schema.RunningSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 
@@ -22,18 +19,11 @@ import org.eclipse.microprofile.config.Config;
  * Passes changes to the beans of a container, and passes the outcome on: to the saved values, the
  * instance report and the observers. Thread-safe.
  */
-final class ContainerWatch implements FollowedStores, ChangeListener {
+final class ContainerWatch extends ChangeApplier implements FollowedStores {
   private final List<HoldfastConfigSource> sources;
   private final Config config;
-  private final ChangeTeller applier = new ChangeTeller("holdfast-config-changed");
-  private final ChangeTeller observers = new ChangeTeller("holdfast-config-observers");
 
-  /** New rejections by target. While observers are busy, a later one replaces an earlier one. */
-  private final Map<String, ConfigRejected> unnotified = new ConcurrentHashMap<>();
-
-  private volatile Outcome outcome = Outcome.APPLIED;
-
-  /** What the beans have. Used by the starting thread, and then by that of {@link #applier}. */
+  /** What the beans have. Used by the starting thread, and then by the one that applies changes. */
   private PinnedView applied = new PinnedView(Map.of());
 
   ContainerWatch(Config config) {
@@ -41,14 +31,15 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
     this.sources = HoldfastConfigSource.among(config);
   }
 
-  private List<LiveStore> stores() {
+  @Override
+  List<MicroProfileStore> stores() {
     return sources.stream().map(HoldfastConfigSource::store).toList();
   }
 
   @Override
   public void follow(Follower follower) {
     for (HoldfastConfigSource source : sources) {
-      LiveStore store = source.store();
+      MicroProfileStore store = source.store();
       store.reads().starting();
       source.setReaders(follower.readers());
       store.saver().ifPresent(ValueSaver::leaveToFollower);
@@ -62,14 +53,11 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
     }
     PinnedView first = applied;
     conclude(first.read(() -> follower.start(first)), Set.of(), first);
-    observers.begin(change -> notify(follower, change.event()));
-    if (!unnotified.isEmpty()) {
-      observers.accept(ChangeTeller.Change.none(first.revision()));
-    }
+
     if (follower.hasDeferredChecks()) {
-      applier.accept(ChangeTeller.Change.none(first.revision()));
+      changed(ChangeTeller.Change.none(first.revision()));
     }
-    applier.begin(change -> apply(follower, change));
+    begin(change -> apply(follower, change), follower::rejected, follower::applied);
   }
 
   @Override
@@ -91,14 +79,12 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
   }
 
   @Override
-  public List<Evidence> evidence() {
-    return stores().stream().flatMap(store -> store.evidence().ofRecentChanges().stream()).toList();
-  }
-
-  @Override
   public void publishSchema(Supplier<Application> application) {
     for (HoldfastConfigSource source : sources) {
-      source.store().publisher().ifPresent(publisher -> publisher.start(application, source));
+      source
+          .store()
+          .publisher()
+          .ifPresent(publisher -> publisher.start(new RunningSchema(application, source)));
     }
   }
 
@@ -125,85 +111,14 @@ final class ContainerWatch implements FollowedStores, ChangeListener {
         conclude(follower.apply(names, before, after), names, before);
       }
     } catch (RuntimeException | Error failure) {
-      // Logged by the teller. The health check must not go on saying that all is applied.
-      Map<String, String> reason =
-          Map.of("holdfast-config", "a change was not applied: " + failure.getClass().getName());
-      publish(new Outcome(reason, outcome.restartRequired(), false, false), before);
+      publish(failed(failure), before.snapshots(), after.snapshots());
       throw failure;
-    } finally {
-      observers.accept(change);
     }
   }
 
   private void conclude(Outcome ofBeans, Set<String> names, PinnedView before) {
     Outcome all = ofBeans.with(applied.read(() -> sources.get(0).applyLogLevels(config, names)));
-    for (LiveStore store : stores()) {
-      all = all.withKeys(store.problems());
-    }
-    publish(all, before);
-  }
-
-  private void publish(Outcome next, PinnedView before) {
-    Map<String, String> known = outcome.rejected();
-    next.rejected()
-        .forEach(
-            (target, reason) -> {
-              if (!reason.equals(known.get(target))) {
-                unnotified.put(target, new ConfigRejected(applied.revision(), target, reason));
-              }
-            });
-    outcome = next;
-    for (LiveStore store : stores()) {
-      store.report(next, before.snapshots().get(store).revision());
-      if (next.startable()) {
-        store.saveIfLive(applied.snapshots().get(store));
-      }
-    }
-  }
-
-  private void notify(Follower follower, ConfigChanged change) {
-    for (String target : new TreeSet<>(unnotified.keySet())) {
-      follower.rejected(unnotified.remove(target));
-    }
-    follower.applied(change.withRestartRequired(outcome.restartRequired()));
-  }
-
-  @Override
-  public void changed(ChangeTeller.Change change) {
-    applier.accept(change);
-  }
-
-  @Override
-  public boolean hasApplied() {
-    return applier.isIdle();
-  }
-
-  /** In this order: each may hand on to the other before it is quiet. */
-  @Override
-  public boolean hasTold() {
-    return applier.isQuiet() && observers.isQuiet() && hasApplied();
-  }
-
-  @Override
-  public Optional<Outcome> settled() {
-    return stores().stream().allMatch(LiveStore::hasTold) && hasApplied()
-        ? Optional.of(outcome)
-        : Optional.empty();
-  }
-
-  @Override
-  public Outcome outcome() {
-    return outcome;
-  }
-
-  @Override
-  public Duration age() {
-    return HoldfastConfigSource.oldest(sources);
-  }
-
-  @Override
-  public Duration lag() {
-    return applier.lag();
+    publish(all, before.snapshots(), applied.snapshots());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
@@ -30,13 +31,14 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * <p>Runtimes do not tell a source when they are done with it, so the connection is given back once
  * nothing refers to the source any more, or when it is closed.
  */
-class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoCloseable {
+class HoldfastConfigSource
+    implements ConfigSource, FollowedStores.Source, ChangeListener, AutoCloseable {
   /** Asked of sources by Payara, which otherwise keeps values for a minute. 0: not at all. */
   private static final String CACHE_DURATION = "mp.config.cache.duration";
 
   private static final Cleaner CLEANER = Cleaner.create();
 
-  private final LiveStore store;
+  private final MicroProfileStore store;
   private final String name;
   private final int ordinal;
   private final Cleaner.Cleanable release;
@@ -48,7 +50,7 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   private Optional<Readers> readers = Optional.empty();
   private Optional<Readers> standIn = Optional.empty();
 
-  HoldfastConfigSource(LiveStore store, int ordinal) {
+  HoldfastConfigSource(MicroProfileStore store, int ordinal) {
     this.store = store;
     this.name = "holdfast[" + store.endpoints() + "]";
     this.ordinal = ordinal;
@@ -61,12 +63,13 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
     return ConfigPin.snapshotOf(store);
   }
 
-  LiveStore store() {
+  MicroProfileStore store() {
     return store;
   }
 
   ConfigStatus status() {
-    return store.status();
+    StoreStatus status = store.status();
+    return new ConfigStatus(status.store(), status.revision(), status.current(), status.since());
   }
 
   /** Has somebody told of changes from now on, on the watch's thread. */
@@ -81,7 +84,8 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
   }
 
   /** Called on the watch's thread. */
-  void changed(ChangeTeller.Change change) {
+  @Override
+  public void changed(ChangeTeller.Change change) {
     if (change.changesNames()) {
       changedNames = true;
     }
@@ -93,15 +97,18 @@ class HoldfastConfigSource implements ConfigSource, FollowedStores.Source, AutoC
     return changedNames;
   }
 
-  boolean isQuiet() {
+  @Override
+  public boolean hasTold() {
     return store.hasTold() && listeners.stream().allMatch(ChangeListener::hasTold);
   }
 
-  boolean hasApplied() {
+  @Override
+  public boolean hasApplied() {
     return listeners.stream().allMatch(ChangeListener::hasApplied);
   }
 
-  boolean hasRefused() {
+  @Override
+  public boolean hasRefused() {
     return listeners.stream().anyMatch(ChangeListener::hasRefused);
   }
 

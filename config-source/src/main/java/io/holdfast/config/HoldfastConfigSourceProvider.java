@@ -94,7 +94,7 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
       Settings settings =
           new Settings(
               NamedSources.readAll(reader, others.profiles()),
-              SourceSettings.schemaFile(reader, others.profiles()));
+              SourceSettings.schemaFile(reader, others.profiles()).map(SchemaFile::new));
       if (!RuntimeKind.isStaticInit()) {
         boolean off = settings.stores().isEmpty();
         explain(loader, others, reader, off);
@@ -143,7 +143,7 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
   }
 
   private static HoldfastConfigSource source(ClassLoader loader, SourceSettings settings) {
-    LiveStore store = LiveStores.acquire(loader, settings);
+    MicroProfileStore store = LiveStores.acquire(loader, settings);
     return RuntimeKind.hasSmallRye()
         ? ProvenanceConfigSource.of(store, settings.ordinal())
         : new HoldfastConfigSource(store, settings.ordinal());

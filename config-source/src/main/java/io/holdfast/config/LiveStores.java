@@ -17,16 +17,16 @@ final class LiveStores {
   private LiveStores() {}
 
   private static final class Shared {
-    private final LiveStore store;
+    private final MicroProfileStore store;
     private int users;
 
-    Shared(LiveStore store) {
+    Shared(MicroProfileStore store) {
       this.store = store;
     }
   }
 
   /** The store for these settings, opened if nobody uses it yet. Give it back with release. */
-  static synchronized LiveStore acquire(ClassLoader loader, SourceSettings settings) {
+  static synchronized MicroProfileStore acquire(ClassLoader loader, SourceSettings settings) {
     Map<SourceSettings, Shared> ofLoader = STORES.computeIfAbsent(loader, key -> new HashMap<>());
     Shared shared = ofLoader.get(settings);
     if (shared == null) {
@@ -36,7 +36,7 @@ final class LiveStores {
               .filter(open -> open.getKey().takesPartWithKeysOf(settings))
               .map(open -> open.getValue().store.rollouts())
               .min(Comparator.comparing(one -> one.pendingStart().isDone()));
-      shared = new Shared(LiveStore.open(settings, earlier));
+      shared = new Shared(MicroProfileStore.opened(settings, earlier));
       for (Map.Entry<SourceSettings, Shared> open : ofLoader.entrySet()) {
         if (open.getKey().layers().equals(settings.layers())) {
           shared.store.reads().inherit(open.getValue().store.reads());
@@ -60,7 +60,7 @@ final class LiveStores {
   }
 
   /** Closes a store whose application ends, although a Config that was replaced may refer to it. */
-  static synchronized void close(LiveStore store) {
+  static synchronized void close(MicroProfileStore store) {
     STORES
         .values()
         .forEach(ofLoader -> ofLoader.values().removeIf(shared -> shared.store == store));
@@ -68,7 +68,7 @@ final class LiveStores {
   }
 
   /** Ends one use; the last one closes the connection. */
-  static synchronized void release(LiveStore store) {
+  static synchronized void release(MicroProfileStore store) {
     for (Map<SourceSettings, Shared> ofLoader : STORES.values()) {
       ofLoader.values().removeIf(shared -> shared.store == store && --shared.users == 0);
     }

@@ -13,12 +13,12 @@ import java.util.Map;
  */
 final class ProvenanceConfigSource extends HoldfastConfigSource
     implements ConfigValueConfigSource, StoreInterceptor.Store {
-  private ProvenanceConfigSource(LiveStore store, int ordinal) {
+  private ProvenanceConfigSource(MicroProfileStore store, int ordinal) {
     super(store, ordinal);
   }
 
   /** Declared with the supertype, so that verifying the caller does not load this class. */
-  static HoldfastConfigSource of(LiveStore store, int ordinal) {
+  static HoldfastConfigSource of(MicroProfileStore store, int ordinal) {
     return new ProvenanceConfigSource(store, ordinal);
   }
 

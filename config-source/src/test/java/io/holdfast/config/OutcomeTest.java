@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.inject.Following;
-import io.holdfast.config.inject.HealthData;
+import io.holdfast.config.internal.HealthData;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import io.smallrye.config.ConfigMapping;

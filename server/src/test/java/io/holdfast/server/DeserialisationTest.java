@@ -59,7 +59,15 @@ class DeserialisationTest {
   @Test
   void theLibrariesDeserialiseNothingEither() throws IOException {
     for (String module :
-        List.of("api", "driver", "driver-cdi", "formats", "jdbc", "config-source")) {
+        List.of(
+            "api",
+            "driver",
+            "driver-cdi",
+            "formats",
+            "jdbc",
+            "config-core",
+            "config-source",
+            "spring-boot-starter")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           assertFalse(WAYS.matcher(Files.readString(file)).find(), file::toString);

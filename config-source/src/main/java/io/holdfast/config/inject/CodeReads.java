@@ -1,28 +1,21 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.Live;
-import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.config.internal.evidence.CallGraph;
+import io.holdfast.config.internal.evidence.CallGraph.Classes;
+import io.holdfast.config.internal.evidence.CallGraph.Target;
 import io.holdfast.config.internal.evidence.ClassFile.Code;
 import io.holdfast.config.internal.evidence.ClassFile.Kind;
 import io.holdfast.config.internal.evidence.ClassFile.Step;
-import io.holdfast.config.internal.evidence.Site;
 import jakarta.inject.Inject;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -31,15 +24,6 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  * calls into the application's classes, and the lambdas that run at once. Not thread-safe.
  */
 final class CodeReads {
-  /** Methods of the JDK that call a lambda before they return, or as part of a stream. */
-  private static final Pattern RUNS_LAMBDA =
-      Pattern.compile(
-          "java\\.(lang\\.Iterable|util\\.(stream\\.|concurrent\\.Concurrent)?(?!Timer)\\w+)#(?!add|put|of).*");
-
-  private static final Pattern FUNCTION =
-      Pattern.compile(
-          "java\\.(util\\.function\\.\\w+|lang\\.Runnable|util\\.concurrent\\.Callable)");
-
   /**
    * A value, or a part of a group.
    *
@@ -61,32 +45,8 @@ final class CodeReads {
     }
   }
 
-  /** The class files of an application's code, each read once. */
-  static final class Classes {
-    private final Map<Class<?>, Optional<ClassFile>> files = new HashMap<>();
-    private final Set<Class<?>> beans;
-    private final Set<Class<?>> recreated;
-
-    /**
-     * @param beans the classes of the application's beans
-     * @param recreated those of them whose instances do not outlast a change
-     */
-    Classes(Set<Class<?>> beans, Set<Class<?>> recreated) {
-      this.beans = beans;
-      this.recreated = recreated;
-    }
-
-    Optional<ClassFile> file(Class<?> type) {
-      return files.computeIfAbsent(type, ClassFile::of);
-    }
-  }
-
-  private record Target(Class<?> owner, Code code) {}
-
   private final Classes classes;
-  private final Class<?> bean;
-  private final Set<String> visited = new HashSet<>();
-  private final Deque<Target> open = new ArrayDeque<>();
+  private final CallGraph graph;
 
   final Set<Read> reads = new HashSet<>();
 
@@ -105,99 +65,16 @@ final class CodeReads {
   /** Reads the code that these calls on an instance of the bean reach. */
   CodeReads(Classes classes, Class<?> bean, Collection<Step> calls) {
     this.classes = classes;
-    this.bean = bean;
-    calls.forEach(this::follow);
-    while (!open.isEmpty()) {
-      read(open.pop());
-    }
-  }
-
-  /** A call of exactly this method. */
-  static Step call(Method method) {
-    String descriptor =
-        MethodType.methodType(method.getReturnType(), method.getParameterTypes())
-            .toMethodDescriptorString();
-    return new Step(
-        Kind.VIRTUAL_CALL,
-        method.getDeclaringClass().getName(),
-        method.getName(),
-        descriptor,
-        false);
-  }
-
-  private void follow(Step call) {
-    for (Target target : targets(call)) {
-      if (visited.add(target.owner.getName() + "." + call.name() + call.descriptor())) {
-        open.push(target);
-      }
-    }
-  }
-
-  private List<Target> targets(Step call) {
-    Optional<Class<?>> owner = load(call.owner());
-    if (owner.isEmpty()) {
-      return List.of();
-    }
-    Optional<Target> declared = find(owner.get(), call);
-    boolean exact =
-        call.kind() == Kind.DIRECT_CALL
-            || declared
-                .filter(one -> (one.code.modifiers() & (Modifier.PRIVATE | Modifier.STATIC)) != 0)
-                .isPresent();
-    List<Class<?>> receivers =
-        owner.get().isAssignableFrom(bean) && !owner.get().isInterface()
-            ? List.of(bean)
-            : classes.beans.stream().filter(owner.get()::isAssignableFrom).toList();
-    if (exact || receivers.isEmpty()) {
-      return declared.stream().toList();
-    }
-    return receivers.stream()
-        .filter(type -> type == bean || !classes.recreated.contains(type))
-        .flatMap(type -> find(type, call).or(() -> declared).stream())
-        .toList();
-  }
-
-  private Optional<Target> find(Class<?> start, Step call) {
-    for (Class<?> type = start; type != null && isOwn(type); type = type.getSuperclass()) {
-      for (Code code : classes.file(type).map(ClassFile::methods).orElse(List.of())) {
-        if (code.name().equals(call.name()) && code.descriptor().equals(call.descriptor())) {
-          return Optional.of(new Target(type, code));
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** A bean's class or superclass, or an application class in its domain, as {@code com.acme}. */
-  private boolean isOwn(Class<?> type) {
-    return type != Object.class
-        && ((domain(type).equals(domain(bean)) && !Site.isFramework(type.getName()))
-            || classes.beans.stream().anyMatch(type::isAssignableFrom));
-  }
-
-  private static String domain(Class<?> type) {
-    String name = type.getPackageName();
-    int end = name.indexOf('.', name.indexOf('.') + 1);
-    return end < 0 ? name : name.substring(0, end);
-  }
-
-  private Optional<Class<?>> load(String name) {
-    if (name.startsWith("java.") || name.startsWith("jakarta.") || name.startsWith("[")) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(Class.forName(name, false, bean.getClassLoader()));
-    } catch (ClassNotFoundException | LinkageError optionalLibrary) {
-      return Optional.empty();
-    }
+    this.graph = new CallGraph(classes, bean);
+    graph.visit(calls, this::read);
   }
 
   private void read(Target target) {
-    Code code = target.code;
+    Code code = target.code();
     code.lookups().forEach(lookup -> lookups.add(lookup.name()));
     if (code.listsNames()) {
       classes
-          .file(target.owner)
+          .file(target.owner())
           .orElseThrow()
           .family(code.name())
           .forEach(part -> prefixes.addAll(part.prefixes()));
@@ -209,16 +86,16 @@ final class CodeReads {
       List<Step> rest = steps.subList(index + 1, steps.size());
       int used = 0;
       if (step.kind() == Kind.READ_FIELD) {
-        used = field(step).map(field -> readField(field, rest)).orElse(0);
+        used = graph.field(step).map(field -> readField(field, rest)).orElse(0);
       } else if (step.kind() == Kind.LAMBDA) {
         rest.stream().filter(Step::isCall).findFirst().ifPresent(taker -> lambda(step, taker));
       } else if (step.isCall()) {
         Optional<ValuePoint.Group> group =
-            load(step.owner()).filter(Mappings::isMapping).flatMap(ValuePoint::group);
+            graph.load(step.owner()).filter(Mappings::isMapping).flatMap(ValuePoint::group);
         if (group.isPresent()) {
           used = Math.max(0, readValue(group.get(), steps.subList(index, steps.size())) - 1);
         } else {
-          follow(step);
+          graph.follow(step);
         }
       }
       index += 1 + used;
@@ -228,20 +105,9 @@ final class CodeReads {
   private void lambda(Step lambda, Step taker) {
     if (taker.owner().equals(Live.class.getName())) {
       listeners.add(lambda);
-    } else if (RUNS_LAMBDA.matcher(taker.owner() + "#" + taker.name()).matches()
-        || targets(taker).stream()
-            .flatMap(target -> target.code.steps().stream())
-            .anyMatch(step -> step.isCall() && FUNCTION.matcher(step.owner()).matches())) {
-      follow(lambda);
+    } else if (graph.runsLambda(taker)) {
+      graph.follow(lambda);
     }
-  }
-
-  private Optional<Field> field(Step step) {
-    return load(step.owner()).stream()
-        .flatMap(owner -> Stream.<Class<?>>iterate(owner, Objects::nonNull, Class::getSuperclass))
-        .flatMap(type -> Stream.of(type.getDeclaredFields()))
-        .filter(field -> field.getName().equals(step.name()))
-        .findFirst();
   }
 
   /** Returns how many of the steps after it belong to the read. */
@@ -269,8 +135,9 @@ final class CodeReads {
         .filter(
             method -> {
               List<Step> steps =
-                  find(method.getDeclaringClass(), call(method))
-                      .map(target -> target.code.steps())
+                  graph
+                      .find(method.getDeclaringClass(), CallGraph.call(method))
+                      .map(target -> target.code().steps())
                       .orElse(List.of());
               return steps.stream().noneMatch(Step::isCall)
                   && steps.stream()

@@ -1,8 +1,11 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigWatch;
+import io.holdfast.config.internal.ApplicationStatus;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.internal.StoreMetrics;
+import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.rollout.HealthBeans;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.SchemaFile;
@@ -25,7 +28,7 @@ import org.eclipse.microprofile.config.ConfigProvider;
  *
  * <p>Where the Config has no store, nothing is followed and nothing is kept.
  */
-public class Following {
+public class Following implements ApplicationStatus {
   /** For the sake of threads that use a replaced instance outside of a request. */
   private static final Duration DESTROYED_AFTER = Duration.ofSeconds(30);
 
@@ -121,7 +124,7 @@ public class Following {
                     ? HealthBeans.readinessChecks(container, contexts, config)
                     : List.of());
     if (OptionalDependencies.hasMicrometer()) {
-      removeMetrics = StoreMetrics.add(config, this);
+      removeMetrics = StoreMetrics.add(this);
     }
   }
 
@@ -131,7 +134,8 @@ public class Following {
   }
 
   /** The latest changes outside rollouts that were not applied. */
-  List<Evidence> evidence() {
+  @Override
+  public List<Evidence> evidence() {
     return stores.map(FollowedStores::evidence).orElse(List.of());
   }
 
@@ -163,23 +167,35 @@ public class Following {
   }
 
   /** The result of the last change that was applied. */
-  Outcome outcome() {
+  @Override
+  public Outcome outcome() {
     return stores.map(FollowedStores::outcome).orElse(Outcome.APPLIED);
   }
 
   /** The same; empty before the start, and while a change is being applied. */
-  Optional<Outcome> settled() {
+  @Override
+  public Optional<Outcome> settled() {
     return stores.flatMap(FollowedStores::settled);
   }
 
   /** How long ago the values in force were last known to be the store's. */
-  Duration age() {
+  @Override
+  public Duration age() {
     return stores.map(FollowedStores::age).orElse(Duration.ZERO);
   }
 
   /** For how long a change has been on its way from the lookups into the beans. */
-  Duration lag() {
+  @Override
+  public Duration lag() {
     return stores.map(FollowedStores::lag).orElse(Duration.ZERO);
+  }
+
+  @Override
+  public List<StoreStatus> connections() {
+    return stores
+        .or(() -> FollowedStores.of(ConfigProvider.getConfig()))
+        .map(FollowedStores::connections)
+        .orElse(List.of());
   }
 
   /** The application ends. */

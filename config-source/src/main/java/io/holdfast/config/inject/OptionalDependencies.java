@@ -12,7 +12,7 @@ final class OptionalDependencies {
     return isPresent("org.eclipse.microprofile.health.HealthCheck");
   }
 
-  /** Whether there is Micrometer, so that {@link StoreMetrics} can be used. */
+  /** Whether there is Micrometer, so that {@code StoreMetrics} can be used. */
   static boolean hasMicrometer() {
     return isPresent("io.micrometer.core.instrument.Metrics");
   }

@@ -1,6 +1,7 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
+import io.holdfast.config.internal.evidence.CallGraph;
 import io.holdfast.config.internal.evidence.ClassFile;
 import io.holdfast.config.internal.evidence.ClassFile.Kind;
 import io.holdfast.config.internal.evidence.ClassFile.Step;
@@ -37,7 +38,7 @@ final class StartupCode {
   record Use(String title, CodeReads.Read read, BooleanSupplier exists) {}
 
   private final BeanCatalog catalog;
-  private final CodeReads.Classes classes;
+  private final CallGraph.Classes classes;
 
   /** By the name or the prefix of the value. */
   private final Map<String, List<Use>> uses = new HashMap<>();
@@ -60,8 +61,10 @@ final class StartupCode {
     beans.keySet().stream().filter(type -> !Site.isFramework(type.getName())).forEach(own::add);
     own.removeIf(StartupCode::isLibrary);
     classes =
-        new CodeReads.Classes(
-            own, own.stream().filter(LiveClass::declaresRecreated).collect(Collectors.toSet()));
+        new CallGraph.Classes(
+            own,
+            own.stream().filter(LiveClass::declaresRecreated).collect(Collectors.toSet()),
+            Site::isFramework);
     for (Class<?> type : own) {
       try {
         LiveClass.addHolders(type, new HashSet<>(), provided);
@@ -87,7 +90,7 @@ final class StartupCode {
       if (method.listsNames()) {
         file.orElseThrow().family(method.name()).stream()
             .flatMap(part -> part.prefixes().stream())
-            .forEach(prefix -> listers.put(prefix, Site.title(type.getName(), method.name())));
+            .forEach(prefix -> listers.put(prefix, ClassFile.title(type.getName(), method.name())));
       }
     }
   }
@@ -102,7 +105,7 @@ final class StartupCode {
             .flatMap(one -> Stream.of(one.getDeclaredMethods()))
             .toList();
     List<Step> creation = new ArrayList<>();
-    methods.stream().filter(StartupCode::initializes).map(CodeReads::call).forEach(creation::add);
+    methods.stream().filter(StartupCode::initializes).map(CallGraph::call).forEach(creation::add);
     if (classes.file(type).isEmpty()
         && methods.stream().anyMatch(method -> initializes(method) || runsAtStart(method))) {
       // As in a native image: it is not known which fields the code reads.
@@ -120,7 +123,7 @@ final class StartupCode {
       creation.forEach(call -> roots.put(call, exists));
       methods.stream()
           .filter(StartupCode::runsAtStart)
-          .forEach(method -> roots.put(CodeReads.call(method), () -> true));
+          .forEach(method -> roots.put(CallGraph.call(method), () -> true));
     }
     live.producers()
         .forEach(
@@ -130,7 +133,7 @@ final class StartupCode {
                 triedByCreation.addAll(parameters.points());
               } else {
                 roots.put(
-                    CodeReads.call(method), () -> lasting.stream().anyMatch(catalog::mayExist));
+                    CallGraph.call(method), () -> lasting.stream().anyMatch(catalog::mayExist));
               }
             });
     addUses(type, roots, methods.stream().filter(StartupCode::observesChanges).toList());
@@ -140,7 +143,7 @@ final class StartupCode {
   private void addUses(Class<?> type, Map<Step, BooleanSupplier> roots, List<Method> observers) {
     Map<Step, CodeReads> found = new HashMap<>();
     roots.keySet().forEach(root -> found.put(root, new CodeReads(classes, type, List.of(root))));
-    List<Step> reloading = new ArrayList<>(observers.stream().map(CodeReads::call).toList());
+    List<Step> reloading = new ArrayList<>(observers.stream().map(CallGraph::call).toList());
     Set<ValuePoint> followed = new HashSet<>();
     for (CodeReads code : found.values()) {
       reloading.addAll(code.listeners);
@@ -149,7 +152,7 @@ final class StartupCode {
     CodeReads again = new CodeReads(classes, type, reloading);
     found.forEach(
         (root, code) -> {
-          String title = Site.title(root.owner(), root.name());
+          String title = ClassFile.title(root.owner(), root.name());
           Set<CodeReads.Read> reads = new HashSet<>(code.reads);
           reads.removeIf(read -> again.reads.contains(read) || followed.contains(read.point()));
           if (reloading.isEmpty()) {

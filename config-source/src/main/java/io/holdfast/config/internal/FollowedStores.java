@@ -3,8 +3,6 @@ package io.holdfast.config.internal;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
-import io.holdfast.formats.rollout.Evidence;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -12,7 +10,7 @@ import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 
 /** The stores of one Config, as the CDI integration uses them. Thread-safe. */
-public interface FollowedStores {
+public interface FollowedStores extends ApplicationStatus {
   /** Implemented by the config source. */
   interface Source {
     /** The stores of a Config that contains this source. */
@@ -39,26 +37,11 @@ public interface FollowedStores {
   /** What a start would read for a property, with the values that this thread sees. */
   Optional<String> textAtStart(String name);
 
-  /** The latest changes outside rollouts that were not applied. */
-  List<Evidence> evidence();
-
   /** Publishes the schema in the background, to each store whose settings ask for it. */
   void publishSchema(Supplier<Application> application);
 
   /** Lets rollouts choose this instance; the checks are asked for when the first one does. */
   void joinRollouts(Supplier<List<ReadinessCheck>> checks);
-
-  /** The result of the last change; empty while the next one is being applied. */
-  Optional<Outcome> settled();
-
-  /** The result of the last change that has been applied. */
-  Outcome outcome();
-
-  /** See {@code ConfigWatch.age}. */
-  Duration age();
-
-  /** See {@code ConfigWatch.lag}. */
-  Duration lag();
 
   /** Stops following; {@code withStores}, for a deployed application, closes the connections. */
   void close(boolean withStores);

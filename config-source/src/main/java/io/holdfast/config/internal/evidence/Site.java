@@ -47,28 +47,15 @@ public final class Site {
                         frame.getClassName(),
                         frame.getMethodName()))
             .toList();
-    title = frames.isEmpty() ? "the runtime" : title(frames.get(0).className, frames.get(0).method);
+    title =
+        frames.isEmpty()
+            ? "the runtime"
+            : ClassFile.title(frames.get(0).className, frames.get(0).method);
   }
 
   /** Whether a class belongs to a runtime or a framework, and not to the application. */
   public static boolean isFramework(String className) {
     return FRAMEWORK.matcher(className).matches();
-  }
-
-  /** What a method is called in messages. */
-  public static String title(String className, String method) {
-    String simple =
-        className.substring(Math.max(className.lastIndexOf('.'), className.lastIndexOf('$')) + 1);
-    String type =
-        simple.isEmpty() || Character.isDigit(simple.charAt(0))
-            ? className.substring(className.lastIndexOf('.') + 1)
-            : simple;
-    String name = ClassFile.enclosing(method);
-    return switch (name) {
-      case "<clinit>" -> "the static initializer of " + type;
-      case "<init>" -> "the constructor of " + type;
-      default -> type + "." + name + "()";
-    };
   }
 
   String title() {

@@ -85,7 +85,7 @@ final class Declarations {
   }
 
   private void add(PropertyPath place, Type type, Member member) {
-    Class<?> raw = rawType(type);
+    Class<?> raw = Types.rawType(type);
     if (raw == Optional.class && !place.is(Flag.LIST)) {
       add(place.with(Flag.OPTIONAL), argument(type, 0), member);
     } else if ((raw == List.class || raw == Set.class) && !place.is(Flag.LIST)) {
@@ -110,13 +110,6 @@ final class Declarations {
               member.fallback(),
               Optional.empty()));
     }
-  }
-
-  static Class<?> rawType(Type type) {
-    if (type instanceof ParameterizedType parameterized) {
-      return rawType(parameterized.getRawType());
-    }
-    return type instanceof Class<?> plain ? plain : Object.class;
   }
 
   static Type argument(Type type, int index) {

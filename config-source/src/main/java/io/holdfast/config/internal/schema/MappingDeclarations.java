@@ -168,7 +168,7 @@ final class MappingDeclarations {
 
   private void addValue(
       Property property, PropertyPath place, Type type, String defaultValue, Class<?> converter) {
-    boolean secret = Declarations.rawType(type).getName().equals(SECRET);
+    boolean secret = Types.rawType(type).getName().equals(SECRET);
     Type element = secret ? Declarations.argument(type, 0) : type;
     PropertyPath own = place;
     if (secret) {
@@ -179,7 +179,7 @@ final class MappingDeclarations {
     found.add(
         new Declaration(
             element instanceof Class<?> ? own : own.unknown(),
-            Declarations.rawType(element),
+            Types.rawType(element),
             property.getMethod().getGenericReturnType(),
             Optional.of(property.getMethod().getAnnotatedReturnType()),
             Optional.ofNullable(defaultValue),

@@ -2,7 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.InstanceReport;
 import io.holdfast.config.internal.keys.Layers;
-import io.holdfast.config.internal.schema.SchemaFile;
+import io.holdfast.config.internal.schema.SchemaOutput;
 import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
@@ -95,13 +95,13 @@ record SourceSettings(
    *
    * @throws IllegalArgumentException if a setting is unusable
    */
-  static Optional<SchemaFile> schemaFile(SettingReader settings, List<String> runtimeProfiles) {
+  static Optional<SchemaOutput> schemaFile(SettingReader settings, List<String> runtimeProfiles) {
     return settings
         .path(ConfigSetting.SCHEMA_FILE)
         .map(
             file -> {
               Optional<String> profiles = settings.given(ConfigSetting.SCHEMA_FILE_PROFILE.key());
-              return new SchemaFile(
+              return new SchemaOutput(
                   file,
                   schemaTarget(settings, layers(settings, runtimeProfiles, profiles)),
                   variant(settings));

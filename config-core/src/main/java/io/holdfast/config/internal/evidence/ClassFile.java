@@ -134,4 +134,20 @@ public final class ClassFile {
     String name = method.substring("lambda$".length(), end);
     return Map.of("new", "<init>", "static", "<clinit>").getOrDefault(name, name);
   }
+
+  /** What a method is called in messages. */
+  public static String title(String className, String method) {
+    String simple =
+        className.substring(Math.max(className.lastIndexOf('.'), className.lastIndexOf('$')) + 1);
+    String type =
+        simple.isEmpty() || Character.isDigit(simple.charAt(0))
+            ? className.substring(className.lastIndexOf('.') + 1)
+            : simple;
+    String name = enclosing(method);
+    return switch (name) {
+      case "<clinit>" -> "the static initializer of " + type;
+      case "<init>" -> "the constructor of " + type;
+      default -> type + "." + name + "()";
+    };
+  }
 }

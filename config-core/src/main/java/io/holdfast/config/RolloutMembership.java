@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
  */
 final class RolloutMembership {
   private final Supplier<Optional<Participant>> participants;
+  private final BooleanSupplier hasStarted;
 
   // Guarded by this.
   private Optional<Participant> participant = Optional.empty();
@@ -22,8 +24,9 @@ final class RolloutMembership {
   /**
    * @param participants makes a new one; empty if the settings keep the instance out of rollouts
    */
-  RolloutMembership(Supplier<Optional<Participant>> participants) {
+  RolloutMembership(Supplier<Optional<Participant>> participants, BooleanSupplier hasStarted) {
     this.participants = participants;
+    this.hasStarted = hasStarted;
   }
 
   private synchronized Optional<Participant> present() {
@@ -69,7 +72,7 @@ final class RolloutMembership {
 
   /** The container has run the application's startup code. */
   void started() {
-    present().ifPresent(one -> one.startedOnce(() -> !RuntimeKind.isQuarkusStarting()));
+    present().ifPresent(one -> one.startedOnce(hasStarted));
   }
 
   /** Both steps for an application without a container. */

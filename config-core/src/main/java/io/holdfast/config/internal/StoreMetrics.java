@@ -1,27 +1,31 @@
-package io.holdfast.config.inject;
+package io.holdfast.config.internal;
 
-import io.holdfast.config.ConfigStatus;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import org.eclipse.microprofile.config.Config;
 
 /** Gauges of Micrometer. Loaded only where it is present. */
-final class StoreMetrics {
+public final class StoreMetrics {
   private StoreMetrics() {}
 
   /** Adds them, and answers what removes them. */
-  static Runnable add(Config config, Following following) {
-    List<Gauge> gauges =
+  public static Runnable add(ApplicationStatus following) {
+    return add(following, Metrics.globalRegistry);
+  }
+
+  /** The same for another registry than the global one. */
+  public static Runnable add(ApplicationStatus following, MeterRegistry registry) {
+    List<Gauge.Builder<ApplicationStatus>> gauges =
         List.of(
             gauge(
                 "holdfast.config.away",
                 "Time for which the configuration store has been unreachable; 0 while connected",
                 "seconds",
-                config,
+                following,
                 StoreMetrics::secondsAway),
             gauge(
                 "holdfast.config.age",
@@ -39,40 +43,40 @@ final class StoreMetrics {
                 "holdfast.config.revision",
                 "Store revision of the current configuration",
                 "",
-                config,
+                following,
                 StoreMetrics::revision),
             gauge(
                 "holdfast.config.rejected",
                 "Number of fields, mappings and beans whose new value was rejected",
                 "",
                 following,
-                from -> from.rejections().size()),
+                from -> from.outcome().rejected().size()),
             gauge(
                 "holdfast.config.restart.required",
                 "Number of changed properties that require a restart",
                 "",
                 following,
                 from -> from.outcome().restartRequired().size()));
-    return () -> gauges.forEach(Metrics.globalRegistry::remove);
+    List<Gauge> added = gauges.stream().map(gauge -> gauge.register(registry)).toList();
+    return () -> added.forEach(registry::remove);
   }
 
-  private static <T> Gauge gauge(
+  private static <T> Gauge.Builder<T> gauge(
       String name, String description, String unit, T source, ToDoubleFunction<T> value) {
     return Gauge.builder(name, source, value)
         .description(description)
-        .baseUnit(unit.isEmpty() ? null : unit)
-        .register(Metrics.globalRegistry);
+        .baseUnit(unit.isEmpty() ? null : unit);
   }
 
-  private static double secondsAway(Config config) {
-    return ConfigStatus.of(config).stream()
+  private static double secondsAway(ApplicationStatus following) {
+    return following.connections().stream()
         .filter(status -> !status.current())
         .mapToDouble(status -> Duration.between(status.since(), Instant.now()).toMillis() / 1000.0)
         .max()
         .orElse(0);
   }
 
-  private static double revision(Config config) {
-    return ConfigStatus.of(config).stream().mapToLong(ConfigStatus::revision).max().orElse(0);
+  private static double revision(ApplicationStatus following) {
+    return following.connections().stream().mapToLong(StoreStatus::revision).max().orElse(0);
   }
 }

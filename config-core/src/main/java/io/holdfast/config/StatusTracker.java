@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.keys.Layers;
 import io.holdfast.driver.DriverProperty;
@@ -151,7 +152,7 @@ final class StatusTracker {
     }
   }
 
-  synchronized ConfigStatus status(String endpoints, long revision) {
-    return new ConfigStatus(endpoints, revision, there, since);
+  synchronized StoreStatus status(String endpoints, long revision) {
+    return new StoreStatus(endpoints, revision, there, since);
   }
 }

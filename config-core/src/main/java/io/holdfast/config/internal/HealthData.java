@@ -1,7 +1,5 @@
-package io.holdfast.config.inject;
+package io.holdfast.config.internal;
 
-import io.holdfast.config.ConfigStatus;
-import io.holdfast.config.internal.Outcome;
 import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.ConfigProvider;
 
 /** The entries of the health check. Needs no classes of MicroProfile Health. */
 public final class HealthData {
@@ -20,8 +17,8 @@ public final class HealthData {
   private HealthData() {}
 
   /** The entries in their order; each value is a {@code Long} or a {@code String}. */
-  public static Map<String, Object> of(Following following) {
-    List<ConfigStatus> stores = ConfigStatus.of(ConfigProvider.getConfig());
+  public static Map<String, Object> of(ApplicationStatus following) {
+    List<StoreStatus> stores = following.connections();
     // After the revisions, so that it is never older than they are.
     Optional<Outcome> settled = following.settled();
     Outcome outcome = settled.orElseGet(following::outcome);
@@ -57,7 +54,7 @@ public final class HealthData {
     return data;
   }
 
-  private static String state(ConfigStatus status, Outcome outcome, boolean settled) {
+  private static String state(StoreStatus status, Outcome outcome, boolean settled) {
     List<String> parts = new ArrayList<>();
     if (!status.current()) {
       parts.add(

@@ -7,13 +7,10 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * Publishes the schema of an application, and marks it as running with a lease. It is derived and
@@ -24,11 +21,6 @@ public final class SchemaPublisher implements AutoCloseable {
 
   /** How often an instance looks whether a more recent version has stopped, in seconds. */
   private static final int RECHECK_TURNS = 10;
-
-  private static final String QUARKUS_STATE =
-      "io.quarkus.dev.appstate.ApplicationStateNotification";
-  private static final int POLL_MILLIS = 100;
-  private static final int POLLS_MAX = 100;
 
   /** How often it looks for a more recent version that was abandoned. */
   private static final int ABANDONED_TURNS = 600;
@@ -46,6 +38,11 @@ public final class SchemaPublisher implements AutoCloseable {
   private int turns;
   private boolean warned;
 
+  /** Derives the schema of the running application; may block. */
+  public interface Derivation {
+    ApplicationSchema of(SchemaTarget target) throws InterruptedException;
+  }
+
   /** Does nothing until it is started. */
   public SchemaPublisher(Connection connection, SchemaTarget target) {
     this.connection = connection;
@@ -53,16 +50,12 @@ public final class SchemaPublisher implements AutoCloseable {
     this.writer = new LeasedWriter(connection, "holdfast-config-schema");
   }
 
-  /**
-   * Begins to publish; a second call does nothing.
-   *
-   * @param store the config source that this connection feeds
-   */
-  public synchronized void start(Supplier<Application> application, ConfigSource store) {
+  /** Begins to publish; a second call does nothing. */
+  public synchronized void start(Derivation derivation) {
     if (!started) {
       started = true;
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
-      writer.execute(() -> derive(application, store, loader));
+      writer.execute(() -> derive(derivation, loader));
       writer.repeat(Duration.ZERO, this::turn, this::failed);
     }
   }
@@ -72,16 +65,12 @@ public final class SchemaPublisher implements AutoCloseable {
     replaced.set(true);
   }
 
-  private void derive(Supplier<Application> described, ConfigSource store, ClassLoader loader) {
+  private void derive(Derivation derivation, ClassLoader loader) {
     Thread thread = Thread.currentThread();
     ClassLoader own = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
-      awaitQuarkus();
-      Application application = described.get();
-      NeighborSources others =
-          NeighborSources.ofStore(application.config(), store, target.layers());
-      ApplicationSchema schema = SchemaBuilder.build(application, target, others);
+      ApplicationSchema schema = derivation.of(target);
       String json = SchemaJson.write(schema);
       int bytes = json.getBytes(StandardCharsets.UTF_8).length;
       if (bytes <= ApplicationSchema.BYTES_MAX) {
@@ -106,20 +95,6 @@ public final class SchemaPublisher implements AutoCloseable {
           failure);
     } finally {
       thread.setContextClassLoader(own);
-    }
-  }
-
-  /** Quarkus opens its ports after the container has started; this leaves the CPU to that. */
-  private static void awaitQuarkus() throws InterruptedException {
-    try {
-      Method state = Class.forName(QUARKUS_STATE).getMethod("getState");
-      for (int polls = 0;
-          polls < POLLS_MAX && state.invoke(null).toString().equals("INITIAL");
-          polls++) {
-        Thread.sleep(POLL_MILLIS);
-      }
-    } catch (ReflectiveOperationException otherRuntime) {
-      LOG.log(System.Logger.Level.TRACE, "no start of Quarkus to wait for", otherRuntime);
     }
   }
 

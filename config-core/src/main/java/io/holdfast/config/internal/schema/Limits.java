@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * Reads the Bean Validation constraints that the store can check; others are left to the
  * application. Loaded only where Bean Validation is present.
  */
-final class Limits {
+public final class Limits {
   private static final Set<ValueType> NUMBERS =
       EnumSet.of(
           ValueType.BYTE,
@@ -63,11 +63,11 @@ final class Limits {
   private Limits() {}
 
   /** The constraints on the innermost type of a member, and on the list that holds it. */
-  static List<Constraint> of(AnnotatedType member, ValueType type) {
+  public static List<Constraint> of(AnnotatedType member, ValueType type) {
     Limits limits = new Limits();
     AnnotatedType inner = member;
     while (inner instanceof AnnotatedParameterizedType container) {
-      Class<?> raw = Declarations.rawType(container.getType());
+      Class<?> raw = Types.rawType(container.getType());
       if (raw == List.class || raw == Set.class) {
         // A set is smaller than its value if that repeats an element.
         limits.addSizes(container, Rule.MIN_SIZE, raw == List.class ? Rule.MAX_SIZE : null);
@@ -85,11 +85,11 @@ final class Limits {
           .filter(pattern -> pattern.flags().length == 0)
           .forEach(pattern -> limits.add(Rule.PATTERN, pattern.regexp()));
     }
-    return Declarations.rawType(inner.getType()).isArray() ? List.of() : limits.found;
+    return Types.rawType(inner.getType()).isArray() ? List.of() : limits.found;
   }
 
   /** The names of the constraints on a member that {@link #of} never returns. */
-  static List<String> unsupported(AnnotatedType member) {
+  public static List<String> unsupported(AnnotatedType member) {
     List<String> names = new ArrayList<>();
     for (Annotation annotation : member.getAnnotations()) {
       Class<? extends Annotation> kind = annotation.annotationType();

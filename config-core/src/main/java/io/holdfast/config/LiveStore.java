@@ -2,7 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.InstanceReport;
 import io.holdfast.config.internal.Outcome;
-import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.keys.Overlays;
 import io.holdfast.config.internal.keys.StoredKeys;
@@ -20,27 +20,26 @@ import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.rollout.Evidence;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The one watch behind a source, and the snapshot that it keeps current.
  *
  * <p>Each change of the store becomes one new snapshot, swapped in as a whole. While the store is
- * away the last snapshot stays, and that is logged once. Thread-safe.
+ * away the last snapshot stays, and that is logged once. Each library has a subclass, which
+ * connects it to the application. Thread-safe.
  */
-final class LiveStore implements AutoCloseable {
+abstract class LiveStore implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LiveStore.class.getName());
   private static final long REOPEN_SECONDS = 15;
 
@@ -53,9 +52,6 @@ final class LiveStore implements AutoCloseable {
 
   private final Overlays overlays;
   private long keysRevision;
-
-  /** Weak, or the connection's threads would keep an application alive that is gone. */
-  private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
 
   private final CountDownLatch loaded = new CountDownLatch(1);
   private final CountDownLatch loadedOrRefused = new CountDownLatch(1);
@@ -80,14 +76,13 @@ final class LiveStore implements AutoCloseable {
 
   private volatile Outcome outcome = Outcome.APPLIED;
 
-  private final RolloutMembership rollouts = new RolloutMembership(this::newParticipant);
-  private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
-  private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
+  private final RolloutMembership rollouts =
+      new RolloutMembership(this::newParticipant, this::hasStarted);
 
   private final StatusTracker contact = new StatusTracker();
   private volatile boolean closed;
 
-  private LiveStore(SourceSettings settings) {
+  LiveStore(SourceSettings settings) {
     this.settings = settings;
     this.keys = new StoredKeys(settings.layers(), settings.documents());
     this.overlays = new Overlays(keys, settings.layers(), settings.documents());
@@ -122,7 +117,7 @@ final class LiveStore implements AutoCloseable {
                         names,
                         settings.layers(),
                         this::hasApplied,
-                        evidence::ofRecentChanges));
+                        this::recentEvidence));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
     this.saver =
         settings
@@ -155,45 +150,66 @@ final class LiveStore implements AutoCloseable {
    * Connects and waits for the first snapshot.
    *
    * @param earlier see {@link RolloutMembership#joinAtStart}
+   * @param container whether a container may start, and then calls {@link #replay}
    * @throws IllegalStateException if the store does not answer, unless the settings allow for that
    */
-  static LiveStore open(SourceSettings settings, Optional<RolloutMembership> earlier) {
-    LiveStore store = new LiveStore(settings);
+  final void open(Optional<RolloutMembership> earlier, boolean container) {
     LOG.log(
         System.Logger.Level.INFO,
         "Holdfast config source: store {0}, profiles {1}, layers {2}",
-        store.endpoints,
+        endpoints,
         settings.layers().profiles(),
         settings.layers());
-    store.saved = store.saver.flatMap(ValueSaver::read);
-    if (store.saved.isPresent() && RuntimeKind.hasCdi()) {
-      store.saver.ifPresent(ValueSaver::awaitFollower);
+    saved = saver.flatMap(ValueSaver::read);
+    if (saved.isPresent() && container) {
+      saver.ifPresent(ValueSaver::awaitFollower);
     }
-    store.watch();
+    watch();
     try {
       boolean answered =
-          store.loadedOrRefused.await(settings.startupTimeout().toMillis(), TimeUnit.MILLISECONDS);
-      if (store.loaded.getCount() > 0 && !store.startsFromSaved()) {
-        store.absentAtStart(
-            answered ? "" : " within " + settings.startupTimeout().toMillis() + " ms");
+          loadedOrRefused.await(settings.startupTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      if (loaded.getCount() > 0 && !startsFromSaved()) {
+        absentAtStart(answered ? "" : " within " + settings.startupTimeout().toMillis() + " ms");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      store.close();
+      close();
       throw new IllegalStateException(
           "interrupted while waiting for the configuration store", interrupted);
     }
-    if (store.loaded.getCount() == 0) {
-      store.rollouts.joinAtStart(earlier, settings.startupTimeout());
+    if (loaded.getCount() == 0) {
+      rollouts.joinAtStart(earlier, settings.startupTimeout());
     }
-    if (RuntimeKind.hasCdi()) {
-      synchronized (store) {
-        store.initial = Optional.of(store.snapshot);
+    if (container) {
+      synchronized (this) {
+        initial = Optional.of(snapshot);
       }
     } else {
-      store.rollouts.startedWithoutContainer();
+      rollouts.startedWithoutContainer();
     }
-    return store;
+  }
+
+  /** What receives the changes at present. */
+  abstract Stream<? extends ChangeListener> readers();
+
+  /** Notes a change that the application can notice, before lookups see it. */
+  abstract void changing(
+      ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout);
+
+  /** The evidence for the latest changes outside rollouts, without those that were applied. */
+  abstract List<Evidence> recentEvidence();
+
+  /**
+   * The evidence for the overlay of a run.
+   *
+   * @param concerned gives its properties in a snapshot, each with the key that overrides it
+   */
+  abstract List<Evidence> evidenceOfRun(
+      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned);
+
+  /** False while the runtime continues its start after the application's startup code. */
+  boolean hasStarted() {
+    return true;
   }
 
   private Optional<Participant> newParticipant() {
@@ -241,28 +257,15 @@ final class LiveStore implements AutoCloseable {
     }
   }
 
+  /** The report may ask before the subclass is constructed. */
   private boolean hasApplied() {
-    return hasTold() && sources().allMatch(HoldfastConfigSource::hasApplied);
+    return loadedOrRefused.getCount() == 0
+        && hasTold()
+        && readers().allMatch(ChangeListener::hasApplied);
   }
 
   Outcome outcome() {
     return outcome;
-  }
-
-  Reads reads() {
-    return reads;
-  }
-
-  ChangeEvidence evidence() {
-    return evidence;
-  }
-
-  private void renewOutcome() {
-    tellReaders(ChangeTeller.Change.none(snapshot.revision()));
-  }
-
-  Stream<HoldfastConfigSource> sources() {
-    return readers.stream().map(WeakReference::get).filter(Objects::nonNull);
   }
 
   /** Uses the values of an earlier run, if there are any and the store has not come meanwhile. */
@@ -319,19 +322,8 @@ final class LiveStore implements AutoCloseable {
     return lastFailure.flatMap(failure -> StatusTracker.advice(failure, settings.layers()));
   }
 
-  /** Has a source told of changes, on the watch's thread, for as long as somebody uses it. */
-  void addReader(HoldfastConfigSource source) {
-    readers.removeIf(reader -> reader.refersTo(null));
-    readers.add(new WeakReference<>(source));
-  }
-
-  private void tellReaders(ChangeTeller.Change change) {
-    for (WeakReference<HoldfastConfigSource> reader : readers) {
-      HoldfastConfigSource source = reader.get();
-      if (source != null) {
-        source.changed(change);
-      }
-    }
+  final void tellReaders(ChangeTeller.Change change) {
+    readers().forEach(reader -> reader.changed(change));
   }
 
   /** The values in force, unless they are saved ones, or there are none yet. */
@@ -359,7 +351,7 @@ final class LiveStore implements AutoCloseable {
     return endpoints;
   }
 
-  ConfigStatus status() {
+  StoreStatus status() {
     return contact.status(endpoints, snapshot.revision());
   }
 
@@ -455,14 +447,14 @@ final class LiveStore implements AutoCloseable {
     } else if (first || changed) {
       saver.ifPresent(file -> file.offer(next));
     }
-    if (changed && !readers.isEmpty()) {
-      evidence.changed(former, next, names, otherOverlays);
+    if (changed && readers().findAny().isPresent()) {
+      changing(former, next, names, otherOverlays);
     }
     snapshot = next;
     loaded.countDown();
     boolean otherProblems = replaceProblems(present, first ? next : former);
     // At the start there is nobody to tell, and every property is new.
-    if ((changed || otherProblems) && !readers.isEmpty()) {
+    if ((changed || otherProblems) && readers().findAny().isPresent()) {
       tellReaders(ChangeTeller.Change.between(this, former, next, names, arrivedNanos));
     }
     told = next;
@@ -524,19 +516,19 @@ final class LiveStore implements AutoCloseable {
 
     @Override
     public boolean isQuiet() {
-      return loaded.getCount() == 0 && sources().allMatch(HoldfastConfigSource::isQuiet);
+      return loaded.getCount() == 0 && hasTold() && readers().allMatch(ChangeListener::hasTold);
     }
 
     @Override
     public Outcome outcome() {
-      return sources().anyMatch(HoldfastConfigSource::hasRefused)
+      return readers().anyMatch(ChangeListener::hasRefused)
           ? outcome.with(Map.of("the change", "the follower of its ConfigWatch cannot use it"))
           : outcome;
     }
 
     @Override
     public List<Evidence> evidence(String run) {
-      return evidence.ofRun(
+      return evidenceOfRun(
           run,
           present -> {
             synchronized (keys) {

@@ -1,0 +1,73 @@
+package io.holdfast.config;
+
+import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.rollout.Evidence;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A store whose readers are config sources. Thread-safe. */
+final class MicroProfileStore extends LiveStore {
+  /** Weak, or the connection's threads would keep an application alive that is gone. */
+  private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
+
+  private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
+  private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
+
+  private MicroProfileStore(SourceSettings settings) {
+    super(settings);
+  }
+
+  /** See {@link LiveStore#open}. */
+  static MicroProfileStore opened(SourceSettings settings, Optional<RolloutMembership> earlier) {
+    MicroProfileStore store = new MicroProfileStore(settings);
+    store.open(earlier, RuntimeKind.hasCdi());
+    return store;
+  }
+
+  Reads reads() {
+    return reads;
+  }
+
+  private void renewOutcome() {
+    tellReaders(ChangeTeller.Change.none(snapshot().revision()));
+  }
+
+  @Override
+  Stream<HoldfastConfigSource> readers() {
+    return readers.stream().map(WeakReference::get).filter(Objects::nonNull);
+  }
+
+  /** Notifies a source of changes, on the watch's thread, for as long as it is in use. */
+  void addReader(HoldfastConfigSource source) {
+    readers.removeIf(reader -> reader.refersTo(null));
+    readers.add(new WeakReference<>(source));
+  }
+
+  @Override
+  void changing(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+    evidence.changed(former, next, names, ofRollout);
+  }
+
+  @Override
+  List<Evidence> recentEvidence() {
+    return evidence.ofRecentChanges();
+  }
+
+  @Override
+  List<Evidence> evidenceOfRun(
+      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
+    return evidence.ofRun(run, concerned);
+  }
+
+  @Override
+  boolean hasStarted() {
+    return !RuntimeKind.isQuarkusStarting();
+  }
+}

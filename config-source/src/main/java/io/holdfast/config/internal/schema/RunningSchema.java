@@ -1,0 +1,42 @@
+package io.holdfast.config.internal.schema;
+
+import io.holdfast.formats.schema.ApplicationSchema;
+import java.lang.reflect.Method;
+import java.util.function.Supplier;
+import org.eclipse.microprofile.config.spi.ConfigSource;
+
+/**
+ * Derives the schema that a running MicroProfile application publishes.
+ *
+ * @param store the config source of the store that it is published to
+ */
+public record RunningSchema(Supplier<Application> described, ConfigSource store)
+    implements SchemaPublisher.Derivation {
+  private static final System.Logger LOG = System.getLogger(RunningSchema.class.getName());
+  private static final String QUARKUS_STATE =
+      "io.quarkus.dev.appstate.ApplicationStateNotification";
+  private static final int POLL_MILLIS = 100;
+  private static final int POLLS_MAX = 100;
+
+  @Override
+  public ApplicationSchema of(SchemaTarget target) throws InterruptedException {
+    awaitQuarkus();
+    Application application = described.get();
+    NeighborSources others = NeighborSources.ofStore(application.config(), store, target.layers());
+    return SchemaBuilder.build(application, target, others);
+  }
+
+  /** Quarkus opens its ports after the container has started; this leaves the CPU to that. */
+  private static void awaitQuarkus() throws InterruptedException {
+    try {
+      Method state = Class.forName(QUARKUS_STATE).getMethod("getState");
+      for (int polls = 0;
+          polls < POLLS_MAX && state.invoke(null).toString().equals("INITIAL");
+          polls++) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (ReflectiveOperationException otherRuntime) {
+      LOG.log(System.Logger.Level.TRACE, "no start of Quarkus to wait for", otherRuntime);
+    }
+  }
+}

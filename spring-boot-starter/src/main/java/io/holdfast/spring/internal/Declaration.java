@@ -1,0 +1,20 @@
+package io.holdfast.spring.internal;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.core.convert.TypeDescriptor;
+
+/** One way in which the application's code asks for configuration. */
+public sealed interface Declaration {
+  /** Whether a change takes effect without a restart. */
+  boolean live();
+
+  /** A field or parameter with {@code @Value} or {@code @LiveValue}. */
+  record Value(String expression, TypeDescriptor type, boolean live) implements Declaration {}
+
+  /**
+   * A {@code @ConfigurationProperties} bean.
+   *
+   * @param target its type and annotations, without an instance
+   */
+  record Group(String prefix, Bindable<?> target, boolean live) implements Declaration {}
+}

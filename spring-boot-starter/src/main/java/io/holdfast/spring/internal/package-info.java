@@ -1,0 +1,2 @@
+/** Connects a Spring Boot application to its store. Not public API. */
+package io.holdfast.spring.internal;
