@@ -49,6 +49,11 @@ public final class Precedence {
     return winners;
   }
 
+  /** The same in a dialect; Spring's rules are those of {@link SpringSources}. */
+  public static Map<String, StoredClaim> winners(List<StoredClaim> claims, Dialect dialect) {
+    return dialect == Dialect.SPRING ? SpringSources.winners(claims) : winners(claims);
+  }
+
   private boolean isReplaced(StoredClaim claim) {
     for (ListNames.Element element : ListNames.elements(claim.name())) {
       StoredClaim whole = wholeLists.get(element.list());

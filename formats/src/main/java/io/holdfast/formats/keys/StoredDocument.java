@@ -1,11 +1,9 @@
 package io.holdfast.formats.keys;
 
 import io.holdfast.formats.parse.ProfileExpression;
-import io.holdfast.formats.parse.PropertiesParser;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
-import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
@@ -80,7 +78,12 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
    * @throws InvalidFileException if it is invalid
    */
   public Optional<List<Section>> parse(String text, Warnings warnings) {
-    Optional<List<Section>> parsed = WorkMeter.part(() -> sectionsOf(text, warnings));
+    return parse(text, warnings, Dialect.SMALLRYE);
+  }
+
+  /** The same in a dialect. */
+  public Optional<List<Section>> parse(String text, Warnings warnings, Dialect dialect) {
+    Optional<List<Section>> parsed = WorkMeter.part(() -> sectionsOf(text, warnings, dialect));
     for (Section section : parsed.orElse(List.of())) {
       WorkMeter.hold(Tree.NODE_BYTES);
       section.entries().values().forEach(entry -> WorkMeter.hold(entry.heapBytes()));
@@ -89,16 +92,16 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
     return parsed;
   }
 
-  private Optional<List<Section>> sectionsOf(String text, Warnings warnings) {
+  private Optional<List<Section>> sectionsOf(String text, Warnings warnings, Dialect dialect) {
     List<Section> sections;
     if (syntax == Syntax.PROPERTIES) {
-      sections = PropertiesParser.parse(text, warnings);
+      sections = dialect.sections(syntax, text, warnings);
     } else {
-      List<Tree> trees = syntax.trees(text, false, warnings);
+      List<Tree> trees = dialect.trees(syntax, text, warnings);
       if (trees.size() == 1 && trees.get(0) instanceof Tree.Scalar) {
         return Optional.empty();
       }
-      sections = TreeProperties.of(trees, text.length());
+      sections = dialect.sections(trees, text.length(), warnings);
     }
     for (Section section : sections) {
       section.checkPlatform(warnings);

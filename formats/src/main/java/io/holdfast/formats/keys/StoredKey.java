@@ -54,6 +54,7 @@ public final class StoredKey {
   private final Optional<String> path;
   private final StoredValue stored;
   private final Optional<StoredDocument> document;
+  private final Dialect dialect;
   private boolean parsed;
   private Optional<List<Section>> sections = Optional.empty();
 
@@ -64,6 +65,13 @@ public final class StoredKey {
    * @param documents whether the entries of a document become properties
    */
   public StoredKey(Octets key, int layerLength, StoredValue stored, boolean documents) {
+    this(key, layerLength, stored, documents, Dialect.SMALLRYE);
+  }
+
+  /** The same for an application of this dialect. */
+  public StoredKey(
+      Octets key, int layerLength, StoredValue stored, boolean documents, Dialect dialect) {
+    this.dialect = dialect;
     this.key = key;
     this.path = key.dropFirst(layerLength).text();
     this.stored = stored;
@@ -101,7 +109,8 @@ public final class StoredKey {
    */
   public List<Section> sections() {
     if (!parsed && document.isPresent()) {
-      sections = document.get().parse(document.get().text(stored.value()).text(), new Warnings());
+      sections =
+          document.get().parse(document.get().text(stored.value()).text(), new Warnings(), dialect);
     }
     parsed = true;
     return sections.orElse(List.of());
@@ -130,7 +139,7 @@ public final class StoredKey {
       return Reading.rejected(
           former.get(), "its value is not valid UTF-8; store it again as UTF-8");
     }
-    Claims claims = new Claims(profiles.names());
+    Claims claims = new Claims(profiles.names(), dialect == Dialect.SPRING);
     Rank rank = Rank.ofKey(layer);
     StoredProperty property = new StoredProperty(value.get(), key.toString(), stored.modRevision());
     int fileProfile =
@@ -146,7 +155,9 @@ public final class StoredKey {
         }
       } else {
         claims.add(rank, name.get(), property);
-        SpecifiedNames.of(path.get()).ifPresent(slashed -> claims.add(rank, slashed, property));
+        SpecifiedNames.of(path.get())
+            .filter(slashed -> !claims.spring)
+            .ifPresent(slashed -> claims.add(rank, slashed, property));
       }
     } catch (InvalidFileException invalid) {
       claims.add(rank, name.get(), property.with(Visibility.UNLISTED));
@@ -190,6 +201,7 @@ public final class StoredKey {
               StoredProperty property =
                   new StoredProperty(entry.value().toString(), keyText, stored.modRevision());
               document
+                  .filter(one -> !claims.spring || !Section.isActivation(entry.name()))
                   .flatMap(one -> one.name(entry.name()))
                   .ifPresent(name -> claims.add(rank, name, property.with(visibility)));
             };
@@ -207,7 +219,10 @@ public final class StoredKey {
     private final List<StoredClaim> all = new ArrayList<>(1);
     private final List<String> active;
 
-    Claims(List<String> active) {
+    private final boolean spring;
+
+    Claims(List<String> active, boolean spring) {
+      this.spring = spring;
       this.active = active;
     }
 
@@ -215,7 +230,8 @@ public final class StoredKey {
      * The runtime would prefer {@code %prod.name} of a weak layer to {@code name} of a strong one,
      * since both come from one source.
      */
-    void add(Rank rank, String name, StoredProperty property) {
+    void add(Rank rank, String written, StoredProperty property) {
+      String name = spring ? SpringNames.unquoted(written) : written;
       WorkMeter.hold(CLAIM_BYTES + name.length() + property.value().length());
       String plain = name;
       Rank effective = rank;
@@ -228,7 +244,12 @@ public final class StoredKey {
         effective = effective.withProfile(profile.getAsInt());
         plain = plain.substring(plain.indexOf('.') + 1);
       }
-      all.add(new StoredClaim(effective, plain, property));
+      // Spring would bind %dev.name as dev.name, and refuses a condition in an imported source.
+      boolean hidden =
+          spring && (SpringNames.profilesLength(plain) > 0 || Section.isActivation(plain));
+      all.add(
+          new StoredClaim(
+              effective, plain, hidden ? property.with(Visibility.UNLISTED) : property));
       if (plain.length() < name.length()) {
         all.add(new StoredClaim(rank, name, property.with(Visibility.EVENTS_ONLY)));
       }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses properties with the JDK, one entry at a time so that each has its line number. */
@@ -22,6 +23,10 @@ public final class PropertiesParser {
   private static final Pattern SECTION_BREAK = Pattern.compile("[#!]---[ \\t]*");
 
   private static final Pattern BLANK_OR_COMMENT = Pattern.compile("[ \\t\\f]*+(?:[#!]|\\z)");
+
+  /** The start of {@code hosts[]=a,b}, which Spring Boot expands to indexed names. */
+  private static final Pattern LIST_NAME =
+      Pattern.compile("\\s*+([^\\s=:]+)\\[](?=[\\s=:]|$)\\s*+[=:]?");
 
   private static final long LINE_BYTES = 64;
 
@@ -36,26 +41,78 @@ public final class PropertiesParser {
    * @throws InvalidFileException for a malformed Unicode escape
    */
   public static List<Section> parse(String text, Warnings warnings) {
+    return sections(text, false, warnings);
+  }
+
+  /** As Spring Boot does: it expands {@code hosts[]}, and ignores a separator next to a comment. */
+  public static List<Section> parseAsSpring(String text, Warnings warnings) {
+    return sections(text, true, warnings);
+  }
+
+  private static List<Section> sections(String text, boolean spring, Warnings warnings) {
     List<Section> sections = new ArrayList<>();
     Map<String, Entry> entries = new LinkedHashMap<>();
     List<String> lines = text.lines().map(PropertiesParser::held).toList();
     int next = 0;
+    char comment = 0;
+    Limits limits = new Limits(text.length());
     while (next < lines.size()) {
       int first = next++;
       String line = lines.get(first);
       boolean startsWithName = !line.isEmpty() && Character.isLetter(line.charAt(0));
-      if (!startsWithName && SECTION_BREAK.matcher(line).matches()) {
-        sections.add(new Section(entries));
+      boolean separator = !startsWithName && SECTION_BREAK.matcher(line).matches();
+      if (separator && line.charAt(0) != comment) {
+        if (!spring || !entries.isEmpty()) {
+          sections.add(new Section(entries));
+        }
         entries = new LinkedHashMap<>();
       } else if (startsWithName || !BLANK_OR_COMMENT.matcher(line).lookingAt()) {
         while (next < lines.size() && continues(lines.get(next - 1))) {
           next++;
         }
-        add(entries, lines.subList(first, next), first + 1, warnings);
+        List<String> logical = lines.subList(first, next);
+        for (List<String> one :
+            spring ? expanded(logical, limits, new Position(first + 1, 1)) : List.of(logical)) {
+          add(entries, one, first + 1, warnings);
+        }
+        comment = 0;
+      } else if (spring) {
+        comment = line.isBlank() ? 0 : line.stripLeading().charAt(0);
+        boolean reopens = comment != 0 && entries.isEmpty() && !sections.isEmpty();
+        if (reopens) {
+          entries = sections.remove(sections.size() - 1).entries();
+        }
+        if (reopens || separator) {
+          warnings.add(
+              new Position(next, 1),
+              "Spring Boot ignores a #--- next to a comment; move the comment to start a section");
+        }
       }
     }
     sections.add(new Section(entries));
     return sections;
+  }
+
+  /** One logical line for each element of {@code hosts[]=a,b}; any other line as it is. */
+  private static List<List<String>> expanded(List<String> lines, Limits limits, Position position) {
+    String text = String.join("\n", lines);
+    Matcher name = LIST_NAME.matcher(text);
+    if (!name.lookingAt()) {
+      return List.of(lines);
+    }
+    List<List<String>> elements = new ArrayList<>();
+    int start = name.end();
+    do {
+      int end = start;
+      while (end < text.length() && text.charAt(end) != ',') {
+        end = Math.min(text.length(), end + (text.charAt(end) == '\\' ? 2 : 1));
+      }
+      String element = name.group(1) + "[" + elements.size() + "]=" + text.substring(start, end);
+      limits.count(element.length(), position);
+      elements.add(List.of(element));
+      start = end + 1;
+    } while (start < text.length());
+    return elements;
   }
 
   private static String held(String line) {

@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
  * @param aliases names under which earlier releases offered some of them: {@code cors.null}
  */
 public record Section(Map<String, Entry> entries, List<Entry> aliases) {
-  /** The second is the name that Spring Boot used before 2.4. */
-  private static final List<String> CONDITIONS =
-      List.of("spring.config.activate.on-profile", "spring.profiles");
+  public static final String ON_PROFILE = "spring.config.activate.on-profile";
 
-  private static final String PLATFORM = "spring.config.activate.on-cloud-platform";
+  /** The second is the name that Spring Boot used before 2.4. */
+  private static final List<String> CONDITIONS = List.of(ON_PROFILE, "spring.profiles");
+
+  public static final String PLATFORM = "spring.config.activate.on-cloud-platform";
 
   public Section(Map<String, Entry> entries) {
     this(entries, List.of());
@@ -55,6 +56,11 @@ public record Section(Map<String, Entry> entries, List<Entry> aliases) {
     return isOfSpring(name)
         && name.contains("profile")
         && CONDITIONS.contains(name.replace("\"", "").replaceFirst("\\[\\d+]$", ""));
+  }
+
+  /** Whether the name says when its section applies: under a profile, or on a platform. */
+  public static boolean isActivation(String name) {
+    return isCondition(name) || name.equals(PLATFORM);
   }
 
   /** A quick test that most other names fail. */

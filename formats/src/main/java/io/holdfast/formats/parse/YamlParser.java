@@ -13,9 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -36,12 +38,31 @@ public final class YamlParser {
   private static final Set<String> TRUE = Set.of("true", "yes", "on");
   private static final Set<String> FALSE = Set.of("false", "no", "off");
 
+  /** SnakeYAML takes longer ones for text, unless they have a tag. */
+  private static final int NUMBER_LENGTH_MAX = 1024;
+
   private final boolean asWritten;
+
+  /** Present if the file is read as Spring Boot reads it. */
+  private final Optional<Numbers> numbers;
+
   private final Warnings warnings;
   private final Limits aliasLimits;
   private final Set<Node> anchored = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  private YamlParser(String text, boolean asWritten, Warnings warnings) {
+  /** The numbers of YAML 1.1. */
+  private static final class Numbers extends SafeConstructor {
+    Numbers() {
+      super(new LoaderOptions());
+    }
+
+    String text(ScalarNode node) {
+      return getConstructor(node).construct(node).toString();
+    }
+  }
+
+  private YamlParser(String text, boolean asWritten, boolean spring, Warnings warnings) {
+    this.numbers = spring ? Optional.of(new Numbers()) : Optional.empty();
     this.asWritten = asWritten;
     this.warnings = warnings;
     this.aliasLimits = new Limits(text.length());
@@ -54,11 +75,21 @@ public final class YamlParser {
    * @throws InvalidFileException if the text is invalid or beyond the limits
    */
   public static List<Tree> parse(String text, boolean asWritten, Warnings warnings) {
+    return documents(text, new YamlParser(text, asWritten, false, warnings));
+  }
+
+  /**
+   * As Spring Boot does: {@code 010} is 8, and a name that is a number or a boolean gets brackets.
+   */
+  public static List<Tree> parseAsSpring(String text, Warnings warnings) {
+    return documents(text, new YamlParser(text, false, true, warnings));
+  }
+
+  private static List<Tree> documents(String text, YamlParser reader) {
     LoaderOptions options = new LoaderOptions();
     options.setCodePointLimit(Integer.MAX_VALUE);
     options.setMaxAliasesForCollections(Integer.MAX_VALUE);
     options.setNestingDepthLimit(Tree.DEPTH_MAX);
-    YamlParser reader = new YamlParser(text, asWritten, warnings);
     YamlInput input = new YamlInput(text);
     List<Tree> documents = new ArrayList<>();
     try {
@@ -121,9 +152,32 @@ public final class YamlParser {
     if (!tag.startsWith(Tag.PREFIX)) {
       warnings.add(position, "the ! at the start is a YAML tag and is dropped; quote the value");
     }
+    if (numbers.isPresent() && isNumber(node)) {
+      return new Tree.Scalar(Octets.utf8(number(node, position)), position);
+    }
     boolean isBoolean = tag.equals(Tag.BOOL) && !asWritten;
     return new Tree.Scalar(
         Octets.utf8(isBoolean ? bool(node.getValue(), position) : node.getValue()), position);
+  }
+
+  private static boolean isNumber(ScalarNode node) {
+    return (node.getTag().equals(Tag.INT) || node.getTag().equals(Tag.FLOAT))
+        && node.getValue().length() <= NUMBER_LENGTH_MAX;
+  }
+
+  private String number(ScalarNode node, Position position) {
+    String value;
+    try {
+      value = numbers.orElseThrow().text(node);
+    } catch (NumberFormatException | IndexOutOfBoundsException | YAMLException invalid) {
+      throw new InvalidFileException(position, "invalid number; quote it to keep it as text");
+    }
+    if (!value.equals(node.getValue())) {
+      warnings.add(
+          position,
+          "Spring Boot rewrites numbers, such as 010 to 8 and 1.10 to 1.1; quote them to keep them");
+    }
+    return value;
   }
 
   private String bool(String written, Position position) {
@@ -173,6 +227,9 @@ public final class YamlParser {
   }
 
   private Tree.Member member(ScalarNode node, Tree key, Tree value) {
+    if (numbers.isPresent() && (isNumber(node) || node.getTag().equals(Tag.BOOL))) {
+      return new Tree.Member("[" + ((Tree.Scalar) key).value() + "]", false, value, key.position());
+    }
     return key instanceof Tree.Scalar name
         ? new Tree.Member(name.value().toString(), false, value, key.position())
         : new Tree.Member(asWritten ? node.getValue() : "", !asWritten, value, key.position());

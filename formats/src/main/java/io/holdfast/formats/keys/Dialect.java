@@ -1,0 +1,58 @@
+package io.holdfast.formats.keys;
+
+import io.holdfast.formats.parse.PropertiesParser;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.parse.Tree;
+import io.holdfast.formats.parse.TreeProperties;
+import io.holdfast.formats.parse.YamlParser;
+import io.holdfast.formats.text.Warnings;
+import java.util.List;
+import java.util.Locale;
+
+/** The rules by which an application reads names, lists and files. */
+public enum Dialect {
+  /** MicroProfile Config, as SmallRye Config implements it. */
+  SMALLRYE,
+  /** Spring Boot. */
+  SPRING;
+
+  /** What all names that are decided together share: a list's elements, a property's spellings. */
+  public String root(String name) {
+    return this == SPRING ? SpringNames.root(name) : ListNames.root(name);
+  }
+
+  /** Equal for all spellings of one property. */
+  public String uniform(String name) {
+    return this == SPRING ? SpringNames.uniform(name) : name;
+  }
+
+  /** The documents of a YAML or JSON text. */
+  public List<Tree> trees(Syntax syntax, String text, Warnings warnings) {
+    return this == SPRING && syntax == Syntax.YAML
+        ? YamlParser.parseAsSpring(text, warnings)
+        : syntax.trees(text, false, warnings);
+  }
+
+  /** The properties of the {@link #trees} of a text with this many characters. */
+  public List<Section> sections(List<Tree> trees, int length, Warnings warnings) {
+    return this == SPRING
+        ? SpringSections.ofTrees(trees, length, warnings)
+        : TreeProperties.of(trees, length);
+  }
+
+  /** The properties of a file. */
+  public List<Section> sections(Syntax syntax, String text, Warnings warnings) {
+    if (syntax != Syntax.PROPERTIES) {
+      return sections(trees(syntax, text, warnings), text.length(), warnings);
+    }
+    return this == SPRING
+        ? SpringSections.ofProperties(text, warnings)
+        : PropertiesParser.parse(text, warnings);
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,100 @@
+package io.holdfast.formats.keys;
+
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Limits;
+import io.holdfast.formats.parse.PropertiesParser;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Tree;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Warnings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The properties that Spring Boot's loaders find in a file. */
+final class SpringSections {
+  /** By their uniform names. */
+  private static final Map<String, String> CONDITIONS =
+      Stream.of(Section.ON_PROFILE, Section.PLATFORM)
+          .collect(Collectors.toMap(SpringNames::uniform, name -> name));
+
+  private SpringSections() {}
+
+  static List<Section> ofProperties(String text, Warnings warnings) {
+    return PropertiesParser.parseAsSpring(text, warnings).stream()
+        .map(section -> relaxed(section.entries().values(), warnings))
+        .toList();
+  }
+
+  static List<Section> ofTrees(List<Tree> documents, int length, Warnings warnings) {
+    Limits limits = new Limits(length);
+    List<Section> sections = new ArrayList<>();
+    for (Tree document : documents) {
+      Map<String, Entry> entries = new LinkedHashMap<>();
+      flatten("", document, document.position(), entries, limits);
+      sections.add(relaxed(entries.values(), warnings));
+    }
+    return sections;
+  }
+
+  /** Null and an empty list are empty values. An empty mapping gives nothing, as in Boot 3. */
+  private static void flatten(
+      String name, Tree tree, Position position, Map<String, Entry> entries, Limits limits) {
+    limits.count(name.length(), position);
+    if (tree instanceof Tree.Mapping mapping) {
+      for (Tree.Member member : mapping.members()) {
+        flatten(
+            SpringNames.child(name, member.name()),
+            member.value(),
+            member.position(),
+            entries,
+            limits);
+      }
+    } else if (tree instanceof Tree.Sequence list && !list.elements().isEmpty()) {
+      for (int index = 0; index < list.elements().size(); index++) {
+        Tree element = list.elements().get(index);
+        flatten(name + "[" + index + "]", element, element.position(), entries, limits);
+      }
+    } else if (!name.isEmpty()) {
+      Octets value = tree instanceof Tree.Scalar scalar ? scalar.value() : Octets.EMPTY;
+      entries.put(name, new Entry(name, value, position));
+    }
+  }
+
+  /** Gives conditions their usual names, and the spellings of a property one value. */
+  private static Section relaxed(Collection<Entry> written, Warnings warnings) {
+    Map<String, Entry> winners = new HashMap<>();
+    for (Entry entry : written) {
+      winners.merge(
+          SpringNames.uniform(entry.name()),
+          entry,
+          (first, later) -> SpringNames.isCanonical(later.name()) ? later : first);
+    }
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    for (Entry entry : written) {
+      String uniform = SpringNames.uniform(entry.name());
+      String list = ListNames.root(uniform);
+      String name =
+          CONDITIONS.containsKey(list)
+              ? CONDITIONS.get(list) + uniform.substring(list.length())
+              : entry.name();
+      Entry winner = winners.get(uniform);
+      if (winner.value().equals(entry.value())
+          || SpringSources.areDistinct(winner.name(), entry.name())) {
+        winner = entry;
+      } else {
+        warnings.add(
+            entry.position(),
+            "another spelling of this name has another value, and wins; remove one of the two");
+      }
+      entries.put(name, winner.name().equals(name) ? winner : winner.named(name));
+    }
+    return new Section(entries);
+  }
+}

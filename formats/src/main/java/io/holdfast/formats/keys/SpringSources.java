@@ -1,0 +1,128 @@
+package io.holdfast.formats.keys;
+
+import io.holdfast.formats.text.WorkMeter;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Merges property sources into one that Spring Boot binds like all of them.
+ *
+ * <p>A source that gives a list as one value, or gives its element 0, supplies the whole list.
+ * Other indexes merge, as they may be the keys of a map: {@code pages[404]}. A weaker spelling may
+ * be a map key too, so it stays, with the stronger value.
+ */
+public final class SpringSources {
+  private static final long NAME_STEPS = 100;
+
+  private SpringSources() {}
+
+  /**
+   * Takes from the weaker source what the stronger one overrides. Both are by property name.
+   *
+   * @param respell gives its first argument the value of the second
+   */
+  public static <T> void giveWay(
+      Map<String, T> weaker, Map<String, T> stronger, BinaryOperator<T> respell) {
+    if (weaker.isEmpty()) {
+      return;
+    }
+    replacedLists(weaker.keySet(), stronger.keySet()).forEach(weaker::remove);
+    stronger.keySet().forEach(weaker::remove);
+    Map<String, T> values = new HashMap<>();
+    new TreeMap<>(stronger)
+        .forEach((name, value) -> values.putIfAbsent(SpringNames.uniform(name), value));
+    weaker.replaceAll(
+        (name, own) -> {
+          T winner = values.get(SpringNames.uniform(name));
+          return winner == null ? own : respell.apply(own, winner);
+        });
+  }
+
+  /** The weaker names that belong to a list which the stronger names supply. */
+  public static Set<String> replacedLists(Collection<String> weaker, Collection<String> stronger) {
+    Set<String> lists = new HashSet<>();
+    for (Collection<String> names : List.of(weaker, stronger)) {
+      for (String name : names) {
+        WorkMeter.spend(NAME_STEPS + name.length());
+        // Only brackets show a list: the map key 10.0.0.1 has none.
+        startedBy(name).map(SpringNames::uniform).forEach(lists::add);
+      }
+    }
+    if (lists.isEmpty()) {
+      return Set.of();
+    }
+    lists.retainAll(
+        stronger.stream()
+            .map(SpringNames::uniform)
+            .flatMap(name -> Stream.concat(Stream.of(name), startedBy(name)))
+            .collect(Collectors.toSet()));
+    return weaker.stream()
+        .filter(name -> isIn(lists, SpringNames.uniform(name)))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isIn(Set<String> lists, String name) {
+    return lists.contains(name)
+        || ListNames.elements(name).stream().anyMatch(one -> lists.contains(one.list()));
+  }
+
+  private static Stream<String> startedBy(String name) {
+    return ListNames.elements(name).stream()
+        .filter(ListNames.Element::first)
+        .map(ListNames.Element::list);
+  }
+
+  static Map<String, StoredClaim> winners(List<StoredClaim> claims) {
+    if (claims.size() == 1) {
+      return Map.of(claims.get(0).name(), claims.get(0));
+    }
+    List<StoredClaim> sorted = claims.stream().sorted(StoredClaim.STRONGEST_FIRST).toList();
+    List<StoredClaim> listed = sorted.stream().filter(one -> one.property().isListed()).toList();
+    Map<String, StoredClaim> winners = new HashMap<>();
+    int end = listed.size();
+    for (int start = end - 1; start >= 0; start--) {
+      if (start == 0 || listed.get(start - 1).outranks(listed.get(start))) {
+        Map<String, StoredClaim> source = source(listed.subList(start, end));
+        giveWay(winners, source, SpringSources::respelled);
+        winners.putAll(source);
+        end = start;
+      }
+    }
+    sorted.stream()
+        .filter(one -> !one.property().isListed())
+        .forEach(one -> winners.putIfAbsent(one.name(), one));
+    return winners;
+  }
+
+  /** Within a source, Spring tells canonical names apart: {@code node-1-1} and {@code node-11}. */
+  private static Map<String, StoredClaim> source(List<StoredClaim> strongestFirst) {
+    Map<String, StoredClaim> first = new HashMap<>();
+    Map<String, StoredClaim> source = new HashMap<>();
+    for (StoredClaim claim : strongestFirst) {
+      WorkMeter.hold(NAME_STEPS + claim.name().length());
+      StoredClaim winner = first.putIfAbsent(SpringNames.uniform(claim.name()), claim);
+      boolean own = winner == null || areDistinct(winner.name(), claim.name());
+      source.putIfAbsent(claim.name(), own ? claim : respelled(claim, winner));
+    }
+    return source;
+  }
+
+  /** For two names of one source that have the same uniform name. */
+  static boolean areDistinct(String one, String other) {
+    return SpringNames.isCanonical(one)
+        && SpringNames.isCanonical(other)
+        && one.replace("-", "").equals(other.replace("-", ""));
+  }
+
+  private static StoredClaim respelled(StoredClaim own, StoredClaim winner) {
+    return new StoredClaim(winner.rank(), own.name(), winner.property());
+  }
+}
