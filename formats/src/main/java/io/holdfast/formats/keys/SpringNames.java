@@ -100,7 +100,7 @@ public final class SpringNames {
   /**
    * Whether it is in kebab case. Spring looks for such a name first, and then for other spellings.
    */
-  static boolean isCanonical(String name) {
+  public static boolean isCanonical(String name) {
     return elements(name).stream()
         .allMatch(
             element ->

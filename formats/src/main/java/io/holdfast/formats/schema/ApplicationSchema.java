@@ -1,5 +1,6 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  *     {@code profiles}, which select layers and documents, only if the application names those
  *     itself
  * @param unchecked the checks that cannot be made, each with its reason
+ * @param dialect whose rules apply to names, values and references
  */
 public record ApplicationSchema(
     String application,
@@ -36,7 +38,8 @@ public record ApplicationSchema(
     Optional<List<String>> provided,
     List<String> runtimeProfiles,
     RuntimeSchema runtime,
-    List<String> unchecked) {
+    List<String> unchecked,
+    Dialect dialect) {
   public static final int BYTES_MAX = 512 << 10;
 
   private static final int VERSION_CHARS_MAX = 80;
@@ -53,6 +56,34 @@ public record ApplicationSchema(
     provided = provided.map(PackedNames::of);
     runtimeProfiles = List.copyOf(runtimeProfiles);
     unchecked = List.copyOf(unchecked);
+  }
+
+  /** For a MicroProfile application. */
+  public ApplicationSchema(
+      String application,
+      String version,
+      List<String> profiles,
+      boolean documents,
+      List<PropertySchema> properties,
+      List<String> mappings,
+      List<String> overridden,
+      Optional<List<String>> provided,
+      List<String> runtimeProfiles,
+      RuntimeSchema runtime,
+      List<String> unchecked) {
+    this(
+        application,
+        version,
+        profiles,
+        documents,
+        properties,
+        mappings,
+        overridden,
+        provided,
+        runtimeProfiles,
+        runtime,
+        unchecked,
+        Dialect.SMALLRYE);
   }
 
   /** For an application whose layers follow the profiles of its runtime, without its settings. */
@@ -91,7 +122,8 @@ public record ApplicationSchema(
         provided,
         runtimeProfiles,
         other,
-        unchecked);
+        unchecked,
+        dialect);
   }
 
   /**
@@ -113,7 +145,13 @@ public record ApplicationSchema(
         provided,
         Stream.concat(variant, active.stream()).distinct().toList(),
         runtime,
-        unchecked);
+        unchecked,
+        dialect);
+  }
+
+  /** Whether it is small enough for the store. */
+  public boolean fits() {
+    return SchemaJson.write(this).getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX;
   }
 
   /** The version and a hash of the content, such as {@code 1.4.0-9f86d081}. */

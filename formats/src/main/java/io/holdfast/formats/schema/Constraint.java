@@ -22,7 +22,11 @@ public record Constraint(Rule rule, String limit) {
     MAX_SIZE("maxSize"),
     NOT_BLANK("notBlank"),
     /** Must match the whole value. */
-    PATTERN("pattern");
+    PATTERN("pattern"),
+    /**
+     * The nanoseconds or bytes that a number without a unit counts; the product must not overflow.
+     */
+    UNIT("unit");
 
     private final String label;
 

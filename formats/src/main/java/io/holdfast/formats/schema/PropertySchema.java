@@ -8,7 +8,7 @@ import java.util.Set;
  * One way in which an application reads a property. A name may be read in several.
  *
  * @param name may contain {@code *} for a map key and {@code [*]} for a list index, as in SmallRye
- *     Config
+ *     Config; for Spring see {@link BoundNames}
  * @param type of the value, or of each element of a list
  * @param javaType for display, such as {@code List<Duration>}
  * @param defaultValue what applies without the store, unexpanded; never that of a secret
@@ -40,7 +40,17 @@ public record PropertySchema(
     SECRET("secret"),
     RESTART_REQUIRED("restartRequired"),
     /** The build has fixed it: a stored value has no effect. */
-    BUILD_TIME("buildTime");
+    BUILD_TIME("buildTime"),
+    /** This and the following only in a Spring schema. It is read as {@code ${name}}, not bound. */
+    PLACEHOLDER("placeholder"),
+    /** The default is a value in the application's files, which references see too. */
+    PACKAGED("packaged"),
+    /** A group that fails on a name that it does not have. */
+    CLOSED("closed"),
+    /** Only metadata describes it, so the application may never convert it. */
+    ADVISORY("advisory"),
+    /** Its version of Spring does not read {@code +0x10}. */
+    NO_PLUS_HEX("noPlusHex");
 
     private final String label;
 

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * A type is followed by its constants, {@code []} for a list, {@code ?} if it may be empty, {@code
- * ~} if it needs no restart, and {@code #} with the number that its aliases share. Text that cannot
- * be read declares nothing.
+ * ~} if it needs no restart, {@code #} with the number that its aliases share, and {@code !} if it
+ * is advisory. Text that cannot be read declares nothing.
  *
  * @param sections the tree below the first two segments of a name
  */
@@ -39,7 +39,7 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
   private static final String DELIMITERS = "={} ";
   private static final Pattern INDEX = Pattern.compile("\\[\\d{1,9}]$");
   private static final Pattern TYPE =
-      Pattern.compile("=([a-z-]++)(?:\\(([^(){} ]*+)\\))?(\\[])?(\\?)?(~)?(?:#(\\d{1,9}))?");
+      Pattern.compile("=([a-z-]++)(?:\\(([^(){} ]*+)\\))?(\\[])?(\\?)?(~)?(?:#(\\d{1,9}))?(!)?");
 
   /**
    * One setting. None is required, and none has a default or a constraint.
@@ -121,7 +121,8 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
         + (property.is(Trait.LIST) ? "[]" : "")
         + (property.is(Trait.MAY_BE_EMPTY) ? "?" : "")
         + (property.is(Trait.RESTART_REQUIRED) ? "" : "~")
-        + (setting.aliases() == 0 ? "" : "#" + setting.aliases());
+        + (setting.aliases() == 0 ? "" : "#" + setting.aliases())
+        + (property.is(Trait.ADVISORY) ? "!" : "");
   }
 
   private static String sectionOf(List<String> segments) {
@@ -149,6 +150,40 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
     return search(tree, 0, rest, false)
         .or(() -> search(tree, 0, rest, true))
         .map(type -> setting(name, type));
+  }
+
+  /**
+   * The same for Spring, whose settings have the {@link BoundNames#elements} of their names as
+   * segments.
+   */
+  public Optional<Setting> findBound(List<String> elements) {
+    if (sections.isEmpty() || elements.isEmpty()) {
+      return Optional.empty();
+    }
+    int next = Math.min(SECTION_SEGMENTS, elements.size());
+    for (String last : BoundNames.patternsOf(elements.get(next - 1))) {
+      Optional<Matcher> type =
+          Optional.ofNullable(sections.get(next == 1 ? last : elements.get(0) + "." + last))
+              .flatMap(tree -> searchBound(tree, 0, last, belowSection(elements)));
+      if (type.isPresent()) {
+        return Optional.of(setting(String.join(".", elements), type.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Matcher> searchBound(
+      String tree, int node, String matched, List<String> rest) {
+    if (rest.isEmpty() || matched.equals(BoundNames.KEYS)) {
+      return search(tree, node, List.of(), false);
+    }
+    return BoundNames.patternsOf(rest.get(0)).stream()
+        .flatMap(
+            one ->
+                child(tree, node, one)
+                    .flatMap(next -> searchBound(tree, next, one, rest.subList(1, rest.size())))
+                    .stream())
+        .findFirst();
   }
 
   /** {@code node} is the position after a segment's name. */
@@ -207,6 +242,9 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
     }
     if (type.group(4) != null) {
       traits.add(Trait.MAY_BE_EMPTY);
+    }
+    if (type.group(7) != null) {
+      traits.add(Trait.ADVISORY);
     }
     if (type.group(5) == null) {
       traits.add(Trait.RESTART_REQUIRED);

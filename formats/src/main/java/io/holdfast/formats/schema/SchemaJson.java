@@ -4,6 +4,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.schema.PropertySchema.Trait;
@@ -34,7 +35,13 @@ public final class SchemaJson {
   /** The same text for equal schemas. */
   public static String write(ApplicationSchema schema) {
     JsonObject json = new JsonObject();
-    json.addProperty(FORMAT_FIELD, 1);
+    if (schema.dialect() == Dialect.SPRING) {
+      // Releases that know only format 1 would judge Spring's values by SmallRye's rules.
+      json.addProperty(FORMAT_FIELD, 2);
+      json.addProperty("dialect", "spring");
+    } else {
+      json.addProperty(FORMAT_FIELD, 1);
+    }
     json.addProperty("application", schema.application());
     json.addProperty("version", schema.version());
     json.add("profiles", array(schema.profiles()));
@@ -104,11 +111,15 @@ public final class SchemaJson {
         || json.get(FORMAT_FIELD).isEmpty()) {
       return Optional.empty();
     }
-    if (!json.text(FORMAT_FIELD).equals(Optional.of("1"))) {
+    if (!json.text(FORMAT_FIELD).equals(Optional.of(isSpring(json) ? "2" : "1"))) {
       throw new InvalidFileException(
           json.position(), "the schema has the format of a later release; upgrade the store");
     }
     return Optional.of(located(json, SchemaJson::schema));
+  }
+
+  private static boolean isSpring(Tree.Mapping json) {
+    return json.text("dialect").equals(Optional.of("spring"));
   }
 
   private static ApplicationSchema schema(Tree.Mapping json) {
@@ -123,7 +134,8 @@ public final class SchemaJson {
         json.get("provided").map(present -> texts(json, "provided")),
         texts(json, json.get("runtimeProfiles").isPresent() ? "runtimeProfiles" : "profiles"),
         json.get(RUNTIME_FIELD).map(SchemaJson::runtime).orElse(RuntimeSchema.NONE),
-        texts(json, "unchecked"));
+        texts(json, "unchecked"),
+        isSpring(json) ? Dialect.SPRING : Dialect.SMALLRYE);
   }
 
   private static RuntimeSchema runtime(Tree json) {

@@ -5,7 +5,8 @@ import java.util.Locale;
 
 /**
  * How an application converts a value. Each stands for a converter whose behavior the store knows:
- * that of SmallRye Config for the Java type of the same name, unless stated otherwise.
+ * that of SmallRye Config for the Java type of the same name, unless stated otherwise. In a Spring
+ * schema it is that of Spring Boot, or of its scheduler.
  */
 public enum ValueType {
   STRING,
@@ -50,6 +51,12 @@ public enum ValueType {
   QUARTZ_CRON,
   UNIX_CRON,
   SPRING_CRON,
+  /** This and the next two only in a Spring schema. As in {@code 10MB}. */
+  DATA_SIZE,
+  /** An initial delay: like {@link #INTERVAL}, but it need not be positive. */
+  DELAY,
+  /** An object or a map, which has members instead of a value. */
+  GROUP,
   /** Only the application can convert it. */
   UNCHECKED;
 

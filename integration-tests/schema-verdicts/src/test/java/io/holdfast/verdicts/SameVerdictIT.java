@@ -123,7 +123,7 @@ class SameVerdictIT {
     assertEquals(
         ofSmallRye, properties.stream().map(PropertySchema::type).collect(Collectors.toSet()));
     assertEquals(
-        EnumSet.allOf(Constraint.Rule.class),
+        EnumSet.complementOf(EnumSet.of(Constraint.Rule.UNIT)),
         properties.stream()
             .flatMap(property -> property.constraints().stream())
             .map(Constraint::rule)

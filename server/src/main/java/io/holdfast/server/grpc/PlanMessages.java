@@ -9,6 +9,7 @@ import io.holdfast.api.holdfastpb.PlanResponse;
 import io.holdfast.api.holdfastpb.PlannedValue;
 import io.holdfast.api.holdfastpb.ProfilePlan;
 import io.holdfast.api.holdfastpb.PropertyChange;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.service.Plan;
@@ -50,7 +51,21 @@ public final class PlanMessages {
         Set.copyOf(given.getExcludedApplicationsList()),
         profiles,
         given.getReveal(),
-        given.getAfter());
+        given.getAfter(),
+        dialect(given.getDialect()));
+  }
+
+  /** Empty for an empty name; fails with INVALID_ARGUMENT for an unknown one. */
+  public static Optional<Dialect> dialect(String name) {
+    return switch (name) {
+      case "" -> Optional.empty();
+      case "spring" -> Optional.of(Dialect.SPRING);
+      case "smallrye" -> Optional.of(Dialect.SMALLRYE);
+      default ->
+          throw Failures.withoutTrace(
+              Status.INVALID_ARGUMENT.withDescription(
+                  "holdfast: the dialect must be spring or smallrye"));
+    };
   }
 
   public static PlanResponse response(ResponseHeader header, Plan plan) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -174,7 +175,11 @@ final class ApplicationCheck {
   }
 
   /** The effective properties, from the layers that the caller may read in full. */
-  PropertyTable table(List<String> profiles) {
+  PropertyTable table(List<String> active, Optional<Dialect> assumed) {
+    Optional<Dialect> dialect =
+        new KnownApplications(store, viewer).dialectOf(place, catalog).or(() -> assumed);
+    List<String> profiles =
+        ApplicationKeys.profilesInEffect(active, dialect.orElse(Dialect.SMALLRYE));
     Map<Boolean, List<String>> readable =
         place.layers(profiles).stream()
             .collect(Collectors.partitioningBy(layer -> viewer.admits(layer, false)));
@@ -189,7 +194,8 @@ final class ApplicationCheck {
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
             .map(one -> one.name().id())
             .toList(),
-        declarationsUnder(profiles));
+        declarationsUnder(profiles),
+        dialect);
   }
 
   /** The newest versions, and all that were published with these profiles. */

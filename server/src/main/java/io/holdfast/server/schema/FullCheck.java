@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
@@ -254,7 +255,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
   }
 
   /** An application's effective properties; {@code profiles} has the strongest first. */
-  public PropertyTable table(Catalog catalog, ApplicationKeys place, List<String> profiles) {
-    return application(catalog, place).table(profiles);
+  public PropertyTable table(
+      Catalog catalog, ApplicationKeys place, List<String> profiles, Optional<Dialect> assumed) {
+    return application(catalog, place).table(profiles, assumed);
   }
 }

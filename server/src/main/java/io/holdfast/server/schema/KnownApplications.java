@@ -2,7 +2,9 @@ package io.holdfast.server.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.CharMatcher;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.rollout.ReportKey;
@@ -154,7 +156,7 @@ public final class KnownApplications {
               KeyRange.prefix(ReportKey.prefixOf(place.application())),
               true,
               pair -> {
-                List<String> layers = layersIn(pair.value());
+                List<String> layers = layersIn(parse(pair.value()));
                 if (layers.contains(place.target())) {
                   lists.add(layers.stream().flatMap(one -> place.profileOf(one).stream()).toList());
                 }
@@ -163,21 +165,46 @@ public final class KnownApplications {
         });
   }
 
-  /** None for a value that is not a report. */
-  private static List<String> layersIn(byte[] report) {
-    if (report.length > REPORT_BYTES_MAX) {
-      return List.of();
+  /** That of the application's newest schema, or else of one of its running instances. */
+  public Optional<Dialect> dialectOf(ApplicationKeys place, Catalog catalog) {
+    if (!catalog.versions().isEmpty()) {
+      return catalog.versions().get(0).about().map(StoredSchema.About::dialect);
     }
+    List<Dialect> found = new ArrayList<>(1);
+    return WorkMeter.part(
+        () -> {
+          try {
+            readable.forEach(
+                KeyRange.prefix(ReportKey.prefixOf(place.application())),
+                true,
+                pair -> {
+                  JsonNode report = parse(pair.value());
+                  if (layersIn(report).contains(place.target())) {
+                    found.add(
+                        report.path("dialect").asText().equals("spring")
+                            ? Dialect.SPRING
+                            : Dialect.SMALLRYE);
+                    throw new Found(pair.key());
+                  }
+                });
+            return Optional.empty();
+          } catch (Found first) {
+            return Optional.of(found.get(0));
+          }
+        });
+  }
+
+  /** A missing node for a value that is not a report. */
+  private static JsonNode parse(byte[] report) {
     try {
-      return JSON.readTree(report)
-          .path("prefixes")
-          .valueStream()
-          .limit(LAYERS_MAX)
-          .map(JsonNode::asText)
-          .toList();
+      return report.length > REPORT_BYTES_MAX ? MissingNode.getInstance() : JSON.readTree(report);
     } catch (IOException malformed) {
-      return List.of();
+      return MissingNode.getInstance();
     }
+  }
+
+  private static List<String> layersIn(JsonNode report) {
+    return report.path("prefixes").valueStream().limit(LAYERS_MAX).map(JsonNode::asText).toList();
   }
 
   /** The name that an unknown one is probably a misspelling of. */

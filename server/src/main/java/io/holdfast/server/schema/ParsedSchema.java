@@ -63,7 +63,7 @@ record ParsedSchema(
                 .orElseThrow(
                     () -> new IllegalArgumentException("it is not an application's schema"));
         StoredSchema.About whose = about(name, schema);
-        declarations = Optional.of(new Declarations(schema));
+        declarations = Optional.of(Declarations.of(schema));
         about = Optional.of(whose);
       }
     } catch (IllegalArgumentException invalid) {
@@ -96,6 +96,6 @@ record ParsedSchema(
                             + application
                             + "/"));
     return new StoredSchema.About(
-        place, schema.version(), schema.profiles(), schema.runtimeProfiles());
+        place, schema.version(), schema.profiles(), schema.runtimeProfiles(), schema.dialect());
   }
 }

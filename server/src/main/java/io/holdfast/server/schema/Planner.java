@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
@@ -284,7 +285,8 @@ public final class Planner {
             stored,
             stored.with(after),
             changed,
-            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder);
+            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder,
+            known.dialectOf(place, catalog).or(options::dialect).orElse(Dialect.SMALLRYE));
     Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
     noteUnread(place, comparison.affectedLayers(), changed);
     return plan;

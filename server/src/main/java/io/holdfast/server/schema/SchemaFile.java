@@ -44,7 +44,7 @@ public record SchemaFile(
             + " own files have for these; see holdfast.config.schema-file-profile";
     return new SchemaFile(
         parsed.stored().about().orElseThrow().place(),
-        new Declarations(written.deployedWith(profiles, request.environment)),
+        Declarations.of(written.deployedWith(profiles, request.environment)),
         Optional.of(new Finding(target, "", warning, false))
             .filter(any -> !profiles.equals(written.profiles())));
   }

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
@@ -27,7 +28,11 @@ public record StoredSchema(
     boolean isActive) {
   /** Whose schema it is. */
   public record About(
-      ApplicationKeys place, String version, List<String> profiles, List<String> runtimeProfiles) {}
+      ApplicationKeys place,
+      String version,
+      List<String> profiles,
+      List<String> runtimeProfiles,
+      Dialect dialect) {}
 
   /**
    * The name under which this content is stored: the content decides the kind.

@@ -1,5 +1,6 @@
 package io.holdfast.server.service;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.auth.Caller;
@@ -22,6 +23,7 @@ public interface PlanService {
    * @param applications empty for all that the changes reach
    * @param profiles further lists of profiles, each with the strongest first
    * @param after the {@link Plan#next} of the previous page, or empty
+   * @param dialect of the applications that have neither a schema nor a running instance
    */
   record Options(
       Optional<String> prefix,
@@ -29,11 +31,16 @@ public interface PlanService {
       Set<String> excluded,
       List<List<String>> profiles,
       boolean reveal,
-      String after) {
+      String after,
+      Optional<Dialect> dialect) {
     public Options withPrefix(String root) {
-      return new Options(Optional.of(root), applications, excluded, profiles, reveal, after);
+      return new Options(
+          Optional.of(root), applications, excluded, profiles, reveal, after, dialect);
     }
   }
+
+  /** Empty for an application that has neither a schema nor a running instance. */
+  Optional<Dialect> dialectOf(Caller caller, String prefix, String application);
 
   /**
    * One page of what some writes do to the store as it is at a revision.

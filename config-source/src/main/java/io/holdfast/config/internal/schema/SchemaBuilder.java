@@ -9,10 +9,8 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
-import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.ValueType;
 import java.lang.reflect.AnnotatedType;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
@@ -113,25 +111,20 @@ final class SchemaBuilder {
     Optional<List<String>> provided = provided();
     Unchecked all = new Unchecked(unchecked);
     ApplicationSchema schema = schema(target, properties, provided, runtimeSettings(all), all);
-    if (!fits(schema)) {
+    if (!schema.fits()) {
       unchecked.add("the settings of the runtime", TOO_LARGE);
       schema = schema(target, properties, provided, List.of(), unchecked);
     }
     Unchecked brief = new Unchecked();
     brief.add("the settings of the runtime, and perhaps more", TOO_LARGE);
-    if (!fits(schema)) {
+    if (!schema.fits()) {
       schema = schema(target, properties, provided, List.of(), brief);
     }
-    if (!fits(schema)) {
+    if (!schema.fits()) {
       brief.add(REFERENCES, TOO_LARGE);
       schema = schema(target, properties, Optional.empty(), List.of(), brief);
     }
     return schema;
-  }
-
-  private static boolean fits(ApplicationSchema schema) {
-    return SchemaJson.write(schema).getBytes(StandardCharsets.UTF_8).length
-        <= ApplicationSchema.BYTES_MAX;
   }
 
   private ApplicationSchema schema(

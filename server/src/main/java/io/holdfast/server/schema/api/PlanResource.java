@@ -20,6 +20,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 
 /** Shows which properties a batch would change, without writing it. */
@@ -49,12 +50,18 @@ public class PlanResource {
           @Parameter(description = "Include the values of secrets.")
           boolean reveal,
       @QueryParam("after") @Parameter(description = "The next of the previous page.") String after,
+      @QueryParam("dialect")
+          @Parameter(
+              description = "Applies without a schema or a running instance.",
+              schema = @Schema(enumeration = {"smallrye", "spring"}))
+          String dialect,
       BatchResource.Change[] changes) {
     PlanOptions.Builder options =
         PlanOptions.newBuilder()
             .addAllApplications(CommaList.of(nullToEmpty(application)))
             .addProfiles(nullToEmpty(profile))
             .setReveal(reveal)
+            .setDialect(nullToEmpty(dialect))
             .setAfter(nullToEmpty(after));
     if (prefix != null) {
       options.setPrefix(prefix);

@@ -38,7 +38,9 @@ public class PropertiesResource {
       @Schema(enumeration = {"enforce", "warn", "off"}) String mode,
       List<Property> properties,
       @Schema(description = "The checks that the schema cannot make, each with its reason.")
-          List<String> unchecked) {}
+          List<String> unchecked,
+      @Schema(description = "Whose rules apply: smallrye or spring. Absent if it is not known.")
+          String dialect) {}
 
   /** One property. */
   public record Property(
@@ -93,6 +95,11 @@ public class PropertiesResource {
       @QueryParam("prefix")
           @Parameter(description = "What the layers start with; config/ if omitted.")
           String prefix,
+      @QueryParam("dialect")
+          @Parameter(
+              description = "Applies without a schema or a running instance.",
+              schema = @Schema(enumeration = {"smallrye", "spring"}))
+          String dialect,
       @QueryParam("reveal")
           @DefaultValue("false")
           @Parameter(description = "Include the values of secrets.")
@@ -106,6 +113,7 @@ public class PropertiesResource {
             .setApplication(application)
             .addAllProfiles(CommaList.of(Objects.requireNonNullElse(profile, "")))
             .setReveal(reveal)
+            .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
     return exchange
         .call(SchemasGrpc.getPropertiesMethod(), request)
@@ -118,7 +126,8 @@ public class PropertiesResource {
                     List.copyOf(found.getVersionsList()),
                     found.getMode(),
                     found.getPropertiesList().stream().map(one -> of(one, reveal)).toList(),
-                    List.copyOf(found.getUncheckedList())));
+                    List.copyOf(found.getUncheckedList()),
+                    emptyToNull(found.getDialect())));
   }
 
   private static Property of(EffectiveProperty property, boolean reveal) {

@@ -29,6 +29,7 @@ import io.holdfast.api.holdfastpb.SchemaSetResponse;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.TypedValue;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.PropertySchema;
@@ -285,7 +286,13 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   public void properties(PropertiesRequest request, StreamObserver<PropertiesResponse> observer) {
     Answers.send(
         observer,
-        () -> schemas().properties(caller(), place(request), reversed(request.getProfilesList())),
+        () ->
+            schemas()
+                .properties(
+                    caller(),
+                    place(request),
+                    reversed(request.getProfilesList()),
+                    PlanMessages.dialect(request.getDialect())),
         (header, found) ->
             PropertiesResponse.newBuilder()
                 .setHeader(header)
@@ -293,6 +300,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                 .addAllUnreadableLayers(found.unreadableLayers())
                 .addAllVersions(found.table().versions())
                 .addAllUnchecked(found.table().unchecked())
+                .setDialect(found.table().dialect().map(Dialect::toString).orElse(""))
                 .setMode(found.mode().toString())
                 .addAllProperties(
                     found.table().rows().stream()

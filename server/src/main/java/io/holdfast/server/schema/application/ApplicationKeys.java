@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.ProfileLayers;
 import java.util.ArrayList;
@@ -44,6 +45,11 @@ public record ApplicationKeys(String root, String application) {
       prefixes.addAll(List.of(root + name + "/", root + name + ","));
     }
     return prefixes;
+  }
+
+  /** The profiles in effect: without an active one, Spring has the profile {@code default}. */
+  public static List<String> profilesInEffect(List<String> active, Dialect dialect) {
+    return active.isEmpty() && dialect == Dialect.SPRING ? List.of("default") : active;
   }
 
   /** The layers under these profiles; both lists have the strongest first. */

@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import com.google.common.collect.Sets;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
@@ -52,7 +53,9 @@ public record ApplicationRule(
         || name.contains("[")
         || layers.stream().anyMatch(one -> one.isDocument(key))
         || mayBeReferenced(name, layers)
-        || SpecifiedNames.of(path).filter(other -> !version.rulesOf(other).isEmpty()).isPresent()
+        || SpecifiedNames.of(path)
+            .filter(other -> !version.declarationsOf(other).isEmpty())
+            .isPresent()
         || StoredDocument.of(path, type).isPresent()) {
       return false;
     }
@@ -60,24 +63,17 @@ public record ApplicationRule(
     if (value.isPresent() && (text.isEmpty() || text.get().indexOf('$') >= 0)) {
       return false;
     }
-    return !version.isListOfGroups(name)
-        && !version.isFixedAtBuildTime(name)
-        && (text.isEmpty() ? version.rulesOf(name).isEmpty() : accepts(name, text.get()));
+    return version.acceptsAlone(name, text);
+  }
+
+  private Dialect dialect() {
+    return version.schema().dialect();
   }
 
   private boolean mayBeReferenced(String name, List<Dependencies> layers) {
     WorkMeter.spend(layers.size());
-    return version.mayReferTo(name) || layers.stream().anyMatch(one -> one.mayBeReferenced(name));
-  }
-
-  private boolean accepts(String name, String value) {
-    List<ValueRule> rules = version.rulesOf(name);
-    for (ValueRule rule : rules) {
-      if (rule.check(value).isPresent()) {
-        return false;
-      }
-    }
-    return rules.isEmpty() ? !version.isInMapping(name) : version.requiredWith(name).isEmpty();
+    return version.mayReferTo(name)
+        || layers.stream().anyMatch(one -> one.mayBeReferenced(name, dialect()));
   }
 
   /**
@@ -102,17 +98,21 @@ public record ApplicationRule(
    * Whether {@link #check} would have nothing to tell the writer, judging by {@link AffectedKeys}.
    */
   boolean acceptsAmong(StoredLayers before, StoredLayers after, Set<Octets> changed) {
+    // The index of keys does not find the other spellings of a name that Spring reads.
+    if (!(version instanceof SmallRyeDeclarations exact)) {
+      return false;
+    }
     Findings findings = new Findings();
     Check check = new Check(Optional.of(before), after, changed, name -> false, findings);
     EffectiveConfig earlier = check.earlier.orElseThrow();
     Set<String> declared = new LinkedHashSet<>();
     for (String name : Sets.union(earlier.allNames(), check.now.allNames())) {
       if (!presence(earlier, name).equals(presence(check.now, name))
-          && version.affectsOthersByPresence(name)) {
+          && exact.affectsOthersByPresence(name)) {
         return false;
       }
       declared.add(name);
-      declared.add(version.declaredName(name));
+      declared.add(exact.declaredName(name));
     }
     declared.retainAll(version.exactNames());
     check.run(declared);
@@ -172,8 +172,9 @@ public record ApplicationRule(
       this.dependencies = dependenciesIn(after);
       boolean documents = version.schema().documents();
       StoredKey.Profiles active = version.activeUnder(profiles);
-      this.now = new EffectiveConfig(after, active, documents);
-      this.earlier = before.map(stored -> new EffectiveConfig(stored, active, documents));
+      this.now = new EffectiveConfig(after, active, documents, dialect());
+      this.earlier =
+          before.map(stored -> new EffectiveConfig(stored, active, documents, dialect()));
     }
 
     /** Checks the stored properties, and these declared ones. */
@@ -191,11 +192,11 @@ public record ApplicationRule(
                   findings.add(Finding.violation(key.toString(), "", problem), origin);
                 }
               });
-      Set<Problem> problems = PropertyProblems.of(now, version, complete, declared);
+      Set<Problem> problems = version.problems(now, complete, declared);
       Set<Problem> known =
           earlier
               .filter(any -> !problems.isEmpty())
-              .map(config -> PropertyProblems.of(config, version, complete, declared))
+              .map(config -> version.problems(config, complete, declared))
               .orElse(Set.of());
       for (Problem problem : problems) {
         boolean isNew = !known.contains(problem);
@@ -224,9 +225,9 @@ public record ApplicationRule(
 
     /** The changed key that caused a problem, as far as one stands out. */
     private String keyOf(String name, boolean isNew) {
-      Optional<String> present = now.winner(name).map(claim -> claim.property().key());
+      Optional<String> present = now.anySpelling(name).map(claim -> claim.property().key());
       Optional<String> former =
-          earlier.flatMap(config -> config.winner(name)).map(claim -> claim.property().key());
+          earlier.flatMap(config -> config.anySpelling(name)).map(claim -> claim.property().key());
       return present
           .filter(changed::contains)
           .or(() -> former.filter(changed::contains))
@@ -252,8 +253,9 @@ public record ApplicationRule(
       if (!isUnknown(name, dependencies)) {
         String value = claim.property().value().trim().toLowerCase(Locale.ROOT);
         boolean odd =
-            !BOOLEAN.matcher(value).matches()
-                && version.rulesOf(name).stream()
+            version instanceof SmallRyeDeclarations lenient
+                && !BOOLEAN.matcher(value).matches()
+                && lenient.rulesOf(name).stream()
                     .map(ValueRule::property)
                     .anyMatch(one -> one.type() == ValueType.BOOLEAN && !one.is(Trait.LIST));
         String message = name + " is neither true nor false, and is read as false";
@@ -263,7 +265,7 @@ public record ApplicationRule(
       if (!inMapping && !place.isOwn(key)) {
         return Optional.empty();
       }
-      boolean mayRefuse = inMapping && isNew && place.isOwn(key);
+      boolean mayRefuse = inMapping && isNew && place.isOwn(key) && dialect() == Dialect.SMALLRYE;
       Optional<String> meant =
           mayRefuse || suggestions++ < SUGGESTIONS_MAX ? nearest(name) : Optional.empty();
       String message =

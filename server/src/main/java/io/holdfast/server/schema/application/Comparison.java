@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import com.google.common.collect.Lists;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
@@ -47,6 +48,7 @@ public final class Comparison {
   private final StoredLayers after;
   private final Set<Octets> changed;
   private final Function<List<String>, List<Declarations>> schemas;
+  private final Dialect dialect;
 
   /** What is a secret under any profiles, before or after, is masked under all. */
   private final Set<String> secrets = new HashSet<>();
@@ -69,7 +71,9 @@ public final class Comparison {
       StoredLayers before,
       StoredLayers after,
       Set<Octets> changed,
-      Function<List<String>, List<Declarations>> schemas) {
+      Function<List<String>, List<Declarations>> schemas,
+      Dialect dialect) {
+    this.dialect = dialect;
     this.before = before;
     this.after = after;
     this.changed = new HashSet<>(changed);
@@ -92,9 +96,9 @@ public final class Comparison {
     Set<String> changedLayers = new HashSet<>();
     changed.forEach(key -> place.layerOf(key.toString()).ifPresent(changedLayers::add));
     List<List<String>> lists = profileLists(further, notes);
-    // A schema checks properties together.
+    // A schema checks properties together, and in Spring different names compete.
     IndependentKeys independent =
-        schemas.apply(List.of()).isEmpty()
+        schemas.apply(List.of()).isEmpty() && dialect == Dialect.SMALLRYE
             ? IndependentKeys.of(before, after, changed)
             : IndependentKeys.NONE;
     List<Plan.Change> everywhere =
@@ -106,7 +110,7 @@ public final class Comparison {
     StoredLayers next = after.only(key -> !independent.all().contains(key));
     Map<List<String>, List<Plan.Change>> found = new LinkedHashMap<>();
     for (List<String> profiles : lists) {
-      List<String> layers = place.layers(profiles);
+      List<String> layers = place.layers(ApplicationKeys.profilesInEffect(profiles, dialect));
       List<Plan.Change> changes = new ArrayList<>(everywhere);
       if (layers.stream().anyMatch(changedLayers::contains)) {
         affectedLayers.addAll(layers);
@@ -131,7 +135,7 @@ public final class Comparison {
   private List<List<String>> profileLists(
       Collection<List<String>> further, Consumer<String> notes) {
     Set<List<String>> found = new LinkedHashSet<>(List.of(List.of()));
-    NamedProfiles named = new NamedProfiles(found);
+    NamedProfiles named = new NamedProfiles(found, dialect);
     named.addFrom(before, changed::contains);
     named.addFrom(after, changed::contains);
     found.addAll(further);
@@ -151,10 +155,11 @@ public final class Comparison {
     List<Plan.Change> changes =
         WorkMeter.part(
             () -> {
-              List<Declarations> declared = schemas.apply(profiles);
+              List<String> active = ApplicationKeys.profilesInEffect(profiles, dialect);
+              List<Declarations> declared = schemas.apply(active);
               return compare(
-                  new Side(new Resolution(from, profiles, declared)),
-                  new Side(new Resolution(to, profiles, declared)),
+                  new Side(new Resolution(from, active, declared, dialect)),
+                  new Side(new Resolution(to, active, declared, dialect)),
                   profiles);
             });
     changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
@@ -174,6 +179,7 @@ public final class Comparison {
       if (differ(from, to) && (former.isProperty(name) || next.isProperty(name))) {
         if (former.isSecret(name) || next.isSecret(name)) {
           secrets.add(name);
+          secrets.add(next.config.identity(name));
         }
         if (next.resolution.has(name, Trait.BUILD_TIME) && to.isPresent()) {
           fixed.add(name);
@@ -248,7 +254,7 @@ public final class Comparison {
   }
 
   private Plan.Change marked(Plan.Change change, boolean reveal) {
-    if (!secrets.contains(change.name())) {
+    if (!secrets.contains(change.name()) && !secrets.contains(dialect.uniform(change.name()))) {
       return change;
     }
     return reveal
@@ -287,7 +293,7 @@ public final class Comparison {
     /** The secrets that have references, and all that they refer to. */
     final Set<String> referenced;
 
-    private final Expansion expansion;
+    private final Function<String, Expansion.Result> expansion;
 
     Side(Resolution resolution) {
       this.resolution = resolution;
@@ -324,7 +330,7 @@ public final class Comparison {
     }
 
     private Optional<Expansion.Text> expanded(String raw) {
-      return raw.indexOf('$') >= 0 && expansion.expand(raw) instanceof Expansion.Text text
+      return raw.indexOf('$') >= 0 && expansion.apply(raw) instanceof Expansion.Text text
           ? Optional.of(text)
           : Optional.empty();
     }
@@ -343,6 +349,7 @@ public final class Comparison {
       }
       List<String> elements = config.elementsOf(name);
       return !elements.isEmpty()
+          && config.dialect() == Dialect.SMALLRYE
           && Stream.ofNullable(JoinedLists.ofScalars(elements).get(name))
               .map(
                   all ->
@@ -354,9 +361,10 @@ public final class Comparison {
     }
 
     private boolean holdsSecret(String name) {
-      boolean secret = referenced.contains(name) || resolution.isSecret(name);
+      boolean secret = referenced.contains(config.identity(name)) || resolution.isSecret(name);
       for (String element : config.elementsOf(name)) {
-        secret = secret || referenced.contains(element) || resolution.isSecret(element);
+        secret =
+            secret || referenced.contains(config.identity(element)) || resolution.isSecret(element);
       }
       return secret;
     }

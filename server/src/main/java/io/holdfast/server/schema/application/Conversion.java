@@ -37,7 +37,7 @@ record Conversion(Converter<?> converter, String description, boolean isUnbounde
 
   static Conversion of(PropertySchema property) {
     return switch (property.type()) {
-      case STRING, UNCHECKED -> of(String.class, "text");
+      case STRING, UNCHECKED, DATA_SIZE, DELAY, GROUP -> of(String.class, "text");
       case BOOLEAN -> of(Boolean.class, "true or false");
       case BYTE -> of(Byte.class, "a whole number from -128 to 127");
       case SHORT -> of(Short.class, "a whole number from -32768 to 32767");

@@ -1,41 +1,24 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PackedNames;
 import io.holdfast.formats.schema.PropertySchema;
-import io.holdfast.formats.schema.PropertySchema.Trait;
-import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.application.PropertyProblems.Problem;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One published schema, indexed by property name. Immutable. */
-public final class Declarations {
-  /** The runtime reads these, and has defaults for them. */
-  private static final Pattern OF_RUNTIME =
-      Pattern.compile(
-          "(quarkus|mp|smallrye|holdfast)\\..*|.*[/.]mp-rest[/.].*"
-              + "|(.*[/.])?(Asynchronous|Bulkhead|CircuitBreaker|Fallback|Retry|Timeout)[/.].*",
-          Pattern.DOTALL);
-
-  private static final Pattern LAST_INDEX = Pattern.compile("\\[\\d{1,9}]$");
-  private static final Pattern NOT_IN_VARIABLES = Pattern.compile("[^A-Za-z0-9]");
-
+public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDeclarations {
   private static final long SCHEMA_BYTES = 2_000;
   private static final long SECTION_BYTES = 48;
   private static final long PROPERTY_BYTES = 450;
@@ -44,23 +27,11 @@ public final class Declarations {
   private static final int UNCHECKED_CHARS_MAX = 1_000;
 
   private final ApplicationSchema schema;
-  private final Map<String, List<ValueRule>> exact = new LinkedHashMap<>();
-  private final NamePatterns<ValueRule> wildcards = new NamePatterns<>();
-  private final NamePatterns<String> listRoots = new NamePatterns<>();
-
-  /** The required members of each group, by the names in that group. */
-  private final NamePatterns<List<PropertySchema>> groups = new NamePatterns<>();
-
-  /** With a final dot, and without those inside another one. */
-  private final NavigableSet<String> mappings = new TreeSet<>();
-
   private final Suggestions suggestions;
   private final Dependencies defaults;
-  private final Names overridden;
-  private final Names provided;
 
   /** Shares the schema's list if that is sorted, as the library writes it. */
-  private record Names(List<String> sorted) {
+  record Names(List<String> sorted) {
     Names {
       List<String> copy = PackedNames.of(sorted.stream().sorted().toList());
       long bytes = textBytes(String.join("", copy)) + (long) Integer.BYTES * copy.size();
@@ -69,43 +40,31 @@ public final class Declarations {
       sorted = shared ? sorted : copy;
     }
 
+    boolean hasPrefix(String start) {
+      int at = Collections.binarySearch(sorted, start);
+      return at >= 0 || (~at < sorted.size() && sorted.get(~at).startsWith(start));
+    }
+
     boolean contains(String name) {
       return Collections.binarySearch(sorted, name) >= 0;
     }
   }
 
-  public Declarations(ApplicationSchema schema) {
+  Declarations(ApplicationSchema schema) {
     WorkMeter.hold(heapBytes(schema));
     this.schema = schema;
-    Map<String, List<PropertySchema>> required = new LinkedHashMap<>();
-    Set<String> lists = new HashSet<>();
-    for (PropertySchema property : schema.properties()) {
-      ValueRule rule = new ValueRule(property);
-      if (property.name().contains("*")) {
-        wildcards.add(property.name(), rule);
-      } else {
-        exact.computeIfAbsent(property.name(), name -> new ArrayList<>(1)).add(rule);
-      }
-      property
-          .group()
-          .filter(any -> property.is(Trait.REQUIRED))
-          .ifPresent(
-              group -> required.computeIfAbsent(group, first -> new ArrayList<>()).add(property));
-      if (property.name().contains("[")) {
-        lists.add(ListNames.root(property.name()));
-      }
-    }
-    lists.forEach(root -> listRoots.add(root, root));
-    required.forEach((group, members) -> groups.add(group + ".*", members));
-    for (String mapping : new TreeSet<>(schema.mappings())) {
-      if (!isInMapping(mapping)) {
-        mappings.add(mapping + ".");
-      }
-    }
-    suggestions = new Suggestions(schema.properties().stream().map(PropertySchema::name).toList());
+    suggestions =
+        new Suggestions(
+            schema.properties().stream()
+                .map(one -> one.name().replace(BoundNames.KEYS, BoundNames.KEY))
+                .toList());
     defaults = Dependencies.ofDefaults(schema);
-    overridden = new Names(schema.overridden());
-    provided = new Names(schema.provided().orElse(List.of()));
+  }
+
+  public static Declarations of(ApplicationSchema schema) {
+    return schema.dialect() == Dialect.SPRING
+        ? new SpringDeclarations(schema)
+        : new SmallRyeDeclarations(schema);
   }
 
   /**
@@ -154,47 +113,14 @@ public final class Declarations {
     return ("application " + schema.application() + " " + schema.version()).strip();
   }
 
-  /** The declared names without a wildcard. */
-  Set<String> exactNames() {
-    return exact.keySet();
-  }
-
   /** Whether a default value may refer to this name. */
   boolean mayReferTo(String name) {
-    return defaults.mayBeReferenced(name);
+    return defaults.mayBeReferenced(name, schema.dialect());
   }
 
   /** The roots that default values refer to; empty if those are not known. */
   Optional<Set<String>> rootsInDefaults() {
     return defaults.referencedRoots();
-  }
-
-  /** Whether it matters to the check of other names that this one has a value. */
-  boolean affectsOthersByPresence(String name) {
-    String declared = declaredName(name);
-    return aliasesOf(declared) != 0
-        || !requiredWith(name).isEmpty()
-        || rulesOf(declared).stream().anyMatch(rule -> rule.property().group().isPresent());
-  }
-
-  List<ValueRule> rulesOf(String name) {
-    List<ValueRule> rules = exact.get(name);
-    if (rules == null) {
-      rules = wildcards.matching(name);
-    }
-    return rules.isEmpty()
-        ? schema.runtime().find(name).map(one -> new ValueRule(one.property())).stream().toList()
-        : rules;
-  }
-
-  /** Equal for the names that stand for one setting of the runtime; 0 for any other name. */
-  int aliasesOf(String name) {
-    return schema.runtime().find(name).map(RuntimeSchema.Setting::aliases).orElse(0);
-  }
-
-  boolean isFixedAtBuildTime(String name) {
-    return rulesOf(name.endsWith("]") ? ListNames.root(name) : name).stream()
-        .anyMatch(rule -> rule.property().is(Trait.BUILD_TIME));
   }
 
   /** The checks that cannot be made, each with its reason. */
@@ -220,71 +146,37 @@ public final class Declarations {
     return all.stream().map(text -> Finding.shortened(text, UNCHECKED_CHARS_MAX)).toList();
   }
 
-  /** The list that a name is an element of, if that is declared as one; otherwise the name. */
-  String declaredName(String name) {
-    if (!name.endsWith("]")) {
-      return name;
-    }
-    String list = LAST_INDEX.matcher(name).replaceFirst("");
-    return rulesOf(list).stream().anyMatch(rule -> rule.property().is(Trait.LIST)) ? list : name;
-  }
-
-  /** Whether a value for this name replaces declared elements of a list. */
-  boolean isListOfGroups(String name) {
-    return !listRoots.matching(name).isEmpty();
-  }
-
-  /** The required members of each group that the name is in. */
-  List<List<PropertySchema>> requiredWith(String name) {
-    return groups.matching(name);
-  }
-
-  Optional<String> defaultOf(String name) {
-    return rulesOf(name).stream()
-        .flatMap(rule -> rule.property().defaultValue().stream())
-        .findFirst();
-  }
-
-  /** Whether a source with a higher priority than the store has a value. */
-  boolean isOverridden(String name) {
-    if (overridden.sorted().isEmpty()) {
-      return false;
-    }
-    String variable = NOT_IN_VARIABLES.matcher(name).replaceAll("_");
-    return overridden.contains(name)
-        || overridden.contains(variable)
-        || overridden.contains(variable.toUpperCase(Locale.ROOT));
-  }
-
-  /** Whether a source with a lower priority than the store is known to have a value. */
-  boolean isProvided(String name) {
-    // The default of a mapping applies to every map key and list index.
-    return provided.contains(name)
-        || rulesOf(name).stream().anyMatch(rule -> provided.contains(rule.property().name()));
-  }
-
-  /** Whether a source other than the store has a value, or could have one. */
-  boolean mayBeProvided(String name) {
-    return schema.provided().isEmpty() || isProvided(name) || OF_RUNTIME.matcher(name).matches();
-  }
-
-  /** Whether anything shows that the application reads this name. */
-  public boolean knows(String name) {
-    return !rulesOf(declaredName(name)).isEmpty()
-        || isListOfGroups(name)
-        || provided.contains(name)
-        || OF_RUNTIME.matcher(name).matches()
-        || isOverridden(name);
-  }
-
-  /** Whether the application reports this name if nothing reads it. */
-  boolean isInMapping(String name) {
-    String mapping = mappings.floor(name);
-    return mapping != null && name.startsWith(mapping);
-  }
-
   /** The declared name that an unknown one is probably a misspelling of. */
   Optional<String> nearest(String name) {
     return suggestions.nearest(name);
   }
+
+  /** The declared names without a wildcard. */
+  abstract Set<String> exactNames();
+
+  /** The ways in which a property, or the list that it is an element of, is read. */
+  abstract List<PropertySchema> declarationsOf(String name);
+
+  /** Whether anything shows that the application reads this name. */
+  public abstract boolean knows(String name);
+
+  /** Whether the name is under the prefix of one of the application's configuration classes. */
+  abstract boolean isInMapping(String name);
+
+  abstract boolean isFixedAtBuildTime(String name);
+
+  /**
+   * Whether a property that nothing refers to is valid, whatever the others are.
+   *
+   * @param value without references; empty for a deletion
+   */
+  abstract boolean acceptsAlone(String name, Optional<String> value);
+
+  /**
+   * Checks the stored properties, and some of the {@link #exactNames}.
+   *
+   * @param complete false under profiles that the schema was not published for, where it is not
+   *     known what the application's own files provide
+   */
+  abstract Set<Problem> problems(EffectiveConfig config, boolean complete, Set<String> declared);
 }

@@ -1,8 +1,10 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.List;
@@ -24,10 +26,14 @@ public final class Dependencies {
   /** A name that is looked up as it is written, also after list elements are joined. */
   private static final Pattern LITERAL = Pattern.compile("(?!%)[^:}$,\\\\\\p{Cntrl}]*+[:}]");
 
-  private static final long NAME_BYTES = 100;
+  private static final long NAME_BYTES = 150;
 
   private final Set<String> documents = ConcurrentHashMap.newKeySet();
   private final Set<String> referenced = ConcurrentHashMap.newKeySet();
+
+  /** The hashes of the referenced roots, equal for all of Spring's spellings. */
+  private final Set<Integer> relaxed = ConcurrentHashMap.newKeySet();
+
   private volatile boolean computedNames;
   private boolean onlyLiterals = true;
   private long heapBytes;
@@ -63,6 +69,7 @@ public final class Dependencies {
   void addAll(Dependencies other) {
     other.documents.forEach(key -> keep(documents, key));
     other.referenced.forEach(name -> keep(referenced, name));
+    relaxed.addAll(other.relaxed);
     if (other.computedNames) {
       computedNames = true;
     }
@@ -103,6 +110,7 @@ public final class Dependencies {
     Matcher reference = REFERENCE.matcher(value);
     while (reference.find()) {
       add(referenced, reference.group(1));
+      relaxed.add(relaxedHash(reference.group(1)));
       if (reference.group(2) != null) {
         computedNames = true;
       }
@@ -114,8 +122,15 @@ public final class Dependencies {
     return documents.contains(key);
   }
 
-  boolean mayBeReferenced(String name) {
-    return computedNames || referenced.contains(name);
+  boolean mayBeReferenced(String name, Dialect dialect) {
+    return computedNames
+        || (dialect == Dialect.SPRING
+            ? relaxed.contains(relaxedHash(name))
+            : referenced.contains(name));
+  }
+
+  private static int relaxedHash(String name) {
+    return BoundNames.letters(Dialect.SPRING.root(name)).hashCode();
   }
 
   /** Empty if a reference computes its name, which may then be any. */

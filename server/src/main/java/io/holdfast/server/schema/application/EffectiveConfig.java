@@ -1,7 +1,8 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredProperty.Visibility;
@@ -36,7 +37,16 @@ final class EffectiveConfig {
   private final Map<String, StoredClaim> winners = new LinkedHashMap<>();
   private final SortedMap<Octets, String> unreadable = new TreeMap<>();
 
-  EffectiveConfig(StoredLayers stored, StoredKey.Profiles active, boolean documents) {
+  private final Dialect dialect;
+
+  /** For Spring: a winner for each {@link #identity}, in the spelling of the key that gives it. */
+  private final Map<String, StoredClaim> relaxed = new HashMap<>();
+
+  private final List<StoredClaim> bindable = new ArrayList<>();
+
+  EffectiveConfig(
+      StoredLayers stored, StoredKey.Profiles active, boolean documents, Dialect dialect) {
+    this.dialect = dialect;
     layers = stored.place().layers(active.documents());
     Map<String, Integer> ranks = new HashMap<>();
     for (int rank = 0; rank < layers.size(); rank++) {
@@ -46,13 +56,57 @@ final class EffectiveConfig {
     Map<String, List<StoredClaim>> byRoot = new LinkedHashMap<>();
     stored.forEach(
         documents,
+        dialect,
         parsed -> {
           Integer layer = ranks.get(parsed.layer());
           if (layer != null) {
             add(parsed.key(), parsed.key().read(layer, active, List::of), byRoot);
           }
         });
-    byRoot.forEach((root, rivals) -> Precedence.winners(rivals).forEach(this::addWinner));
+    byRoot.forEach((root, rivals) -> Precedence.winners(rivals, dialect).forEach(this::addWinner));
+    if (dialect == Dialect.SPRING) {
+
+      for (StoredClaim claim : claims) {
+        if (claim.equals(winners.get(claim.name()))
+            && claim.property().isListed()
+            && !claim.name().startsWith("%")) {
+          relaxed.put(identity(claim.name()), claim);
+          bindable.add(claim);
+        }
+      }
+    }
+  }
+
+  Dialect dialect() {
+    return dialect;
+  }
+
+  /** Equal for all spellings of a property. */
+  String identity(String name) {
+    return dialect.uniform(name);
+  }
+
+  /** For Spring: the winners, without the spellings that only repeat a stronger one. */
+  List<StoredClaim> bindable() {
+    return bindable;
+  }
+
+  Optional<StoredClaim> anySpelling(String name) {
+    Optional<StoredClaim> exact = winner(name);
+    // Spring tells node-1-1 from node-11 if one source has both.
+    return Optional.ofNullable(relaxed.get(identity(name)))
+        .filter(other -> exact.isEmpty() || exact.get().property().equals(other.property()))
+        .or(() -> exact);
+  }
+
+  /** What Spring finds for {@code ${name}}. */
+  Optional<StoredClaim> placeholder(String name) {
+    return SpringNames.isCanonical(name) ? anySpelling(name) : winner(name);
+  }
+
+  /** Whether no layer was left unread. */
+  boolean isWhole() {
+    return knownLayers == layers.size();
   }
 
   private void add(
@@ -63,7 +117,7 @@ final class EffectiveConfig {
     for (StoredClaim claim : reading.claims()) {
       if (claim.property().visibility() != Visibility.EVENTS_ONLY) {
         claims.add(claim);
-        byRoot.computeIfAbsent(ListNames.root(claim.name()), root -> new ArrayList<>(1)).add(claim);
+        byRoot.computeIfAbsent(dialect.root(claim.name()), root -> new ArrayList<>(1)).add(claim);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.text.WorkMeter;
 import io.smallrye.common.expression.Expression;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Expands {@code ${...}} as SmallRye Config does, as far as the store knows the values. */
@@ -17,6 +19,9 @@ final class Expansion {
 
   /** {@code secret} if it contains the value of a secret. */
   record Text(String value, boolean secret) implements Result {}
+
+  /** One of the texts that a value with {@code ${random...}} can give. */
+  record Sample(String value) implements Result {}
 
   /** It depends on something outside the store. */
   record Unknown() implements Result {}
@@ -34,32 +39,34 @@ final class Expansion {
   private static final long REFERENCE_BYTES = 100;
 
   /** Expanding more than this for one check is given up. */
-  private static final long CHARS_MAX = 4 << 20;
+  static final long CHARS_MAX = 4 << 20;
 
   /** A plan cannot leave a value out, so it ends at this limit. */
-  private static final long PARTIAL_CHARS_MAX = 16 << 20;
+  static final long PARTIAL_CHARS_MAX = 16 << 20;
 
   /** For an application without a schema: no source but the store is known to have a value. */
-  private static final Declarations UNDECLARED =
-      new Declarations(
-          new ApplicationSchema(
-              "unknown", "", List.of(), true, List.of(), List.of(), List.of(), Optional.empty()));
+  private static final ApplicationSchema NO_SCHEMA =
+      new ApplicationSchema(
+          "unknown", "", List.of(), true, List.of(), List.of(), List.of(), Optional.empty());
+
+  private static final Declarations UNDECLARED = new SmallRyeDeclarations(NO_SCHEMA);
+  private static final Declarations UNDECLARED_SPRING = new SpringDeclarations(NO_SCHEMA);
 
   private final EffectiveConfig config;
-  private final Declarations declarations;
+  private final SmallRyeDeclarations declarations;
   private final Map<String, Optional<Result>> referenced = new HashMap<>();
   private final boolean partial;
   private final Predicate<String> isSecret;
   private final Map<String, Boolean> secrets = new HashMap<>();
   private long chars;
 
-  Expansion(EffectiveConfig config, Declarations declarations) {
+  Expansion(EffectiveConfig config, SmallRyeDeclarations declarations) {
     this(config, declarations, false, name -> false);
   }
 
   private Expansion(
       EffectiveConfig config,
-      Declarations declarations,
+      SmallRyeDeclarations declarations,
       boolean partial,
       Predicate<String> isSecret) {
     this.config = config;
@@ -72,9 +79,13 @@ final class Expansion {
    * Expands what the known values allow, and keeps any other reference as it is, so that a change
    * shows also in a value that needs an environment variable. The result is a text, or circular.
    */
-  static Expansion partial(
+  static Function<String, Result> partial(
       EffectiveConfig config, Optional<Declarations> declarations, Predicate<String> isSecret) {
-    return new Expansion(config, declarations.orElse(UNDECLARED), true, isSecret);
+    Declarations declared =
+        declarations.orElse(config.dialect() == Dialect.SPRING ? UNDECLARED_SPRING : UNDECLARED);
+    return declared instanceof SpringDeclarations spring
+        ? new SpringExpansion(config, spring, SpringExpansion.Mode.PLAN, true, isSecret)::expand
+        : new Expansion(config, (SmallRyeDeclarations) declared, true, isSecret)::expand;
   }
 
   Result expand(String raw) {

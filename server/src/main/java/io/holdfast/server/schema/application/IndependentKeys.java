@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
@@ -27,8 +28,8 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
 
   static IndependentKeys of(StoredLayers before, StoredLayers after, Set<Octets> changed) {
     Finder finder = new Finder(after.place());
-    after.forEach(true, finder::add);
-    before.only(changed::contains).forEach(true, finder::add);
+    after.forEach(true, Dialect.SMALLRYE, finder::add);
+    before.only(changed::contains).forEach(true, Dialect.SMALLRYE, finder::add);
     return finder.result(changed);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Finds the lists of profiles that make a difference to an application's layers. */
-record NamedProfiles(Set<List<String>> found) {
+record NamedProfiles(Set<List<String>> found, Dialect dialect) {
   private static final long LIST_BYTES = 150;
 
   /** The combinations of more names in one condition are not tried. */
@@ -28,6 +29,7 @@ record NamedProfiles(Set<List<String>> found) {
     String base = stored.place().target();
     stored.forEach(
         true,
+        dialect,
         parsed -> {
           if (keys.test(parsed.key().key())) {
             if (!parsed.layer().equals(base)) {

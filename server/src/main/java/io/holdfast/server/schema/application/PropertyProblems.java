@@ -5,6 +5,7 @@ import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.rule.Finding;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -26,9 +27,9 @@ final class PropertyProblems {
       WorkMeter.hold(PROBLEM_BYTES + name.length() + rule.length());
     }
 
-    /** Whether it only says that the property could not be checked. */
+    /** Whether it is not known if the application would reject the property. */
     boolean isUnchecked() {
-      return rule.equals(UNCHECKED);
+      return rule.equals(UNCHECKED) || rule.endsWith(Finding.IF_READ);
     }
 
     @Override
@@ -38,37 +39,31 @@ final class PropertyProblems {
   }
 
   private static final long PROBLEM_BYTES = 150;
-  private static final String UNCHECKED =
+  static final String UNCHECKED =
       "was not checked, because it depends on a layer that was not read";
-  private static final String REQUIRED = "is required, and has no value in any other place";
+  static final String CIRCULAR = "has a circular or too deeply nested ${...}";
+  static final String REQUIRED = "is required, and has no value in any other place";
 
   private final EffectiveConfig config;
-  private final Declarations declarations;
+  private final SmallRyeDeclarations declarations;
   private final Expansion expansion;
   private final boolean complete;
   private final Set<List<String>> checkedGroups = new HashSet<>();
   private final Set<Problem> problems = new LinkedHashSet<>();
 
-  private PropertyProblems(EffectiveConfig config, Declarations declarations, boolean complete) {
+  private PropertyProblems(
+      EffectiveConfig config, SmallRyeDeclarations declarations, boolean complete) {
     this.config = config;
     this.declarations = declarations;
     this.expansion = new Expansion(config, declarations);
     this.complete = complete;
   }
 
-  /**
-   * Checks every property.
-   *
-   * @param complete false under profiles that the schema was not published for, where it is not
-   *     known what the application's own files provide
-   */
-  static Set<Problem> of(EffectiveConfig config, Declarations declarations, boolean complete) {
-    return of(config, declarations, complete, declarations.exactNames());
-  }
-
-  /** The same for the stored properties and only some of the declared ones. */
   static Set<Problem> of(
-      EffectiveConfig config, Declarations declarations, boolean complete, Set<String> declared) {
+      EffectiveConfig config,
+      SmallRyeDeclarations declarations,
+      boolean complete,
+      Set<String> declared) {
     PropertyProblems check = new PropertyProblems(config, declarations, complete);
     Set<String> names = new LinkedHashSet<>(declared);
     List<String> stored = config.names();
@@ -139,19 +134,23 @@ final class PropertyProblems {
     } else if (result instanceof Expansion.Unread) {
       problems.add(new Problem(name, UNCHECKED, raw));
     } else if (result instanceof Expansion.Circular) {
-      problems.add(new Problem(name, "has a circular or too deeply nested ${...}", raw));
+      problems.add(new Problem(name, CIRCULAR, raw));
     } else if (result instanceof Expansion.Undefined undefined
         && complete
         && !(whole && rule.property().is(Trait.MAY_BE_EMPTY))) {
-      // The name may be a part of a secret, or made of one.
-      boolean shown =
-          raw.contains("${" + undefined.name())
-              && !rule.property().is(Trait.SECRET)
-              && !Secrets.isName(name)
-              && !Secrets.isIn(raw.replace("${" + undefined.name(), ""));
-      String reference = shown ? "${" + undefined.name() + "}" : "a property";
-      problems.add(new Problem(name, "refers to " + reference + ", which has no value", raw));
+      problems.add(undefined(name, raw, rule, undefined));
     }
+  }
+
+  static Problem undefined(String name, String raw, ValueRule rule, Expansion.Undefined undefined) {
+    // The name may be a part of a secret, or made of one.
+    boolean shown =
+        raw.contains("${" + undefined.name())
+            && !rule.property().is(Trait.SECRET)
+            && !Secrets.isName(name)
+            && !Secrets.isIn(raw.replace("${" + undefined.name(), ""));
+    String reference = shown ? "${" + undefined.name() + "}" : "a property";
+    return new Problem(name, "refers to " + reference + ", which has no value", raw);
   }
 
   /** Checks the required members of the optional groups, map entries or list elements of a name. */

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
@@ -7,6 +8,7 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +21,14 @@ import java.util.TreeSet;
  * @param layers the prefixes, the strongest first
  * @param versions the IDs of the schemas in effect
  * @param unchecked the checks that the newest one for these profiles cannot make
+ * @param dialect empty if it is not known, and SmallRye's rules were assumed
  */
 public record PropertyTable(
-    List<String> layers, List<String> versions, List<Row> rows, List<String> unchecked) {
+    List<String> layers,
+    List<String> versions,
+    List<Row> rows,
+    List<String> unchecked,
+    Optional<Dialect> dialect) {
   private static final int SUGGESTIONS_MAX = 500;
 
   /** A row is also held as a gRPC message, and as JSON. */
@@ -61,8 +68,10 @@ public record PropertyTable(
       StoredLayers stored,
       List<String> profiles,
       List<String> versions,
-      List<Declarations> declared) {
-    return new Builder(stored, profiles, declared).build(versions);
+      List<Declarations> declared,
+      Optional<Dialect> dialect) {
+    return new Builder(stored, profiles, declared, dialect.orElse(Dialect.SMALLRYE))
+        .build(versions, dialect.isPresent());
   }
 
   private static final class Builder {
@@ -73,12 +82,13 @@ public record PropertyTable(
     private final Map<String, String> problems;
     private int suggestions;
 
-    Builder(StoredLayers stored, List<String> profiles, List<Declarations> declared) {
+    Builder(
+        StoredLayers stored, List<String> profiles, List<Declarations> declared, Dialect dialect) {
       rule =
           declared.stream()
               .findFirst()
               .map(newest -> new ApplicationRule(stored.place(), newest, profiles, declared));
-      resolution = new Resolution(stored, profiles, declared);
+      resolution = new Resolution(stored, profiles, declared, dialect);
       config = resolution.config();
       dependencies = rule.map(one -> one.dependenciesIn(stored));
       problems = resolution.problems();
@@ -89,14 +99,18 @@ public record PropertyTable(
       }
     }
 
-    PropertyTable build(List<String> ids) {
+    PropertyTable build(List<String> ids, boolean dialectKnown) {
       Set<String> names = new TreeSet<>(config.names());
       // The comma-separated form of a list repeats its elements.
-      names.removeIf(name -> !config.elementsOf(name).isEmpty());
+      names.removeIf(
+          name -> config.dialect() == Dialect.SMALLRYE && !config.elementsOf(name).isEmpty());
       names.addAll(problems.keySet());
+      Set<String> roots = new HashSet<>();
+      config.bindable().forEach(claim -> roots.add(config.dialect().root(claim.name())));
       for (Declarations version : resolution.versions()) {
         version.exactNames().stream()
             .filter(name -> config.elementsOf(name).isEmpty())
+            .filter(name -> !roots.contains(config.identity(name)))
             .forEach(names::add);
       }
       names.forEach(name -> WorkMeter.hold(ROW_BYTES + 2 * COPIES * name.length()));
@@ -104,11 +118,9 @@ public record PropertyTable(
       return new PropertyTable(
           config.layers(),
           ids,
-          names.stream().map(name -> row(name, secrets.contains(name))).toList(),
-          resolution.versions().stream()
-              .findFirst()
-              .map(Declarations::unchecked)
-              .orElse(List.of()));
+          names.stream().map(name -> row(name, secrets.contains(config.identity(name)))).toList(),
+          resolution.versions().stream().findFirst().map(Declarations::unchecked).orElse(List.of()),
+          Optional.of(config.dialect()).filter(any -> dialectKnown));
     }
 
     private Row row(String name, boolean secret) {
@@ -121,7 +133,7 @@ public record PropertyTable(
           PropertyName.toPath(name, true).orElse(name),
           secret,
           winner.map(claim -> source(claim, false)),
-          hidden(name, winner),
+          hidden(name, winner.flatMap(any -> config.anySpelling(name))),
           declared,
           unknown,
           unknown && suggestions++ < SUGGESTIONS_MAX ? rule.get().nearest(name) : Optional.empty(),

@@ -67,8 +67,12 @@ final class QuarkusValues {
             .collect(Collectors.toUnmodifiableSet());
   }
 
+  static boolean hasNamedClass(String regex) {
+    return NAMED_CLASS.matcher(regex).find();
+  }
+
   static Object regex(String value) {
-    return NAMED_CLASS.matcher(value).find() ? value : new RegexConverter().convert(value);
+    return hasNamedClass(value) ? value : new RegexConverter().convert(value);
   }
 
   static Object zone(String value) {
@@ -129,7 +133,7 @@ final class QuarkusValues {
     return fields;
   }
 
-  private static void require(boolean valid) {
+  static void require(boolean valid) {
     if (!valid) {
       throw new IllegalArgumentException("invalid value");
     }

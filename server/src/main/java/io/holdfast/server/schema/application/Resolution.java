@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
@@ -39,8 +40,10 @@ final class Resolution {
    *
    * @param profiles the strongest first
    * @param declared the schemas to apply, the newest first
+   * @param undeclared the dialect if there is no schema
    */
-  Resolution(StoredLayers stored, List<String> profiles, List<Declarations> declared) {
+  Resolution(
+      StoredLayers stored, List<String> profiles, List<Declarations> declared, Dialect undeclared) {
     this.stored = stored;
     this.profiles = profiles;
     versions =
@@ -56,7 +59,8 @@ final class Resolution {
             versions.isEmpty()
                 ? StoredKey.Profiles.of(profiles)
                 : versions.get(0).activeUnder(profiles),
-            versions.isEmpty() || versions.get(0).schema().documents());
+            versions.isEmpty() || versions.get(0).schema().documents(),
+            versions.isEmpty() ? undeclared : versions.get(0).schema().dialect());
   }
 
   EffectiveConfig config() {
@@ -72,10 +76,12 @@ final class Resolution {
     if (claims == null) {
       claims = new HashMap<>();
       for (StoredClaim claim : config.claims()) {
-        claims.computeIfAbsent(claim.name(), first -> new ArrayList<>(1)).add(claim);
+        claims
+            .computeIfAbsent(config.identity(claim.name()), first -> new ArrayList<>(1))
+            .add(claim);
       }
     }
-    return claims.getOrDefault(name, List.of());
+    return claims.getOrDefault(config.identity(name), List.of());
   }
 
   /** Why the application would reject a property, by its name. */
@@ -85,9 +91,10 @@ final class Resolution {
       boolean complete = version.schema().profiles().equals(profiles);
       // A version with another variant gets other values than these.
       boolean sameValues =
-          version.activeUnder(profiles).equals(versions.get(0).activeUnder(profiles));
+          version.activeUnder(profiles).equals(versions.get(0).activeUnder(profiles))
+              && version.schema().dialect() == config.dialect();
       if ((complete && sameValues) || version.equals(versions.get(0))) {
-        PropertyProblems.of(config, version, complete).stream()
+        version.problems(config, complete, version.exactNames()).stream()
             .filter(problem -> !problem.isUnchecked())
             .forEach(problem -> problems.putIfAbsent(problem.name(), problem.toString()));
       }
@@ -95,17 +102,18 @@ final class Resolution {
     return problems;
   }
 
-  /** The secrets among some names, and all that they refer to. */
+  /** The secrets among some names, and all that they refer to; each by its identity. */
   Set<String> secretsAmong(Collection<String> names) {
     Deque<String> found = new ArrayDeque<>(names.stream().filter(this::isSecret).toList());
-    Set<String> secrets = new HashSet<>(found);
+    Set<String> secrets = new HashSet<>();
+    found.forEach(name -> secrets.add(config.identity(name)));
     while (!found.isEmpty()) {
       for (String value : valuesOf(found.pop())) {
         REFERENCE
             .matcher(value)
             .results()
             .map(reference -> reference.group(1))
-            .filter(secrets::add)
+            .filter(name -> secrets.add(config.identity(name)))
             .forEach(found::add);
       }
     }
@@ -130,7 +138,14 @@ final class Resolution {
         name.endsWith(VALUE)
             && valuesOf(name.substring(0, name.length() - VALUE.length()) + ".name").stream()
                 .anyMatch(Secrets::isName);
-    return Secrets.isName(name) || labeled || has(name, Trait.SECRET);
+    return Secrets.isName(name)
+        || (config.dialect() == Dialect.SPRING && Secrets.isName(config.identity(name)))
+        || labeled
+        || has(name, Trait.SECRET)
+        || (config.dialect() == Dialect.SPRING
+            && versions.stream()
+                .anyMatch(
+                    one -> one instanceof SpringDeclarations spring && spring.isSecret(name)));
   }
 
   private List<String> valuesOf(String name) {
@@ -153,9 +168,6 @@ final class Resolution {
   }
 
   List<PropertySchema> declarationsOf(String name) {
-    return versions.stream()
-        .flatMap(version -> version.rulesOf(version.declaredName(name)).stream())
-        .map(ValueRule::property)
-        .toList();
+    return versions.stream().flatMap(version -> version.declarationsOf(name).stream()).toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import java.util.HashSet;
@@ -13,11 +14,18 @@ public final class SecretNames implements Predicate<String> {
 
   private final Set<String> names = new HashSet<>();
   private final NamePatterns<String> wildcards = new NamePatterns<>();
+  private final Set<String> springNames = new HashSet<>();
+  private final SpringPatterns<String> relaxed = new SpringPatterns<>();
   private long heapBytes;
 
   public void addFrom(Declarations declarations) {
     for (PropertySchema property : declarations.schema().properties()) {
-      if (property.is(Trait.SECRET) && names.add(property.name())) {
+      if (declarations instanceof SpringDeclarations) {
+        if (property.is(Trait.SECRET) && springNames.add(property.name())) {
+          heapBytes += BYTES_PER_CHAR * property.name().length();
+          relaxed.add(property.name(), "");
+        }
+      } else if (property.is(Trait.SECRET) && names.add(property.name())) {
         heapBytes += BYTES_PER_CHAR * property.name().length();
         if (property.name().contains("*")) {
           wildcards.add(property.name(), "");
@@ -34,7 +42,9 @@ public final class SecretNames implements Predicate<String> {
   }
 
   private boolean has(String name) {
-    return names.contains(name) || !wildcards.matching(name).isEmpty();
+    return names.contains(name)
+        || !wildcards.matching(name).isEmpty()
+        || (!springNames.isEmpty() && !relaxed.matching(BoundNames.elements(name)).isEmpty());
   }
 
   /** What it takes on the heap, about. */

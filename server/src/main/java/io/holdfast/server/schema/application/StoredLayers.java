@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
@@ -27,7 +28,7 @@ public final class StoredLayers {
 
   private static final long ENTRY_BYTES = 40;
 
-  private record Parsing(Octets key, StoredValue value, boolean documents) {
+  private record Parsing(Octets key, StoredValue value, boolean documents, Dialect dialect) {
     @Override
     public int hashCode() {
       return key.hashCode();
@@ -140,16 +141,17 @@ public final class StoredLayers {
 
   /** Empty for a key that belongs to no layer. */
   Optional<StoredKey> parse(Octets key, boolean documents) {
-    return parse(key, values.get(key), documents).map(Parsed::key);
+    return parse(key, values.get(key), documents, Dialect.SMALLRYE).map(Parsed::key);
   }
 
   /** Visits the keys that belong to a layer, in order. */
-  void forEach(boolean documents, Consumer<Parsed> visitor) {
-    values.forEach((key, value) -> parse(key, value, documents).ifPresent(visitor));
+  void forEach(boolean documents, Dialect dialect, Consumer<Parsed> visitor) {
+    values.forEach((key, value) -> parse(key, value, documents, dialect).ifPresent(visitor));
   }
 
-  private Optional<Parsed> parse(Octets key, StoredValue value, boolean documents) {
-    return parsed.computeIfAbsent(new Parsing(key, value, documents), this::parse);
+  private Optional<Parsed> parse(
+      Octets key, StoredValue value, boolean documents, Dialect dialect) {
+    return parsed.computeIfAbsent(new Parsing(key, value, documents, dialect), this::parse);
   }
 
   private Optional<Parsed> parse(Parsing one) {
@@ -157,7 +159,8 @@ public final class StoredLayers {
     int length = layer.isEmpty() ? one.key.length() : Octets.utf8(layer.get()).length();
     return length < one.key.length()
         ? Optional.of(
-            new Parsed(layer.get(), new StoredKey(one.key, length, one.value, one.documents)))
+            new Parsed(
+                layer.get(), new StoredKey(one.key, length, one.value, one.documents, one.dialect)))
         : Optional.empty();
   }
 }

@@ -35,8 +35,12 @@ final class ValueRule {
   private final Map<String, BigDecimal> limits = new HashMap<>();
 
   ValueRule(PropertySchema property) {
+    this(property, Conversion.of(property));
+  }
+
+  ValueRule(PropertySchema property, Conversion conversion) {
     this.property = property;
-    this.conversion = Conversion.of(property);
+    this.conversion = conversion;
     for (Constraint constraint : property.constraints()) {
       if (constraint.rule() == Constraint.Rule.PATTERN) {
         linear(constraint.limit()).ifPresent(one -> patterns.put(constraint.limit(), one));
@@ -108,6 +112,15 @@ final class ValueRule {
    * @param whole false for an element of a list
    */
   Optional<String> checkElement(String value, boolean whole) {
+    return checkElement(value, whole, property.constraints());
+  }
+
+  /** The same without the constraints. */
+  Optional<String> checkType(String value, boolean whole) {
+    return checkElement(value, whole, List.of());
+  }
+
+  private Optional<String> checkElement(String value, boolean whole, List<Constraint> constraints) {
     if (property.type() == ValueType.UNCHECKED
         || (conversion.isUnbounded() && value.length() > DIGITS_MAX)) {
       return Optional.empty();
@@ -126,7 +139,7 @@ final class ValueRule {
     if (converted == null) {
       return whole ? whenEmpty() : Optional.of(EMPTY);
     }
-    for (Constraint constraint : property.constraints()) {
+    for (Constraint constraint : constraints) {
       if (!satisfies(converted, constraint)) {
         return Optional.of(describe(constraint));
       }
@@ -199,6 +212,7 @@ final class ValueRule {
       case MIN_SIZE -> "must have at least " + limit + " elements";
       case MAX_SIZE -> "must have at most " + limit + " elements";
       case NOT_BLANK -> "must not be blank";
+      case UNIT -> "must not overflow";
       case PATTERN -> "must match the pattern " + limit;
     };
   }

@@ -17,6 +17,9 @@ public record Finding(String key, String property, String message, boolean viola
   public static final String FIXED_AT_BUILD_TIME =
       " is fixed at build time, so a stored value has no effect; set it in the application's build";
 
+  /** Ends the warning about an invalid value of a setting that the application may not use. */
+  public static final String IF_READ = ", if the application reads it";
+
   /** Precedes the known name that an unknown one is probably a misspelling of. */
   public static final String SUGGESTION = "; did you mean ";
 
@@ -40,6 +43,11 @@ public record Finding(String key, String property, String message, boolean viola
   /** Whether it is about a value that has no effect. A write returns this warning. */
   public boolean isWithoutEffect() {
     return message.contains(FIXED_AT_BUILD_TIME);
+  }
+
+  /** Whether it is about a value that is invalid if it is read. A write returns this warning. */
+  public boolean isAdvisory() {
+    return message.contains(IF_READ);
   }
 
   /** Whether it names what was probably meant. A refusal includes this warning. */

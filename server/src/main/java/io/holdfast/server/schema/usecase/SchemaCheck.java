@@ -104,7 +104,7 @@ public final class SchemaCheck implements WriteCheck {
             checked -> {
               Caller author = judge(who, checked.results);
               checked.viewer.notes().forEach(who.notes());
-              withoutEffect(checked.results).forEach(who.notes());
+              warningsForWriter(checked.results).forEach(who.notes());
               checked
                   .viewer
                   .rollbackWarning()
@@ -121,11 +121,17 @@ public final class SchemaCheck implements WriteCheck {
   }
 
   /** These warnings are returned with the write; the others only by a check. */
-  private static List<String> withoutEffect(List<FullCheck.Result> results) {
+  private static List<String> warningsForWriter(List<FullCheck.Result> results) {
     return results.stream()
         .map(FullCheck.Result::finding)
-        .filter(Finding::isWithoutEffect)
-        .map(finding -> "accepted, but " + finding.property() + Finding.FIXED_AT_BUILD_TIME)
+        .filter(finding -> finding.isWithoutEffect() || finding.isAdvisory())
+        .map(
+            finding ->
+                "accepted, but "
+                    + finding.property()
+                    + (finding.isAdvisory()
+                        ? " has an invalid value" + Finding.IF_READ
+                        : Finding.FIXED_AT_BUILD_TIME))
         .distinct()
         .limit(DETAIL_FINDINGS_MAX)
         .toList();

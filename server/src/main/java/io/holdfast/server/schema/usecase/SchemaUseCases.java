@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.usecase;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
@@ -345,7 +346,7 @@ public record SchemaUseCases(
 
   /** The effective properties; {@code profiles} has the strongest first. */
   public CompletionStage<Response<Properties>> properties(
-      Caller caller, ApplicationKeys place, List<String> profiles) {
+      Caller caller, ApplicationKeys place, List<String> profiles, Optional<Dialect> assumed) {
     return read(
         caller,
         check -> {
@@ -354,9 +355,10 @@ public record SchemaUseCases(
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
           Catalog catalog = check.catalog(place.target());
+          PropertyTable table = check.table(catalog, place, profiles, assumed);
           return new Properties(
-              check.table(catalog, place, profiles),
-              place.layers(profiles).stream()
+              table,
+              table.layers().stream()
                   .filter(layer -> !check.viewer().mayRead(KeyRange.prefix(layer)))
                   .toList(),
               catalog.mode());

@@ -7,7 +7,7 @@ const WHOLE_NUMBERS = ['byte', 'short', 'int', 'long', 'big-integer'];
 const DECIMALS = ['float', 'double', 'big-decimal'];
 const EXAMPLES = {
   duration: 'PT30S', 'quarkus-duration': '30s', 'memory-size': '10M', period: 'P7D', instant: '2026-03-01T12:00:00Z', 'local-date': '2026-03-01',
-  'local-time': '12:00', 'local-date-time': '2026-03-01T12:00', uri: 'https://example.org/',
+  'local-time': '12:00', 'local-date-time': '2026-03-01T12:00', uri: 'https://example.org/', 'data-size': '10MB',
 };
 const RULES = {
   minimum: '≥ #', maximum: '≤ #', exclusiveMinimum: '> #', exclusiveMaximum: '< #', minLength: 'length ≥ #', maxLength: 'length ≤ #',

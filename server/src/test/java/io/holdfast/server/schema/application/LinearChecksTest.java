@@ -40,7 +40,7 @@ class LinearChecksTest {
             .mapToObj(i -> declared.replace("#", word(i)) + ",'type':'int'")
             .toArray(String[]::new);
     Declarations version =
-        new Declarations(
+        Declarations.of(
             SchemaJson.read(SchemaStore.shop("'mappings':['app']", properties)).orElseThrow());
     SortedMap<Octets, StoredValue> values = new TreeMap<>();
     for (int i = 0; i < count; i++) {

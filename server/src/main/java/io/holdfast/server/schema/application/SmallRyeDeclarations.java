@@ -1,0 +1,202 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.server.schema.application.PropertyProblems.Problem;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** The schema of a MicroProfile application. Immutable. */
+final class SmallRyeDeclarations extends Declarations {
+  /** The runtime reads these, and has defaults for them. */
+  private static final Pattern OF_RUNTIME =
+      Pattern.compile(
+          "(quarkus|mp|smallrye|holdfast)\\..*|.*[/.]mp-rest[/.].*"
+              + "|(.*[/.])?(Asynchronous|Bulkhead|CircuitBreaker|Fallback|Retry|Timeout)[/.].*",
+          Pattern.DOTALL);
+
+  private static final Pattern LAST_INDEX = Pattern.compile("\\[\\d{1,9}]$");
+  private static final Pattern NOT_IN_VARIABLES = Pattern.compile("[^A-Za-z0-9]");
+
+  private final ApplicationSchema schema;
+  private final Map<String, List<ValueRule>> exact = new LinkedHashMap<>();
+  private final NamePatterns<ValueRule> wildcards = new NamePatterns<>();
+  private final NamePatterns<String> listRoots = new NamePatterns<>();
+
+  /** The required members of each group, by the names in that group. */
+  private final NamePatterns<List<PropertySchema>> groups = new NamePatterns<>();
+
+  /** With a final dot, and without those inside another one. */
+  private final NavigableSet<String> mappings = new TreeSet<>();
+
+  private final Names overridden;
+  private final Names provided;
+
+  SmallRyeDeclarations(ApplicationSchema schema) {
+    super(schema);
+    this.schema = schema;
+    Map<String, List<PropertySchema>> required = new LinkedHashMap<>();
+    Set<String> lists = new HashSet<>();
+    for (PropertySchema property : schema.properties()) {
+      ValueRule rule = new ValueRule(property);
+      if (property.name().contains("*")) {
+        wildcards.add(property.name(), rule);
+      } else {
+        exact.computeIfAbsent(property.name(), name -> new ArrayList<>(1)).add(rule);
+      }
+      property
+          .group()
+          .filter(any -> property.is(Trait.REQUIRED))
+          .ifPresent(
+              group -> required.computeIfAbsent(group, first -> new ArrayList<>()).add(property));
+      if (property.name().contains("[")) {
+        lists.add(ListNames.root(property.name()));
+      }
+    }
+    lists.forEach(root -> listRoots.add(root, root));
+    required.forEach((group, members) -> groups.add(group + ".*", members));
+    for (String mapping : new TreeSet<>(schema.mappings())) {
+      if (!isInMapping(mapping)) {
+        mappings.add(mapping + ".");
+      }
+    }
+    overridden = new Names(schema.overridden());
+    provided = new Names(schema.provided().orElse(List.of()));
+  }
+
+  @Override
+  Set<String> exactNames() {
+    return exact.keySet();
+  }
+
+  /** Whether it matters to the check of other names that this one has a value. */
+  boolean affectsOthersByPresence(String name) {
+    String declared = declaredName(name);
+    return aliasesOf(declared) != 0
+        || !requiredWith(name).isEmpty()
+        || rulesOf(declared).stream().anyMatch(rule -> rule.property().group().isPresent());
+  }
+
+  List<ValueRule> rulesOf(String name) {
+    List<ValueRule> rules = exact.get(name);
+    if (rules == null) {
+      rules = wildcards.matching(name);
+    }
+    return rules.isEmpty()
+        ? schema.runtime().find(name).map(one -> new ValueRule(one.property())).stream().toList()
+        : rules;
+  }
+
+  /** Equal for the names that stand for one setting of the runtime; 0 for any other name. */
+  int aliasesOf(String name) {
+    return schema.runtime().find(name).map(RuntimeSchema.Setting::aliases).orElse(0);
+  }
+
+  @Override
+  boolean isFixedAtBuildTime(String name) {
+    return rulesOf(name.endsWith("]") ? ListNames.root(name) : name).stream()
+        .anyMatch(rule -> rule.property().is(Trait.BUILD_TIME));
+  }
+
+  /** The list that a name is an element of, if that is declared as one; otherwise the name. */
+  String declaredName(String name) {
+    if (!name.endsWith("]")) {
+      return name;
+    }
+    String list = LAST_INDEX.matcher(name).replaceFirst("");
+    return rulesOf(list).stream().anyMatch(rule -> rule.property().is(Trait.LIST)) ? list : name;
+  }
+
+  /** Whether a value for this name replaces declared elements of a list. */
+  boolean isListOfGroups(String name) {
+    return !listRoots.matching(name).isEmpty();
+  }
+
+  /** The required members of each group that the name is in. */
+  List<List<PropertySchema>> requiredWith(String name) {
+    return groups.matching(name);
+  }
+
+  Optional<String> defaultOf(String name) {
+    return rulesOf(name).stream()
+        .flatMap(rule -> rule.property().defaultValue().stream())
+        .findFirst();
+  }
+
+  /** Whether a source with a higher priority than the store has a value. */
+  boolean isOverridden(String name) {
+    if (overridden.sorted().isEmpty()) {
+      return false;
+    }
+    String variable = NOT_IN_VARIABLES.matcher(name).replaceAll("_");
+    return overridden.contains(name)
+        || overridden.contains(variable)
+        || overridden.contains(variable.toUpperCase(Locale.ROOT));
+  }
+
+  /** Whether a source with a lower priority than the store is known to have a value. */
+  boolean isProvided(String name) {
+    // The default of a mapping applies to every map key and list index.
+    return provided.contains(name)
+        || rulesOf(name).stream().anyMatch(rule -> provided.contains(rule.property().name()));
+  }
+
+  /** Whether a source other than the store has a value, or could have one. */
+  boolean mayBeProvided(String name) {
+    return schema.provided().isEmpty() || isProvided(name) || OF_RUNTIME.matcher(name).matches();
+  }
+
+  @Override
+  public boolean knows(String name) {
+    return !rulesOf(declaredName(name)).isEmpty()
+        || isListOfGroups(name)
+        || provided.contains(name)
+        || OF_RUNTIME.matcher(name).matches()
+        || isOverridden(name);
+  }
+
+  @Override
+  boolean isInMapping(String name) {
+    String mapping = mappings.floor(name);
+    return mapping != null && name.startsWith(mapping);
+  }
+
+  @Override
+  List<PropertySchema> declarationsOf(String name) {
+    return rulesOf(declaredName(name)).stream().map(ValueRule::property).toList();
+  }
+
+  @Override
+  Set<Problem> problems(EffectiveConfig config, boolean complete, Set<String> declared) {
+    return PropertyProblems.of(config, this, complete, declared);
+  }
+
+  @Override
+  boolean acceptsAlone(String name, Optional<String> value) {
+    return !isListOfGroups(name)
+        && !isFixedAtBuildTime(name)
+        && (value.isEmpty() ? rulesOf(name).isEmpty() : accepts(name, value.get()));
+  }
+
+  private boolean accepts(String name, String value) {
+    List<ValueRule> rules = rulesOf(name);
+    for (ValueRule rule : rules) {
+      if (rule.check(value).isPresent()) {
+        return false;
+      }
+    }
+    return rules.isEmpty() ? !isInMapping(name) : requiredWith(name).isEmpty();
+  }
+}

@@ -1,0 +1,167 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.schema.Placeholder;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.application.Expansion.Result;
+import io.holdfast.server.schema.application.Expansion.Text;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Resolves {@code ${...}} as Spring does, as far as the store knows the values. */
+final class SpringExpansion {
+  /** What becomes of a reference without a value. */
+  enum Mode {
+    /** It fails, as for {@code @Value}. */
+    STRICT,
+    /** It stays as it is, as in the binder. */
+    LENIENT,
+    /** It stays, and so does one whose value is not known. */
+    PLAN
+  }
+
+  /** Spring has no limit, so deeper references are left unchecked. */
+  private static final int DEPTH_MAX = 64;
+
+  private static final Pattern RANGE =
+      Pattern.compile("random\\.(?:int|long)(?:[(\\[](?:(-?\\d{1,18}),)?(-?\\d{1,18})[)\\]])?");
+
+  private final EffectiveConfig config;
+  private final SpringDeclarations declarations;
+  private final Mode mode;
+  private final boolean complete;
+  private final Predicate<String> isSecret;
+  private final Map<String, Optional<Result>> referenced = new HashMap<>();
+  private long chars;
+
+  SpringExpansion(
+      EffectiveConfig config,
+      SpringDeclarations declarations,
+      Mode mode,
+      boolean complete,
+      Predicate<String> isSecret) {
+    this.config = config;
+    this.declarations = declarations;
+    this.mode = mode;
+    this.complete = complete;
+    this.isSecret = isSecret;
+  }
+
+  Result expand(String raw) {
+    return expand(raw, 0);
+  }
+
+  private Result expand(String raw, int depth) {
+    // Spring Cloud and Jasypt decrypt these in the application.
+    if (mode != Mode.PLAN && (raw.startsWith("{cipher}") || raw.startsWith("ENC("))) {
+      return new Expansion.Unknown();
+    }
+    StringBuilder value = new StringBuilder();
+    boolean secret = false;
+    boolean random = false;
+    int copied = 0;
+    for (Placeholder placeholder : Placeholder.in(raw)) {
+      value.append(raw, copied, placeholder.start() - (placeholder.escaped() ? 1 : 0));
+      copied = placeholder.escaped() ? placeholder.start() : placeholder.end();
+      Result result = placeholder.escaped() ? new Text("", false) : resolve(placeholder, depth + 1);
+      if (result instanceof Text text) {
+        append(value, text.value());
+        secret |= text.secret();
+      } else if (mode == Mode.PLAN && !(result instanceof Expansion.Circular)) {
+        value.append(raw, placeholder.start(), placeholder.end());
+      } else if (result instanceof Expansion.Sample sample) {
+        append(value, sample.value());
+        random = true;
+      } else {
+        return result;
+      }
+    }
+    String whole = value.append(raw, copied, raw.length()).toString();
+    return random ? new Expansion.Sample(whole) : new Text(whole, secret);
+  }
+
+  private void append(StringBuilder value, String text) {
+    chars += text.length();
+    if (chars > Expansion.PARTIAL_CHARS_MAX) {
+      throw WorkMeter.exceeded();
+    }
+    WorkMeter.hold(text.length());
+    value.append(text);
+  }
+
+  private Result resolve(Placeholder placeholder, int depth) {
+    if (depth > DEPTH_MAX || (mode != Mode.PLAN && chars > Expansion.CHARS_MAX)) {
+      return new Expansion.Unknown();
+    }
+    Result computed = expand(placeholder.name(), depth);
+    if (!(computed instanceof Text name)) {
+      return computed instanceof Expansion.Sample ? new Expansion.Unknown() : computed;
+    }
+    if (!referenced.containsKey(name.value())) {
+      // A reference to a name that is being resolved finds this.
+      referenced.put(name.value(), Optional.of(new Expansion.Circular()));
+      referenced.put(name.value(), lookUp(name.value(), depth));
+    }
+    return referenced
+        .get(name.value())
+        .or(() -> placeholder.fallback().map(fallback -> expand(fallback, depth)))
+        .orElseGet(
+            () ->
+                mode == Mode.STRICT
+                    ? new Expansion.Undefined(name.value())
+                    : new Text("${" + name.value() + "}", name.secret()));
+  }
+
+  /** Empty if no source has the name. */
+  private Optional<Result> lookUp(String name, int depth) {
+    if (declarations.isOverridden(name)) {
+      return Optional.of(new Expansion.Unknown());
+    }
+    if (name.startsWith("random.")) {
+      return Optional.of(sample(name));
+    }
+    Optional<StoredClaim> stored = config.placeholder(name);
+    if (mode != Mode.PLAN && !config.isCertain(stored.map(StoredClaim::name).orElse(name))) {
+      return Optional.of(new Expansion.Unread());
+    }
+    boolean elsewhere =
+        declarations.isProvided(name)
+            || (mode != Mode.PLAN && (!complete || declarations.schema().provided().isEmpty()));
+    return stored
+        .map(claim -> claim.property().value())
+        .or(
+            () ->
+                declarations
+                    .packaged(name)
+                    .filter(any -> complete && SpringNames.isCanonical(name)))
+        .map(raw -> expand(raw, depth))
+        .map(
+            result ->
+                result instanceof Text text && isSecret.test(name)
+                    ? new Text(text.value(), true)
+                    : result)
+        .or(() -> elsewhere ? Optional.of(new Expansion.Unknown()) : Optional.empty());
+  }
+
+  /** Of numbers, the one nearest to 1, which most types accept. */
+  private static Result sample(String name) {
+    Matcher range = RANGE.matcher(name);
+    if (range.matches()) {
+      long min = range.group(1) == null ? 0 : Long.parseLong(range.group(1));
+      long bound = range.group(2) == null ? Long.MAX_VALUE : Long.parseLong(range.group(2));
+      return min < bound
+          ? new Expansion.Sample(Long.toString(Math.max(min, Math.min(1, bound - 1))))
+          : new Expansion.Undefined(name);
+    }
+    return switch (name) {
+      case "random.uuid" -> new Expansion.Sample("abcdef01-abcd-4bcd-abcd-abcdef012345");
+      case "random.value" -> new Expansion.Sample("abcdef01".repeat(4));
+      default -> new Expansion.Unknown();
+    };
+  }
+}

@@ -1,0 +1,313 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.schema.BoundNames;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.ValueType;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.application.PropertyProblems.Problem;
+import io.holdfast.server.schema.rule.Finding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Finds the properties that one version of a Spring application would reject. Used once. */
+final class SpringProblems {
+  private static final long NODE_BYTES = 300;
+  private static final long ELEMENT_BYTES = 64;
+
+  /** A stored name, or the start of some. */
+  private static final class Node {
+    final List<String> path;
+
+    /** The first stored property at or below it. */
+    final StoredClaim first;
+
+    final Map<String, Node> children = new LinkedHashMap<>();
+    Optional<StoredClaim> claim = Optional.empty();
+
+    /** With {@link #claim}, the names that differ from it only in dashes. */
+    final List<StoredClaim> spellings = new ArrayList<>(1);
+
+    /** Whether the binder gets a value from it, or fails on it. */
+    boolean bound;
+
+    Node(List<String> path, StoredClaim first) {
+      WorkMeter.hold(NODE_BYTES);
+      this.path = path;
+      this.first = first;
+    }
+
+    String name() {
+      return claim
+          .map(StoredClaim::name)
+          .orElseGet(
+              () -> BoundNames.join(BoundNames.split(first.name()).limit(path.size()).toList()));
+    }
+
+    /** The binder prefers the declared spelling. In a map, each is a key. */
+    List<StoredClaim> readBy(ValueRule rule) {
+      return spellings.stream()
+          .filter(one -> one.name().equals(rule.property().name()))
+          .findFirst()
+          .map(List::of)
+          .orElse(spellings);
+    }
+  }
+
+  private final EffectiveConfig config;
+  private final SpringDeclarations declarations;
+  private final boolean complete;
+  private final SpringExpansion strict;
+  private final SpringExpansion lenient;
+  private final Map<String, Node> roots = new LinkedHashMap<>();
+  private final Set<Problem> problems = new LinkedHashSet<>();
+
+  SpringProblems(EffectiveConfig config, SpringDeclarations declarations, boolean complete) {
+    this.config = config;
+    this.declarations = declarations;
+    this.complete = complete;
+    strict =
+        new SpringExpansion(
+            config, declarations, SpringExpansion.Mode.STRICT, complete, name -> false);
+    lenient =
+        new SpringExpansion(
+            config, declarations, SpringExpansion.Mode.LENIENT, complete, name -> false);
+  }
+
+  Set<Problem> find(Set<String> declared) {
+    config.bindable().forEach(this::add);
+    roots.values().forEach(root -> bind(root, false, false));
+    for (String name : declared) {
+      declarations.rulesOfExact(name).forEach(rule -> checkDeclared(name, rule));
+    }
+    return problems;
+  }
+
+  private void add(StoredClaim claim) {
+    List<String> elements = BoundNames.elements(claim.name());
+    Map<String, Node> level = roots;
+    for (int depth = 1; depth <= elements.size(); depth++) {
+      List<String> path = elements.subList(0, depth);
+      Node node = level.computeIfAbsent(path.get(depth - 1), first -> new Node(path, claim));
+      if (depth == elements.size()) {
+        node.claim = Optional.of(claim);
+        node.spellings.add(claim);
+      }
+      level = node.children;
+    }
+  }
+
+  /** Whether the store gives the binder something for a name, if only an empty value. */
+  private boolean isStored(String name) {
+    Map<String, Node> level = roots;
+    boolean stored = false;
+    for (String element : BoundNames.elements(name)) {
+      Node node = level.get(element);
+      if (node == null) {
+        return false;
+      }
+      stored = node.bound || node.claim.isPresent();
+      level = node.children;
+    }
+    return stored;
+  }
+
+  /** Checks a placeholder, or a bound property that the store does not have. */
+  private void checkDeclared(String name, ValueRule rule) {
+    PropertySchema property = rule.property();
+    boolean placeholder = property.is(Trait.PLACEHOLDER);
+    if (declarations.isOverridden(name)
+        || (!placeholder
+            && (isStored(name)
+                || (property.is(Trait.LIST) && declarations.isListOverridden(name))))) {
+      return;
+    }
+    Optional<StoredClaim> stored = config.placeholder(name).filter(any -> placeholder);
+    if (stored.isPresent()) {
+      checkValue(stored.get().name(), stored.get().property().value(), rule, true);
+    } else if (complete && property.is(Trait.REQUIRED) && property.group().isEmpty()) {
+      addIfWhole(name, PropertyProblems.REQUIRED);
+    } else if (complete && config.isWhole()) {
+      property
+          .defaultValue()
+          .filter(value -> placeholder || property.is(Trait.PACKAGED))
+          .ifPresent(value -> checkValue(name, value, rule, true));
+    }
+  }
+
+  /** For a problem that a value in an unread layer may solve. */
+  private void addIfWhole(String name, String rule) {
+    problems.add(new Problem(name, config.isWhole() ? rule : PropertyProblems.UNCHECKED, ""));
+  }
+
+  /**
+   * Follows the binder through the names at and below a node.
+   *
+   * @param inList whether it is in an element of a list, to which other sources add nothing
+   * @param closed whether the binder fails on a name that it does not read
+   */
+  private void bind(Node node, boolean inList, boolean closed) {
+    List<ValueRule> rules = declarations.boundAt(node.path);
+    boolean closes = rules.removeIf(rule -> rule.property().is(Trait.CLOSED));
+    boolean isList = rules.stream().anyMatch(rule -> rule.property().is(Trait.LIST));
+    boolean converted =
+        node.claim.isPresent()
+            && rules.stream().anyMatch(rule -> rule.property().type() == ValueType.UNCHECKED);
+    node.children.forEach(
+        (element, child) -> {
+          if (!converted && !(isList && BoundNames.isIndex(element))) {
+            bind(child, inList, closed || closes);
+            node.bound |= child.bound;
+          }
+        });
+    if (node.bound && complete) {
+      checkMembers(node, inList);
+    }
+    for (ValueRule rule : rules) {
+      if (rule.property().is(Trait.LIST)) {
+        bindList(node, rule, inList, closed);
+      } else if (node.claim.isPresent()) {
+        bindValue(node, rule, inList);
+      }
+    }
+    if (closed && rules.isEmpty() && node.claim.isPresent()) {
+      problems.add(
+          new Problem(
+              node.name(),
+              "is not a known property, and its class does not ignore unknown fields",
+              ""));
+    }
+  }
+
+  private void bindValue(Node node, ValueRule rule, boolean inList) {
+    boolean shadowed =
+        rule.property().type() == ValueType.GROUP
+            ? node.bound
+                || !config.isWhole()
+                || (!inList && (!complete || declarations.mayBeElsewhere(node.name())))
+            : !inList && declarations.isOverridden(node.name());
+    node.bound |= shadowed || checkValues(node, rule, true);
+  }
+
+  private void bindList(Node list, ValueRule rule, boolean inList, boolean closed) {
+    if (!inList && declarations.isListOverridden(list.name())) {
+      list.bound = true;
+      return;
+    }
+    if (list.claim.isPresent()) {
+      checkValues(list, rule, true);
+      list.bound = true;
+      return;
+    }
+    ValueType type = rule.property().type();
+    Map<String, Node> unbound = new LinkedHashMap<>(list.children);
+    int size = 0;
+    for (Node element; (element = unbound.get("[" + size + "]")) != null; size++) {
+      if (type != ValueType.GROUP && element.claim.isPresent()) {
+        checkValues(element, rule, false);
+      } else {
+        bind(element, true, closed);
+        if (!element.bound && type != ValueType.UNCHECKED) {
+          break;
+        }
+      }
+      unbound.remove("[" + size + "]");
+    }
+    list.bound |= size > 0;
+    String gap = "is left unbound, because element [" + size + "] of its list has no value";
+    for (Node element : unbound.values()) {
+      if (element.name().endsWith("]") && !element.bound && !rule.property().is(Trait.ADVISORY)) {
+        addIfWhole(element.first.name(), gap);
+      }
+    }
+    if (size > 0 && unbound.isEmpty()) {
+      rule.checkSize(size).ifPresent(broken -> addIfWhole(list.name(), broken));
+    }
+  }
+
+  private void checkMembers(Node group, boolean inList) {
+    for (PropertySchema member : declarations.requiredIn(group.path)) {
+      String name = group.name() + member.name().substring(member.group().orElseThrow().length());
+      if (!isStored(name) && (inList || !declarations.mayBeElsewhere(name))) {
+        addIfWhole(name, "is required when " + group.name() + " is set");
+      }
+    }
+  }
+
+  private boolean checkValues(Node node, ValueRule rule, boolean whole) {
+    boolean bound = false;
+    for (StoredClaim claim : node.readBy(rule)) {
+      bound |= checkValue(claim.name(), claim.property().value(), rule, whole);
+    }
+    return bound;
+  }
+
+  /**
+   * Returns false if the value is converted to null, which binds nothing.
+   *
+   * @param whole false for an indexed element of a list
+   */
+  private boolean checkValue(String name, String raw, ValueRule rule, boolean whole) {
+    PropertySchema property = rule.property();
+    Expansion.Result result = (property.is(Trait.PLACEHOLDER) ? strict : lenient).expand(raw);
+    String expanded = " after ${...} is expanded";
+    String doubt = property.is(Trait.ADVISORY) ? Finding.IF_READ : "";
+    if (result instanceof Expansion.Text text) {
+      String value = text.value();
+      Optional<String> broken = whole ? check(rule, value, true) : rule.checkElement(value, false);
+      broken.ifPresent(
+          one ->
+              problems.add(
+                  new Problem(name, one + (value.equals(raw) ? "" : expanded) + doubt, value)));
+      return broken.isPresent()
+          || !value.isBlank()
+          || property.type() == ValueType.GROUP
+          || rule.checkType(value, false).isEmpty();
+    } else if (result instanceof Expansion.Sample sample) {
+      (whole ? check(rule, sample.value(), false) : rule.checkType(sample.value(), false))
+          .ifPresent(one -> problems.add(new Problem(name, one + expanded + doubt, raw)));
+    } else if (result instanceof Expansion.Unread) {
+      problems.add(new Problem(name, PropertyProblems.UNCHECKED, raw));
+    } else if (result instanceof Expansion.Circular && property.type() != ValueType.UNCHECKED) {
+      problems.add(new Problem(name, PropertyProblems.CIRCULAR + doubt, raw));
+    } else if (result instanceof Expansion.Undefined undefined && doubt.isEmpty()) {
+      problems.add(PropertyProblems.undefined(name, raw, rule, undefined));
+    }
+    return true;
+  }
+
+  /**
+   * What is wrong with a single or a comma-separated value.
+   *
+   * @param constrained false to check only its type
+   */
+  static Optional<String> check(ValueRule rule, String value, boolean constrained) {
+    PropertySchema property = rule.property();
+    if (property.is(Trait.PLACEHOLDER) && value.contains("#{")) {
+      return Optional.empty();
+    }
+    Function<String, Optional<String>> single =
+        one -> constrained ? rule.checkElement(one, true) : rule.checkType(one, true);
+    if (!property.is(Trait.LIST)) {
+      return single.apply(value);
+    }
+    // Where the list does not convert, a property editor takes the text as one element.
+    if (property.is(Trait.PLACEHOLDER) && single.apply(value).isEmpty()) {
+      return Optional.empty();
+    }
+    WorkMeter.hold(ELEMENT_BYTES * value.chars().filter(one -> one == ',').count());
+    List<String> elements = value.isEmpty() ? List.of() : List.of(value.split(",", -1));
+    return elements.stream()
+        .flatMap(element -> single.apply(element.trim()).stream())
+        .findFirst()
+        .map(problem -> "is a list, and each element " + problem)
+        .or(() -> rule.checkSize(elements.size()));
+  }
+}
