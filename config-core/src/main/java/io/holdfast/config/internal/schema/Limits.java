@@ -17,6 +17,7 @@ import jakarta.validation.constraints.Size;
 import jakarta.validation.groups.Default;
 import jakarta.validation.valueextraction.Unwrapping;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.math.BigDecimal;
@@ -88,6 +89,11 @@ public final class Limits {
     return Types.rawType(inner.getType()).isArray() ? List.of() : limits.found;
   }
 
+  /** Whether a member has a constraint of this kind in the default group. */
+  public static boolean has(AnnotatedElement member, Class<? extends Annotation> kind) {
+    return enforced(member, kind).findAny().isPresent();
+  }
+
   /** The names of the constraints on a member that {@link #of} never returns. */
   public static List<String> unsupported(AnnotatedType member) {
     List<String> names = new ArrayList<>();
@@ -146,7 +152,7 @@ public final class Limits {
   }
 
   /** Those of the default group that apply to the annotated type itself. */
-  private static <A extends Annotation> Stream<A> enforced(AnnotatedType type, Class<A> kind) {
+  private static <A extends Annotation> Stream<A> enforced(AnnotatedElement type, Class<A> kind) {
     return Stream.of(type.getAnnotationsByType(kind))
         .filter(
             one -> {

@@ -31,6 +31,10 @@ final class SpringExpansion {
   private static final Pattern RANGE =
       Pattern.compile("random\\.(?:int|long)(?:[(\\[](?:(-?\\d{1,18}),)?(-?\\d{1,18})[)\\]])?");
 
+  /** Boot and Spring Cloud supply these without listing them. */
+  private static final Pattern GENERATED =
+      Pattern.compile("local\\.\\w++\\.port|cachedrandom\\..*");
+
   private final EffectiveConfig config;
   private final SpringDeclarations declarations;
   private final Mode mode;
@@ -119,7 +123,7 @@ final class SpringExpansion {
 
   /** Empty if no source has the name. */
   private Optional<Result> lookUp(String name, int depth) {
-    if (declarations.isOverridden(name)) {
+    if (declarations.isOverridden(name) || GENERATED.matcher(name).matches()) {
       return Optional.of(new Expansion.Unknown());
     }
     if (name.startsWith("random.")) {

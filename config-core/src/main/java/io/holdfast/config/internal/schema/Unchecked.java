@@ -8,30 +8,30 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Collects the checks that the store cannot make, each with its reason. Not thread-safe. */
-final class Unchecked {
+public final class Unchecked {
   private static final int NAMES_MAX = 10;
 
   /** The properties for each check and reason. */
   private final Map<List<String>, SortedSet<String>> found =
       new TreeMap<>((one, other) -> one.toString().compareTo(other.toString()));
 
-  Unchecked() {}
+  public Unchecked() {}
 
-  Unchecked(Unchecked other) {
+  public Unchecked(Unchecked other) {
     other.found.forEach((check, names) -> found.put(check, new TreeSet<>(names)));
   }
 
-  void add(String check, String reason) {
+  public void add(String check, String reason) {
     found.computeIfAbsent(List.of(check, reason), first -> new TreeSet<>());
   }
 
   /** The property follows {@code check} in the text. */
-  void add(String check, String property, String reason) {
+  public void add(String check, String property, String reason) {
     found.computeIfAbsent(List.of(check, reason), first -> new TreeSet<>()).add(property);
   }
 
   /** One for each check and reason. */
-  List<String> lines() {
+  public List<String> lines() {
     return found.entrySet().stream()
         .map(one -> one.getKey().get(0) + names(one.getValue()) + ": " + one.getKey().get(1))
         .toList();

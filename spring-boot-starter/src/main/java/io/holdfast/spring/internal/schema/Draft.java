@@ -1,0 +1,57 @@
+package io.holdfast.spring.internal.schema;
+
+import io.holdfast.formats.schema.BoundNames;
+import io.holdfast.formats.schema.Constraint;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.ValueType;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A property whose description is still being collected. */
+final class Draft {
+  final String name;
+  final String javaType;
+  final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+  final List<String> values = new ArrayList<>();
+  final List<Constraint> constraints = new ArrayList<>();
+  ValueType type;
+  Optional<String> defaultValue = Optional.empty();
+  Optional<String> group = Optional.empty();
+
+  Draft(String name, ValueType type, String javaType) {
+    this.name = name;
+    this.type = type;
+    this.javaType = javaType.replaceAll("\\w++[.$]", "");
+  }
+
+  void set(Trait trait, boolean holds) {
+    if (holds) {
+      traits.add(trait);
+    } else {
+      traits.remove(trait);
+    }
+  }
+
+  boolean is(Trait trait) {
+    return traits.contains(trait);
+  }
+
+  /** Sets the nanoseconds or bytes that a number without a unit counts. */
+  void unit(long size) {
+    constraints.add(new Constraint(Constraint.Rule.UNIT, Long.toString(size)));
+  }
+
+  PropertySchema property() {
+    return new PropertySchema(
+        name, type, javaType, traits, defaultValue, group, values, constraints);
+  }
+
+  Setting setting() {
+    return Setting.of(String.join(".", BoundNames.elements(name)), type, traits, values, 0);
+  }
+}

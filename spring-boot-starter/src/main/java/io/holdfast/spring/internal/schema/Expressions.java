@@ -1,0 +1,144 @@
+package io.holdfast.spring.internal.schema;
+
+import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.formats.schema.Placeholder;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.ValueType;
+import io.holdfast.spring.internal.Declaration;
+import java.lang.annotation.Annotation;
+import java.util.TimeZone;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the properties in the placeholders of {@code @Value} and {@code @Scheduled}. */
+final class Expressions {
+  private final Conversions conversions;
+  private final Unchecked unchecked;
+  private final Consumer<Draft> found;
+
+  Expressions(Conversions conversions, Unchecked unchecked, Consumer<Draft> found) {
+    this.conversions = conversions;
+    this.unchecked = unchecked;
+    this.found = found;
+  }
+
+  void add(Declaration.Value value) {
+    add(
+        value.expression(),
+        value.live(),
+        value.type().getType() == String.class,
+        name ->
+            conversions.describe(
+                name,
+                value.type().getResolvableType(),
+                value.type().getAnnotations(),
+                false,
+                unchecked));
+  }
+
+  /** {@code whole} describes a property that is the whole expression. */
+  private void add(String expression, boolean live, boolean isText, Function<String, Draft> whole) {
+    for (Placeholder placeholder : Placeholder.in(expression)) {
+      String name = placeholder.name();
+      if (placeholder.escaped() || name.isBlank() || name.startsWith("random.")) {
+        continue;
+      }
+      if (name.contains("${") || name.contains("*")) {
+        unchecked.add("some placeholders", "their names are computed or contain an asterisk");
+        continue;
+      }
+      Draft draft;
+      if (placeholder.end() - placeholder.start() == expression.length()) {
+        draft = whole.apply(name);
+      } else if (isText && !expression.contains("#{")) {
+        draft = new Draft(name, ValueType.STRING, "String");
+      } else {
+        draft = new Draft(name, ValueType.UNCHECKED, "");
+        unchecked.add(Conversions.VALUE_OF, name, "it is part of an expression");
+      }
+      draft.defaultValue = placeholder.fallback();
+      draft.set(Trait.PLACEHOLDER, true);
+      draft.set(Trait.REQUIRED, placeholder.fallback().isEmpty());
+      draft.set(Trait.RESTART_REQUIRED, !live);
+      found.accept(draft);
+    }
+  }
+
+  /** Adds none unless scheduling is enabled. */
+  void addSchedules(ConfigurableListableBeanFactory beans) {
+    if (!beans.containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+      return;
+    }
+    for (String name : beans.getBeanDefinitionNames()) {
+      Object bean = beans.getSingleton(name);
+      Class<?> type = bean == null ? Object.class : AopProxyUtils.ultimateTargetClass(bean);
+      if (!type.getName().startsWith("org.springframework.boot.")) {
+        ReflectionUtils.doWithMethods(
+            type,
+            method ->
+                AnnotatedElementUtils.getMergedRepeatableAnnotations(
+                        method, Scheduled.class, Schedules.class)
+                    .forEach(this::addSchedule),
+            ReflectionUtils.USER_DECLARED_METHODS);
+      }
+    }
+  }
+
+  private void addSchedule(Scheduled schedule) {
+    long triggers =
+        Stream.of(
+                    schedule.cron(),
+                    schedule.fixedDelayString(),
+                    schedule.fixedRateString(),
+                    schedule.initialDelayString())
+                .filter(one -> !one.isEmpty())
+                .count()
+            + Stream.of(schedule.fixedDelay(), schedule.fixedRate(), schedule.initialDelay())
+                .filter(one -> one >= 0)
+                .count();
+    BiConsumer<String, ValueType> element =
+        (expression, type) ->
+            add(
+                expression,
+                false,
+                false,
+                name -> {
+                  Draft draft =
+                      new Draft(
+                          name,
+                          type,
+                          type == ValueType.SPRING_CRON ? "cron expression" : "Duration");
+                  draft.set(Trait.MAY_BE_EMPTY, triggers > 1);
+                  if (schedule.timeUnit() != TimeUnit.MILLISECONDS) {
+                    draft.unit(schedule.timeUnit().toNanos(1));
+                  }
+                  return draft;
+                });
+    element.accept(schedule.cron(), ValueType.SPRING_CRON);
+    element.accept(schedule.fixedDelayString(), ValueType.INTERVAL);
+    element.accept(schedule.fixedRateString(), ValueType.INTERVAL);
+    element.accept(schedule.initialDelayString(), ValueType.DELAY);
+    add(
+        schedule.zone(),
+        false,
+        false,
+        name ->
+            conversions.describe(
+                name,
+                ResolvableType.forClass(TimeZone.class),
+                new Annotation[0],
+                false,
+                unchecked));
+  }
+}

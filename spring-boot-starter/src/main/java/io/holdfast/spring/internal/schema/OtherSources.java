@@ -1,0 +1,178 @@
+package io.holdfast.spring.internal.schema;
+
+import io.holdfast.config.internal.schema.SchemaTarget;
+import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.schema.BoundNames;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.support.ResourcePropertySource;
+
+/** What an application's property sources have, apart from the store. */
+final class OtherSources {
+  private static final String STORE = "holdfast";
+  private static final String REFERENCES = "whether a ${...} reference is defined";
+
+  /** These list no names, but have only ones that the store expects. */
+  private static final Set<String> GENERATED =
+      Set.of("random", "cachedrandom", "Management Server");
+
+  private final Set<String> overridden = new TreeSet<>();
+  private final Set<String> provided = new TreeSet<>();
+
+  /** The roots of the names in these sources, and of those in any, by their letters. */
+  private final Set<String> elsewhere = new HashSet<>();
+
+  private final Set<String> anywhere = new HashSet<>();
+
+  /** The strongest name below the store for each uniform one. */
+  private final Map<String, String> spellings = new HashMap<>();
+
+  private final Map<String, String> packaged = new TreeMap<>();
+  private boolean namesKnown = true;
+  private boolean valuesKnown = true;
+
+  /**
+   * Reads the sources.
+   *
+   * @param forFile whether the schema is for another deployment, so that only files count
+   * @param declared the names to ask a source for that lists none
+   */
+  OtherSources(
+      ConfigurableApplicationContext context,
+      SchemaTarget target,
+      boolean forFile,
+      List<String> declared,
+      Unchecked unchecked) {
+    boolean onlyFiles = forFile || !context.getEnvironment().getPropertySources().contains(STORE);
+    boolean above = !onlyFiles;
+    for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
+      boolean isStore = source.getName().equals(STORE);
+      boolean isFile =
+          source instanceof OriginTrackedMapPropertySource
+              || source instanceof ResourcePropertySource;
+      above &= !isStore;
+      for (String name : namesOf(source, declared, unchecked)) {
+        anywhere.addAll(rootsOf(name));
+        if (!isStore && (isFile || !onlyFiles)) {
+          (above ? overridden : provided).add(name);
+          elsewhere.addAll(rootsOf(name));
+          if (!above && spellings.putIfAbsent(SpringNames.uniform(name), name) == null && isFile) {
+            packaged.put(name, String.valueOf(source.getProperty(name)));
+          }
+        }
+      }
+    }
+    if (onlyFiles) {
+      namesKnown = false;
+      unchecked.add(REFERENCES, "a schema file does not know the environment of the deployment");
+    }
+    whyValuesAreUnknown(context, target, onlyFiles)
+        .ifPresent(
+            reason -> {
+              namesKnown = false;
+              valuesKnown = false;
+              unchecked.add("whether a property is required, and " + REFERENCES, reason);
+            });
+  }
+
+  /** In an environment variable, {@code _0} starts a list. */
+  private static List<String> rootsOf(String name) {
+    return Stream.of(name, Dialect.SPRING.root(name), name.replaceFirst("_0(_.*)?$", ""))
+        .map(BoundNames::letters)
+        .toList();
+  }
+
+  private List<String> namesOf(
+      PropertySource<?> source, List<String> declared, Unchecked unchecked) {
+    if (ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
+        || source instanceof PropertySource.StubPropertySource
+        || GENERATED.contains(source.getName())) {
+      return List.of();
+    }
+    if (source instanceof EnumerablePropertySource<?> listing) {
+      return List.of(listing.getPropertyNames());
+    }
+    namesKnown = false;
+    unchecked.add(
+        REFERENCES, "the property source " + source.getClass().getName() + " lists no names");
+    return declared.stream().filter(source::containsProperty).toList();
+  }
+
+  private static Optional<String> whyValuesAreUnknown(
+      ConfigurableApplicationContext context, SchemaTarget target, boolean onlyFiles) {
+    String[] active = context.getEnvironment().getActiveProfiles();
+    List<String> profiles =
+        List.of(active.length == 0 ? context.getEnvironment().getDefaultProfiles() : active);
+    if (onlyFiles && !Set.copyOf(profiles).equals(Set.copyOf(target.layers().profiles()))) {
+      return Optional.of("the schema was written under other profiles");
+    }
+    for (PropertySourcesPlaceholderConfigurer one :
+        context.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values()) {
+      if (!(one.getAppliedPropertySources()
+                  .get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME)
+              instanceof EnumerablePropertySource<?> local)
+          || local.getPropertyNames().length > 0) {
+        return Optional.of("a placeholder configurer has properties of its own");
+      }
+    }
+    try {
+      context.getBeanFactory().resolveEmbeddedValue("${holdfast.never-defined}");
+      return Optional.of("the application ignores unresolvable placeholders");
+    } catch (IllegalArgumentException strict) {
+      return Optional.empty();
+    }
+  }
+
+  List<String> overridden() {
+    return List.copyOf(overridden);
+  }
+
+  Optional<List<String>> provided() {
+    return namesKnown ? Optional.of(List.copyOf(provided)) : Optional.empty();
+  }
+
+  /** The values in files that the store overrides. */
+  Map<String, String> packaged() {
+    return packaged;
+  }
+
+  /** Corrects the default of a property, and whether the store must have it. */
+  void complete(Draft draft) {
+    if (draft.name.contains("*")) {
+      return;
+    }
+    String letters = BoundNames.letters(draft.name);
+    // An application that has started without a value does not need one.
+    if (!valuesKnown
+        || elsewhere.contains(letters)
+        || (draft.group.isEmpty() && !anywhere.contains(letters))) {
+      draft.set(Trait.REQUIRED, false);
+    }
+    String spelling =
+        SpringNames.isCanonical(draft.name)
+            ? spellings.get(SpringNames.uniform(draft.name))
+            : draft.name;
+    if (!valuesKnown) {
+      draft.defaultValue = Optional.empty();
+    } else if (spelling != null && provided.contains(spelling)) {
+      draft.defaultValue = Optional.ofNullable(packaged.get(spelling));
+      draft.set(Trait.PACKAGED, draft.defaultValue.isPresent());
+    }
+  }
+}

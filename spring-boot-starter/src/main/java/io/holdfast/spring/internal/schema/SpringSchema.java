@@ -1,0 +1,252 @@
+package io.holdfast.spring.internal.schema;
+
+import io.holdfast.config.internal.schema.SchemaTarget;
+import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.BoundNames;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.ValueType;
+import io.holdfast.spring.internal.Declaration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Derives the schema of a Spring Boot application. Equal instances get equal schemas. */
+public final class SpringSchema {
+  private static final System.Logger LOG = System.getLogger(SpringSchema.class.getName());
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]+)");
+  private static final String TOO_LARGE = "the schema would be larger than 512 KiB";
+  private static final String SETTINGS = "the settings of Spring Boot and libraries";
+
+  private final ConfigurableApplicationContext context;
+  private final ConfigurableListableBeanFactory beans;
+  private final Unchecked unchecked = new Unchecked();
+  private final Conversions conversions;
+  private final Metadata metadata;
+  private final List<Draft> own = new ArrayList<>();
+  private final List<Setting> settings = new ArrayList<>();
+  private final Set<String> mappings = new TreeSet<>();
+
+  private SpringSchema(ConfigurableApplicationContext context, List<Declaration> declarations) {
+    this.context = context;
+    beans = context.getBeanFactory();
+    conversions = new Conversions(beans);
+    metadata = new Metadata(context, unchecked);
+    Expressions expressions = new Expressions(conversions, unchecked, own::add);
+    declarations.stream()
+        .filter(Declaration.Value.class::isInstance)
+        .map(Declaration.Value.class::cast)
+        .forEach(expressions::add);
+    expressions.addSchedules(beans);
+    declarations.stream()
+        .filter(Declaration.Group.class::isInstance)
+        .map(Declaration.Group.class::cast)
+        .sorted(Comparator.comparing(one -> one.prefix() + " " + one.target().getType()))
+        .forEach(this::add);
+    settings.addAll(
+        metadata.settings(
+            conversions,
+            RuntimeSchema.of(
+                Stream.concat(
+                        settings.stream(),
+                        own.stream().filter(one -> !one.is(Trait.PLACEHOLDER)).map(Draft::setting))
+                    .toList())));
+    unchecked.add(
+        "what setters, constructors and libraries validate after conversion",
+        "only types and constraints are declared");
+    if (conversions.isReplaced()) {
+      unchecked.add(SETTINGS, "the application has its own conversion service");
+    }
+  }
+
+  /** The schema of a running instance. */
+  public static ApplicationSchema build(
+      ConfigurableApplicationContext context, SchemaTarget target, List<Declaration> declarations) {
+    return new SpringSchema(context, declarations).finish(target, false);
+  }
+
+  /** The schema for any deployment: of the other property sources, only files count. */
+  public static ApplicationSchema buildForFile(
+      ConfigurableApplicationContext context, SchemaTarget target, List<Declaration> declarations) {
+    return new SpringSchema(context, declarations).finish(target, true);
+  }
+
+  private void add(Declaration.Group group) {
+    Class<?> type = group.target().getType().toClass();
+    boolean fromFactory =
+        Stream.of(beans.getBeanNamesForType(type, true, false))
+            .anyMatch(
+                name ->
+                    beans.containsBeanDefinition(name)
+                        && beans.getBeanDefinition(name).getFactoryMethodName() != null);
+    boolean ofApplication =
+        AutoConfigurationPackages.has(beans)
+            && AutoConfigurationPackages.get(beans).stream()
+                .anyMatch(name -> type.getName().startsWith(name + "."));
+    boolean ofBoot = Metadata.OF_BOOT.matcher(group.prefix()).matches();
+    if (ofApplication
+        || BoundClass.isValidated(group)
+        || !(ofBoot || metadata.describes(group.prefix()))) {
+      own.addAll(BoundClass.of(group, fromFactory, conversions, unchecked));
+      if (!ofBoot && !group.prefix().isEmpty()) {
+        mappings.add(group.prefix());
+      }
+    } else {
+      BoundClass.of(group, fromFactory, conversions, new Unchecked()).stream()
+          .filter(one -> !one.is(Trait.CLOSED))
+          .map(Draft::setting)
+          .forEach(settings::add);
+    }
+  }
+
+  private ApplicationSchema finish(SchemaTarget target, boolean forFile) {
+    OtherSources sources =
+        new OtherSources(
+            context, target, forFile, own.stream().map(one -> one.name).toList(), unchecked);
+    RuntimeSchema runtime = RuntimeSchema.of(settings);
+    Map<String, String> secrets = secrets(sources.packaged());
+    addIndirect(sources.packaged(), secrets.values(), runtime);
+    Set<String> overridden =
+        sources.overridden().stream().map(BoundNames::letters).collect(Collectors.toSet());
+    for (Draft draft : own) {
+      sources.complete(draft);
+      draft.set(Trait.SECRET, secrets.containsKey(SpringNames.uniform(draft.name)));
+    }
+    Stream.concat(own.stream().map(Draft::property), settings.stream().map(Setting::property))
+        .filter(
+            one ->
+                one.type() != ValueType.GROUP
+                    && !one.is(Trait.ADVISORY)
+                    && !one.name().contains("*")
+                    && overridden.contains(BoundNames.letters(one.name())))
+        .forEach(
+            one ->
+                unchecked.add(
+                    Conversions.VALUE_OF, one.name(), "a property source above the store sets it"));
+    own.sort(
+        Comparator.comparing((Draft one) -> one.name)
+            .thenComparing(
+                one ->
+                    List.of(
+                            one.type,
+                            one.javaType,
+                            one.traits,
+                            one.defaultValue,
+                            one.group,
+                            one.values,
+                            one.constraints)
+                        .toString()));
+    ApplicationSchema schema = schema(target, sources, sources.provided(), runtime);
+    if (!schema.fits()) {
+      unchecked.add(SETTINGS + ", and whether a ${...} reference is defined", TOO_LARGE);
+      schema = schema(target, sources, Optional.empty(), RuntimeSchema.NONE);
+    }
+    LOG.log(
+        System.Logger.Level.INFO,
+        "with the schema of {0}, the store cannot check: {1}",
+        target.application(),
+        String.join("; ", schema.unchecked()));
+    return schema;
+  }
+
+  private ApplicationSchema schema(
+      SchemaTarget target,
+      OtherSources sources,
+      Optional<List<String>> provided,
+      RuntimeSchema runtime) {
+    return new ApplicationSchema(
+        target.application(),
+        target.version(),
+        target.layers().profiles(),
+        target.documents(),
+        own.stream().map(Draft::property).distinct().toList(),
+        List.copyOf(mappings),
+        sources.overridden(),
+        provided,
+        target.layers().runtimeProfiles(),
+        runtime,
+        unchecked.lines(),
+        Dialect.SPRING);
+  }
+
+  /**
+   * Declares the settings that files derive from other properties, and the secrets that their names
+   * do not show.
+   */
+  private void addIndirect(
+      Map<String, String> packaged, Collection<String> secrets, RuntimeSchema runtime) {
+    Set<String> declared = new HashSet<>();
+    own.forEach(one -> declared.add(SpringNames.uniform(one.name)));
+    Set<String> names = new TreeSet<>(secrets);
+    names.removeIf(Secrets::isName);
+    packaged.forEach(
+        (name, value) -> {
+          if (value.contains("${")
+              && !name.contains("[")
+              && runtime.findBound(BoundNames.elements(name)).isPresent()) {
+            names.add(name);
+          }
+        });
+    for (String name : names) {
+      if (declared.add(SpringNames.uniform(name))) {
+        Optional<PropertySchema> setting =
+            runtime.findBound(BoundNames.elements(name)).map(Setting::property);
+        Draft draft =
+            new Draft(name, setting.map(PropertySchema::type).orElse(ValueType.UNCHECKED), "");
+        setting.ifPresent(
+            one -> {
+              draft.traits.addAll(one.traits());
+              draft.values.addAll(one.values());
+            });
+        own.add(draft);
+      }
+    }
+  }
+
+  /** The secrets and all that they refer to, by their uniform names. */
+  private Map<String, String> secrets(Map<String, String> packaged) {
+    Map<String, List<String>> values = new HashMap<>();
+    TreeSet<String> pending = new TreeSet<>();
+    BiConsumer<String, String> add =
+        (name, value) -> {
+          String uniform = SpringNames.uniform(name);
+          values.computeIfAbsent(uniform, first -> new ArrayList<>()).add(value);
+          // The fallback in ${db.password:text} is a secret too, which the colon shows.
+          if (Secrets.isName(name) || Secrets.isName(uniform) || Secrets.isIn(value)) {
+            pending.add(name);
+          }
+        };
+    packaged.forEach(add);
+    own.forEach(one -> add.accept(one.name, one.defaultValue.orElse("")));
+    Map<String, String> secrets = new HashMap<>();
+    while (!pending.isEmpty()) {
+      String name = pending.pollFirst();
+      if (secrets.putIfAbsent(SpringNames.uniform(name), name) == null) {
+        values.getOrDefault(SpringNames.uniform(name), List.of()).stream()
+            .flatMap(value -> REFERENCE.matcher(value).results())
+            .forEach(one -> pending.add(one.group(1)));
+      }
+    }
+    return secrets;
+  }
+}
