@@ -22,6 +22,18 @@
       <artifactId>microprofile-config-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Used in the tests of Spring Boot applications, which have both. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-spring-boot-starter</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Whoever writes tests has it already. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>Can be injected wherever a bean can, including constructors. If a new value cannot be
- * converted, the previous one stays in effect. Thread-safe.
+ * converted, the previous one stays in effect. With Spring Boot, use {@code @LiveValue} or a
+ * {@code @ConfigurationProperties} type. Thread-safe.
  *
  * @param <T> the type to convert to, as for any {@code @ConfigProperty}
  */

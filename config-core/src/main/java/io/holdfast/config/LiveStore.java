@@ -193,8 +193,8 @@ abstract class LiveStore implements AutoCloseable {
   abstract Stream<? extends ChangeListener> readers();
 
   /** Notes a change that the application can notice, before lookups see it. */
-  abstract void changing(
-      ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout);
+  void changing(
+      ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {}
 
   /** The evidence for the latest changes outside rollouts, without those that were applied. */
   abstract List<Evidence> recentEvidence();

@@ -6,6 +6,7 @@ import io.holdfast.config.internal.schema.SchemaOutput;
 import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.formats.keys.Dialect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,15 +66,21 @@ record SourceSettings(
    * @throws IllegalArgumentException if a setting is unusable
    */
   static Optional<SourceSettings> read(SettingReader settings, List<String> runtimeProfiles) {
+    return read(settings, runtimeProfiles, Dialect.SMALLRYE);
+  }
+
+  static Optional<SourceSettings> read(
+      SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
     Optional<String> url = settings.given(ConfigSetting.URL.key());
     if (url.isEmpty() || !settings.flag(ConfigSetting.ENABLED)) {
       return Optional.empty();
     }
+    Layers layers = layers(settings, runtimeProfiles, Optional.empty()).readAs(dialect);
     return Optional.of(
         new SourceSettings(
             url.get(),
             driverProperties(settings),
-            layers(settings, runtimeProfiles, Optional.empty()),
+            layers,
             settings.flag(ConfigSetting.DOCUMENTS),
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
@@ -86,7 +93,7 @@ record SourceSettings(
             reportedNames(settings),
             settings.flag(ConfigSetting.ROLLOUTS),
             settings.flag(ConfigSetting.PUBLISH_SCHEMA)
-                ? schemaTarget(settings, layers(settings, runtimeProfiles, Optional.empty()))
+                ? schemaTarget(settings, layers)
                 : Optional.empty()));
   }
 
@@ -95,7 +102,8 @@ record SourceSettings(
    *
    * @throws IllegalArgumentException if a setting is unusable
    */
-  static Optional<SchemaOutput> schemaFile(SettingReader settings, List<String> runtimeProfiles) {
+  static Optional<SchemaOutput> schemaFile(
+      SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
     return settings
         .path(ConfigSetting.SCHEMA_FILE)
         .map(
@@ -103,7 +111,8 @@ record SourceSettings(
               Optional<String> profiles = settings.given(ConfigSetting.SCHEMA_FILE_PROFILE.key());
               return new SchemaOutput(
                   file,
-                  schemaTarget(settings, layers(settings, runtimeProfiles, profiles)),
+                  schemaTarget(
+                      settings, layers(settings, runtimeProfiles, profiles).readAs(dialect)),
                   variant(settings));
             });
   }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Finds names that were meant to be settings of this source, and are none: misspelled ones. */
 final class UnknownSettings {
   private static final String START = "holdfast.config.";
-  private static final List<String> KNOWN =
+  static final List<String> KNOWN =
       Stream.concat(
               Stream.of(ConfigSetting.values())
                   .filter(setting -> setting != ConfigSetting.DRIVER_PREFIX)

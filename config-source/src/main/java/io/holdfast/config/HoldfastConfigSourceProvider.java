@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.schema.SchemaFile;
 import io.holdfast.config.internal.schema.SchemaTarget;
+import io.holdfast.formats.keys.Dialect;
 import io.quarkus.runtime.annotations.StaticInitSafe;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -94,7 +95,8 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
       Settings settings =
           new Settings(
               NamedSources.readAll(reader, others.profiles()),
-              SourceSettings.schemaFile(reader, others.profiles()).map(SchemaFile::new));
+              SourceSettings.schemaFile(reader, others.profiles(), Dialect.SMALLRYE)
+                  .map(SchemaFile::new));
       if (!RuntimeKind.isStaticInit()) {
         boolean off = settings.stores().isEmpty();
         explain(loader, others, reader, off);

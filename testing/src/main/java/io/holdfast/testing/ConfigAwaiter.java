@@ -5,6 +5,8 @@ import io.holdfast.config.ConfigWatch;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.ConfigValue;
@@ -23,13 +25,18 @@ final class ConfigAwaiter {
    */
   static void await(long revision, Map<String, String> properties) {
     Config config = ConfigProvider.getConfig();
+    until(() -> has(config, revision), () -> ConfigStatus.of(config));
+    properties.forEach((name, value) -> check(config, name, value));
+  }
+
+  static void until(BooleanSupplier done, Supplier<?> status) {
     long deadline = System.nanoTime() + TIMEOUT_NANOS;
-    while (!has(config, revision)) {
+    while (!done.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
         throw new ExtensionConfigurationException(
             "the application is not receiving updates from the test store; its configuration"
                 + " status is "
-                + ConfigStatus.of(config));
+                + status.get());
       }
       try {
         TimeUnit.MILLISECONDS.sleep(1);
@@ -39,7 +46,6 @@ final class ConfigAwaiter {
             "interrupted while waiting for the configuration change", interrupted);
       }
     }
-    properties.forEach((name, value) -> check(config, name, value));
   }
 
   private static boolean has(Config config, long revision) {

@@ -18,7 +18,18 @@ final class ConfigExtension
   /** Before an application starts that needs them for that; it does not follow anything yet. */
   @Override
   public void beforeAll(ExtensionContext context) {
-    TestStore.running().ifPresent(store -> put(store, of(context.getTestClass())));
+    putOfClass(context.getRequiredTestClass());
+  }
+
+  static void putOfClass(Class<?> test) {
+    TestStore.running().ifPresent(store -> put(store, of(Optional.of(test))));
+  }
+
+  private static void await(
+      ExtensionContext context, long revision, Map<String, String> properties) {
+    if (!StoreExtension.isUsedBySpring() || !SpringTestStore.await(context, revision, properties)) {
+      ConfigAwaiter.await(revision, properties);
+    }
   }
 
   @Override
@@ -32,7 +43,7 @@ final class ConfigExtension
                             + " holdfast-quarkus to a Quarkus application"));
     Map<String, String> properties = of(context.getTestClass());
     properties.putAll(of(context.getTestMethod()));
-    ConfigAwaiter.await(put(store, properties), properties);
+    await(context, put(store, properties), properties);
   }
 
   @Override
@@ -41,7 +52,7 @@ final class ConfigExtension
     Map<String, String> ofClass = of(context.getTestClass());
     Map<String, String> ofMethod = of(context.getTestMethod());
     ofMethod.keySet().removeAll(ofClass.keySet());
-    ConfigAwaiter.await(delete(store, ofMethod), Map.of());
+    await(context, delete(store, ofMethod), Map.of());
   }
 
   @Override

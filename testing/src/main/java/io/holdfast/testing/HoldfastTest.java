@@ -10,7 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Starts one store before the first test of a class, and stops it after the last. Sets {@code
- * holdfast.config.url}, so that applications started by the tests read their configuration from it.
+ * holdfast.config.url}, so that applications started by the tests read their configuration from it,
+ * also that of a {@code @SpringBootTest}.
  *
  * <pre>{@code
  * @HoldfastTest

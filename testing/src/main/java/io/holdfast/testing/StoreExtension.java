@@ -1,5 +1,6 @@
 package io.holdfast.testing;
 
+import java.util.Optional;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -9,6 +10,33 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class StoreExtension implements BeforeAllCallback {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(StoreExtension.class);
+
+  private static Optional<StoreOfJvm> store = Optional.empty();
+  private static boolean usedBySpring;
+
+  private static synchronized StoreOfJvm start() {
+    if (store.isEmpty() || TestStore.running().isEmpty()) {
+      store = Optional.of(StoreOfJvm.start());
+    }
+    return store.orElseThrow();
+  }
+
+  /** Spring caches its contexts until the JVM exits, so the store stays until then too. */
+  static synchronized StoreOfJvm startForSpring() {
+    usedBySpring = true;
+    return start();
+  }
+
+  static synchronized boolean isUsedBySpring() {
+    return usedBySpring;
+  }
+
+  private static synchronized void stop() {
+    if (!usedBySpring) {
+      store.ifPresent(StoreOfJvm::close);
+      store = Optional.empty();
+    }
+  }
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -20,11 +48,13 @@ final class StoreExtension implements BeforeAllCallback {
 
   /** Closed by JUnit after the last test. */
   private static final class Running implements ExtensionContext.Store.CloseableResource {
-    private final StoreOfJvm store = StoreOfJvm.start();
+    Running() {
+      start();
+    }
 
     @Override
     public void close() {
-      store.close();
+      stop();
     }
   }
 }

@@ -12,6 +12,7 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import java.net.InetAddress;
@@ -321,6 +322,9 @@ public final class InstanceReport implements AutoCloseable {
     json.put("revision", now.running().revision());
     json.put("since", now.running().since());
     json.put("prefixes", prefixes());
+    if (layers.dialect() != Dialect.SMALLRYE) {
+      json.put("dialect", layers.dialect().toString());
+    }
     putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
     putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
     if (!now.evidence().isEmpty()) {

@@ -71,7 +71,7 @@ final class KeyReader {
       return Reading.of(List.of());
     }
     int layerLength = key.length() - place.get().path().length();
-    return new StoredKey(octets(key), layerLength, value.get(), documents)
+    return new StoredKey(octets(key), layerLength, value.get(), documents, layers.dialect())
         .read(
             place.get().layer(),
             new StoredKey.Profiles(layers.profiles(), layers.runtimeProfiles()),

@@ -2,6 +2,7 @@ package io.holdfast.config.internal.keys;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ import java.util.Optional;
  * @param runtimeProfiles those that select names such as {@code %prod.greeting}, the strongest
  *     first
  */
-public record Layers(List<Bytes> prefixes, List<String> profiles, List<String> runtimeProfiles) {
+public record Layers(
+    List<Bytes> prefixes, List<String> profiles, List<String> runtimeProfiles, Dialect dialect) {
   public static final String SHARED = LayerNames.SHARED;
 
   /** Where a key belongs: a smaller layer wins over a larger one; the path is what follows it. */
@@ -41,7 +43,13 @@ public record Layers(List<Bytes> prefixes, List<String> profiles, List<String> r
         LayerNames.of(root, application.orElse(SHARED), profiles).stream()
             .map(Bytes::utf8)
             .toList();
-    return new Layers(prefixes, List.copyOf(profiles), List.copyOf(runtimeProfiles));
+    return new Layers(
+        prefixes, List.copyOf(profiles), List.copyOf(runtimeProfiles), Dialect.SMALLRYE);
+  }
+
+  /** The same layers for an application that reads them by other rules. */
+  public Layers readAs(Dialect other) {
+    return new Layers(prefixes, profiles, runtimeProfiles, other);
   }
 
   /** The range of each layer. */

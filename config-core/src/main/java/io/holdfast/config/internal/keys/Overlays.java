@@ -2,6 +2,7 @@ package io.holdfast.config.internal.keys;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
@@ -37,6 +38,7 @@ public final class Overlays {
 
   private final StoredKeys keys;
   private final KeyReader reader;
+  private final Dialect dialect;
 
   /** By run. A later one wins over one that waits for its end. */
   private final Map<String, Overlay> overlays = new LinkedHashMap<>();
@@ -47,6 +49,7 @@ public final class Overlays {
   /** Starts without any; the other arguments are those of {@code keys}. */
   public Overlays(StoredKeys keys, Layers layers, boolean documents) {
     this.keys = keys;
+    this.dialect = layers.dialect();
     this.reader = new KeyReader(layers, documents, List.of());
   }
 
@@ -144,7 +147,7 @@ public final class Overlays {
           Set<List<String>> one = entries(keys.claimsOf(key));
           Set<List<String>> other = entries(after);
           for (List<String> entry : Stream.concat(one.stream(), other.stream()).toList()) {
-            lists.add(ListNames.root(entry.get(0)));
+            lists.add(dialect.root(entry.get(0)));
             if (one.contains(entry) != other.contains(entry)) {
               rewritten.add(entry.get(0));
             }
@@ -164,7 +167,7 @@ public final class Overlays {
     }
     present.differences(present.stored()).stream()
         .filter(name -> present.differsIn(name, present.stored()))
-        .filter(name -> lists.contains(ListNames.root(name)))
+        .filter(name -> lists.contains(dialect.root(name)))
         .forEach(name -> concerned.put(name, Optional.empty()));
     return concerned;
   }

@@ -3,6 +3,7 @@ package io.holdfast.config.internal.keys;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.WatchEvent;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.StoredClaim;
@@ -31,7 +32,7 @@ public final class StoredKeys {
   private final boolean documents;
   private final Map<Bytes, List<StoredClaim>> claims = new HashMap<>();
 
-  /** By {@link ListNames#root}: the elements of a list are decided together. */
+  /** By {@link Dialect#root}: the elements of a list are decided together. */
   private final Map<String, List<StoredClaim>> claimsByRoot = new HashMap<>();
 
   /** Still in {@link #claimsByRoot} until {@link #takeUpdates} is called. */
@@ -115,7 +116,7 @@ public final class StoredKeys {
       // An unreadable key keeps its former claims.
       if (!removed.remove(claim)) {
         claimsByRoot
-            .computeIfAbsent(ListNames.root(claim.name()), root -> new ArrayList<>(1))
+            .computeIfAbsent(layers.dialect().root(claim.name()), root -> new ArrayList<>(1))
             .add(claim);
       }
       touched.add(claim.name());
@@ -148,7 +149,7 @@ public final class StoredKeys {
     Set<String> roots = new HashSet<>();
     for (String name : touched) {
       clear(name, updates);
-      roots.add(ListNames.root(name));
+      roots.add(layers.dialect().root(name));
     }
     for (String root : roots) {
       List<StoredClaim> rivals = claimsByRoot.getOrDefault(root, new ArrayList<>());
@@ -170,10 +171,9 @@ public final class StoredKeys {
     ListNames.elements(name).forEach(element -> updates.put(element.list(), Optional.empty()));
   }
 
-  private static void decide(
-      List<StoredClaim> rivals, Map<String, Optional<StoredProperty>> updates) {
+  private void decide(List<StoredClaim> rivals, Map<String, Optional<StoredProperty>> updates) {
     rivals.forEach(claim -> clear(claim.name(), updates));
-    Precedence.winners(rivals)
+    Precedence.winners(rivals, layers.dialect())
         .forEach((name, claim) -> updates.put(name, Optional.of(claim.property())));
   }
 
@@ -202,7 +202,7 @@ public final class StoredKeys {
     Function<StoredClaim, List<StoredClaim>> rivalsOf =
         claim ->
             byRoot.computeIfAbsent(
-                ListNames.root(claim.name()),
+                layers.dialect().root(claim.name()),
                 root -> new ArrayList<>(claimsByRoot.getOrDefault(root, List.of())));
     replacing.forEach(
         (key, added) -> {
@@ -211,7 +211,7 @@ public final class StoredKeys {
         });
     for (StoredClaim claim : replaced) {
       clear(claim.name(), updates);
-      byRoot.put(ListNames.root(claim.name()), rivalsOf.apply(claim));
+      byRoot.put(layers.dialect().root(claim.name()), rivalsOf.apply(claim));
     }
     for (List<StoredClaim> rivals : byRoot.values()) {
       rivals.removeIf(replaced::contains);

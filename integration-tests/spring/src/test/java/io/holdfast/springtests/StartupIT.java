@@ -1,0 +1,136 @@
+package io.holdfast.springtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.harness.Ports;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.env.EnvironmentEndpoint;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** The import, its settings, and what Actuator and Spring Cloud see of it. */
+@Tag("process")
+class StartupIT extends WithStore {
+  @Test
+  void layersFollowTheProfilesWhateverTheSpelling() {
+    settings.put("spring.profiles.active", "prod,eu");
+    change(
+        "mail.max-size=1",
+        "config/" + name + ",prod/mail.max_size=2",
+        "config/" + name + ",eu/mail.maxSize=3",
+        "spring.profiles.active=dev");
+    start(Mail.class);
+    assertEquals(3, bean(Mail.class).getMaxSize());
+    change("config/" + name + ",eu/mail.maxSize", "config/application,eu/mail.id=shared");
+    assertEquals(
+        List.of(2, "shared", "prod,eu"),
+        List.of(
+            bean(Mail.class).getMaxSize(),
+            bean(Mail.class).getId(),
+            property("spring.profiles.active")));
+  }
+
+  @Test
+  void theUrlMayNameSeveralMembers() {
+    settings.put(
+        "spring.config.import",
+        "holdfast:etcd://127.0.0.1:"
+            + Ports.free(1).get(0)
+            + ","
+            + URL.substring("etcd://".length())
+            + "?backoffMin=50ms,optional:classpath:none.yaml");
+    change("title=found");
+    start();
+    assertEquals(
+        "found",
+        bean(Connection.class).get("config/" + name + "/title").orElseThrow().value().asUtf8());
+    assertEquals("found", property("title"));
+  }
+
+  private void importAnAbsentStore(String prefix) {
+    settings.put(
+        "spring.config.import", prefix + "holdfast:etcd://127.0.0.1:" + Ports.free(1).get(0));
+    settings.put("holdfast.config.startup-timeout", "100ms");
+  }
+
+  @Test
+  void onlyAnOptionalImportStartsWithoutTheStore() {
+    importAnAbsentStore("");
+    assertTrue(
+        assertThrows(IllegalStateException.class, this::start)
+            .getMessage()
+            .contains("cannot load values"));
+    importAnAbsentStore("optional:");
+    start();
+    assertEquals(0, config().revision());
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void savedValuesAreTheLastGoodOnes(@TempDir Path folder, CapturedOutput log) {
+    settings.put("holdfast.config.savedValues", folder.resolve("saved").toString());
+    settings.put("holdfast.config.repport", "true");
+    start(Mail.class);
+    change("mail.max-size=7");
+    change("mail.max-size=0");
+    context.close();
+    importAnAbsentStore("");
+    start(Mail.class);
+    assertEquals(7, bean(Mail.class).getMaxSize());
+    assertTrue(log.getAll().contains("starting with the saved values"));
+    assertTrue(log.getAll().contains("unknown setting holdfast.config.repport"));
+    assertFalse(log.getAll().contains("unknown setting holdfast.config.savedValues"));
+  }
+
+  @Test
+  void actuatorAndSpringCloudSeeTheStore() {
+    change("mail.id=a", "db.password=hunter2", "link=x${db.password}");
+    start(Complete.class, Mail.class);
+    assertEquals(Set.of(), bean(ContextRefresher.class).refresh());
+    change("mail.id=b", "nobody.reads=this");
+    assertEquals("b", bean(Mail.class).getId());
+    assertEquals(Set.of(), config().restartRequired());
+
+    EnvironmentEndpoint endpoint =
+        new EnvironmentEndpoint(
+            context.getEnvironment(),
+            context.getBeanProvider(SanitizingFunction.class),
+            Show.ALWAYS);
+    Map<String, EnvironmentEndpoint.PropertyValueDescriptor> shown =
+        endpoint.environment(null).getPropertySources().stream()
+            .filter(one -> one.getName().equals("holdfast"))
+            .findFirst()
+            .orElseThrow()
+            .getProperties();
+    assertEquals(
+        List.of("b", "******", "******"),
+        Stream.of("mail.id", "db.password", "link").map(one -> shown.get(one).getValue()).toList());
+    assertEquals(
+        "Holdfast key config/" + name + "/mail.id, revision " + config().revision(),
+        shown.get("mail.id").getOrigin());
+
+    Object health =
+        ReflectionTestUtils.invokeMethod(context.getBean("holdfastHealthIndicator"), "health");
+    assertTrue(health.toString().matches("UP .*unread=nobody.reads.*"), health::toString);
+    assertEquals(
+        config().revision(),
+        (long) bean(MeterRegistry.class).get("holdfast.config.revision").gauge().value());
+  }
+}

@@ -1,0 +1,89 @@
+package io.holdfast.spring.internal.boot;
+
+import io.holdfast.config.SpringStore;
+import io.holdfast.spring.HoldfastConfig;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Opens the store right after Boot has loaded the files. The interface has another package in each
+ * version.
+ */
+public abstract class StoreOpener implements Ordered {
+  private final DeferredLogFactory logs;
+
+  StoreOpener(DeferredLogFactory logs) {
+    this.logs = logs;
+  }
+
+  /** For Boot 3. Boot 4.0 calls both; the second call does nothing. */
+  @SuppressWarnings("removal") // Boot 3 has no other interface.
+  public static final class Boot3 extends StoreOpener
+      implements org.springframework.boot.env.EnvironmentPostProcessor {
+    public Boot3(DeferredLogFactory logs) {
+      super(logs);
+    }
+  }
+
+  /** For Boot 4. */
+  public static final class Boot4 extends StoreOpener
+      implements org.springframework.boot.EnvironmentPostProcessor {
+    public Boot4(DeferredLogFactory logs) {
+      super(logs);
+    }
+  }
+
+  @Override
+  public int getOrder() {
+    return ConfigDataEnvironmentPostProcessor.ORDER + 1;
+  }
+
+  /**
+   * Boot discards what is logged before its logging system is set up, so the core's records are
+   * deferred.
+   */
+  public void postProcessEnvironment(
+      ConfigurableEnvironment environment, SpringApplication application) {
+    Logger core = Logger.getLogger(SpringStore.class.getPackageName());
+    Handler deferring = new DeferringHandler(logs.getLog(HoldfastConfig.class));
+    core.addHandler(deferring);
+    core.setUseParentHandlers(false);
+    try {
+      for (ApplicationListener<?> listener : application.getListeners()) {
+        if (listener instanceof StoreLifecycle lifecycle) {
+          lifecycle.open(environment);
+        }
+      }
+    } finally {
+      core.setUseParentHandlers(true);
+      core.removeHandler(deferring);
+    }
+  }
+
+  private static final class DeferringHandler extends StreamHandler {
+    private final org.apache.commons.logging.Log log;
+
+    DeferringHandler(org.apache.commons.logging.Log log) {
+      this.log = log;
+    }
+
+    @Override
+    public synchronized void publish(LogRecord record) {
+      String message = getFormatter().formatMessage(record);
+      if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
+        log.warn(message, record.getThrown());
+      } else if (isLoggable(record)) {
+        log.info(message, record.getThrown());
+      }
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.spring.internal.Declaration;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.ScannedGenericBeanDefinition;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds what each bean reads, as Spring creates it. Thread-safe. */
+public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
+  /** The values at the time when each bean that this thread is populating was instantiated. */
+  private static final ThreadLocal<Map<String, Values>> INSTANTIATED =
+      ThreadLocal.withInitial(HashMap::new);
+
+  private record Site(Class<?> bean, Member member) {}
+
+  final Updater updater;
+  final StartupCode code;
+  final Binders binders;
+  final ConfigurableListableBeanFactory factory;
+  private final ConfigurableApplicationContext context;
+  private final boolean follows;
+  private final Map<Class<?>, List<Member>> members = new ConcurrentHashMap<>();
+
+  /**
+   * In the order of creation, so that a bean is updated after those that it uses. Guarded by
+   * itself.
+   */
+  private final Map<Object, Target> targets = new LinkedHashMap<>();
+
+  BeanTracker(
+      ConfigurableApplicationContext context, Updater updater, StartupCode code, boolean follows) {
+    this.context = context;
+    this.factory = context.getBeanFactory();
+    this.updater = updater;
+    this.code = code;
+    this.follows = follows;
+    this.binders = new Binders(context);
+  }
+
+  public ConfigurableApplicationContext context() {
+    return context;
+  }
+
+  /** Begins to track. As the first post-processor, it sees each bean before binding and proxies. */
+  public void install() {
+    factory.addBeanPostProcessor(this);
+    target(LogLevels.class, LogLevels.class, () -> new LogLevels(this));
+    TypedLookup.observe(this);
+  }
+
+  /** The target with this key, created if there is none. */
+  <T extends Target> T target(Object key, Class<T> type, Supplier<T> creation) {
+    synchronized (targets) {
+      return type.cast(targets.computeIfAbsent(key, first -> creation.get()));
+    }
+  }
+
+  boolean hasTarget(Object key) {
+    synchronized (targets) {
+      return targets.containsKey(key);
+    }
+  }
+
+  List<Target> targets() {
+    code.examineNewBeans();
+    synchronized (targets) {
+      return List.copyOf(targets.values());
+    }
+  }
+
+  /** What the beans that were created so far ask for. */
+  public List<Declaration> declarations() {
+    return targets().stream().flatMap(target -> target.declarations().stream()).toList();
+  }
+
+  /** A library's beans are not changed, since it is not known what it has built from them. */
+  boolean mayUpdate(Class<?> type) {
+    return follows && code.isOwn(type);
+  }
+
+  private Optional<RootBeanDefinition> definition(String name) {
+    return name != null
+            && factory.containsBeanDefinition(name)
+            && factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition root
+        ? Optional.of(root)
+        : Optional.empty();
+  }
+
+  private static boolean isLasting(RootBeanDefinition definition) {
+    return !definition.isPrototype() && !"request".equals(definition.getScope());
+  }
+
+  @Override
+  public Object postProcessBeforeInstantiation(Class<?> type, String name) {
+    if (definition(name).filter(BeanTracker::isLasting).isPresent()) {
+      updater.source().lookups.creating(name, factory::isCurrentlyInCreation);
+    }
+    return null;
+  }
+
+  @Override
+  public boolean postProcessAfterInstantiation(Object bean, String name) {
+    INSTANTIATED.get().put(name, updater.source().current());
+    return true;
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    // Spring does not populate records.
+    Values values =
+        bean instanceof Record ? updater.source().current() : INSTANTIATED.get().remove(name);
+    if (values == null || factory.containsSingleton(name)) {
+      // Spring Cloud initializes existing beans again.
+      return bean;
+    }
+    Class<?> type = ClassUtils.getUserClass(bean);
+    Optional<RootBeanDefinition> definition = definition(name);
+    Optional<Method> factoryMethod = definition.map(RootBeanDefinition::getResolvedFactoryMethod);
+    boolean lasting =
+        definition.filter(BeanTracker::isLasting).isPresent()
+            || updater.source().lookups.isStartupCode();
+    if (definition.isPresent()
+        && factory.getBeanDefinition(name) instanceof ScannedGenericBeanDefinition) {
+      code.addPackageOf(type);
+    }
+    if (lasting) {
+      code.add(type, definition, values);
+    }
+    List<Member> injected = new ArrayList<>(members.computeIfAbsent(type, BeanTracker::membersOf));
+    factoryMethod.ifPresent(method -> injected.removeIf(Constructor.class::isInstance));
+    factoryMethod.filter(BeanTracker::hasValueParameter).ifPresent(injected::add);
+    for (Member member : injected) {
+      boolean creates =
+          member instanceof Constructor<?> || factoryMethod.equals(Optional.of(member));
+      ValueTarget target =
+          target(
+              new Site(type, member),
+              ValueTarget.class,
+              () -> new ValueTarget(this, type, member, creates));
+      target.instances.add(bean, values, lasting);
+      updater.created(target, values);
+    }
+    ConfigurationPropertiesBean properties =
+        definition.isPresent() ? ConfigurationPropertiesBean.get(context, bean, name) : null;
+    if (properties != null) {
+      GroupTarget target =
+          target(name, GroupTarget.class, () -> new GroupTarget(this, properties, type));
+      target.add(bean, values, lasting, factoryMethod.isPresent());
+      updater.created(target, values);
+    }
+    return bean;
+  }
+
+  private static List<Member> membersOf(Class<?> type) {
+    List<Member> found = new ArrayList<>();
+    try {
+      ReflectionUtils.doWithFields(
+          type,
+          found::add,
+          field ->
+              !type.isRecord()
+                  && !Modifier.isStatic(field.getModifiers())
+                  && isAnnotated(field, Value.class));
+      ReflectionUtils.doWithMethods(type, found::add, method -> isInjected(method, type));
+      Stream.of(type.getDeclaredConstructors())
+          .filter(BeanTracker::hasValueParameter)
+          .forEach(found::add);
+    } catch (IllegalStateException | LinkageError missingClass) {
+      System.getLogger(BeanTracker.class.getName())
+          .log(System.Logger.Level.DEBUG, "Spring cannot inject values into " + type, missingClass);
+    }
+    return found;
+  }
+
+  private static boolean isInjected(Method method, Class<?> type) {
+    return method.getParameterCount() > 0
+        && !Modifier.isStatic(method.getModifiers())
+        && !method.isBridge()
+        && (isAnnotated(method, Value.class)
+            || (StartupCode.isAutowired(method) && hasValueParameter(method)))
+        && method.equals(ClassUtils.getMostSpecificMethod(method, type));
+  }
+
+  private static boolean hasValueParameter(Executable executable) {
+    return Stream.of(executable.getParameters())
+        .anyMatch(parameter -> isAnnotated(parameter, Value.class));
+  }
+
+  private static boolean isAnnotated(
+      AnnotatedElement element, Class<? extends Annotation> annotation) {
+    return element.getDeclaredAnnotations().length > 0
+        && AnnotatedElementUtils.isAnnotated(element, annotation);
+  }
+}

@@ -1,0 +1,224 @@
+package io.holdfast.spring.internal.live;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.validation.MessageInterpolatorFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
+import org.springframework.format.support.FormattingConversionService;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.validation.Validator;
+import org.springframework.validation.annotation.Validated;
+import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+
+/**
+ * Binds with the sources, converters and validators that Boot uses for
+ * {@code @ConfigurationProperties}. Thread-safe.
+ */
+final class Binders {
+  private final ConfigurableApplicationContext context;
+  private final Supplier<List<ConversionService>> conversions =
+      SingletonSupplier.of(this::conversionServices);
+  private final Supplier<Validator> beanValidation;
+
+  /** Boot's adapters cache names, so each set of values needs its own adapter for the store. */
+  private final Map<PropertySource<?>, ConfigurationPropertySource> adapters =
+      new ConcurrentHashMap<>();
+
+  Binders(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.beanValidation = SingletonSupplier.of(() -> BeanValidation.validator(context));
+  }
+
+  /** Loaded only where Bean Validation is present. */
+  private static final class BeanValidation {
+    static Validator validator(ApplicationContext context) {
+      LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean();
+      validator.setApplicationContext(context);
+      validator.setMessageInterpolator(new MessageInterpolatorFactory(context).getObject());
+      validator.afterPropertiesSet();
+      return validator;
+    }
+  }
+
+  Binder binder() {
+    PropertySourcesPlaceholderConfigurer configurer =
+        context.getBeanProvider(PropertySourcesPlaceholderConfigurer.class).getIfUnique();
+    PropertySources sources =
+        configurer == null
+            ? context.getEnvironment().getPropertySources()
+            : configurer.getAppliedPropertySources();
+    List<ConfigurationPropertySource> adapted = new ArrayList<>();
+    for (ConfigurationPropertySource fresh : ConfigurationPropertySources.from(sources)) {
+      adapted.add(
+          fresh.getUnderlyingSource() instanceof MapPropertySource source
+              ? adapters.merge(
+                  source,
+                  fresh,
+                  (known, other) -> known.getUnderlyingSource() == source ? known : other)
+              : fresh);
+    }
+    return new Binder(
+        adapted,
+        new PropertySourcesPlaceholdersResolver(sources),
+        conversions.get(),
+        context.getBeanFactory()::copyRegisteredEditorsTo,
+        null,
+        null);
+  }
+
+  private List<ConversionService> conversionServices() {
+    ConfigurableListableBeanFactory factory = context.getBeanFactory();
+    String name = ConfigurableApplicationContext.CONVERSION_SERVICE_BEAN_NAME;
+    if (factory.containsBean(name) && factory.isTypeMatch(name, ConversionService.class)) {
+      return List.of(factory.getBean(name, ConversionService.class));
+    }
+    List<ConversionService> services = new ArrayList<>();
+    FormattingConversionService own = new FormattingConversionService();
+    if (!ApplicationConversionService.addBeans(own, factory, ConfigurationPropertiesBinding.VALUE)
+        .isEmpty()) {
+      DefaultConversionService.addCollectionConverters(own);
+      services.add(own);
+    }
+    services.add(
+        Objects.requireNonNullElse(
+            factory.getConversionService(), ApplicationConversionService.getSharedInstance()));
+    return services;
+  }
+
+  /** Binds and validates a new object. */
+  <T> T bind(Bindable<T> type) {
+    ConfigurationProperties annotation = type.getAnnotation(ConfigurationProperties.class);
+    Bindable<T> target = type;
+    if (type.getBindMethod() != BindMethod.VALUE_OBJECT) {
+      @SuppressWarnings("unchecked") // It is an instance of the Bindable's own type.
+      T empty = (T) BeanUtils.instantiateClass(type.getType().toClass());
+      target = type.withExistingValue(empty);
+    }
+    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
+    if (annotation.ignoreInvalidFields()) {
+      handler = new IgnoreErrorsBindHandler(handler);
+    }
+    if (!annotation.ignoreUnknownFields()) {
+      handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
+    }
+    handler = new ValidationBindHandler(handler, validators(type).toArray(Validator[]::new));
+    for (ConfigurationPropertiesBindHandlerAdvisor advisor :
+        context
+            .getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
+            .orderedStream()
+            .toList()) {
+      handler = advisor.apply(handler);
+    }
+    return binder()
+        .bindOrCreate(
+            annotation.prefix(),
+            target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY),
+            handler);
+  }
+
+  private List<Validator> validators(Bindable<?> target) {
+    Class<?> type = target.getType().toClass();
+    List<Validator> validators = new ArrayList<>();
+    if (context.containsBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)) {
+      validators.add(
+          context.getBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, Validator.class));
+    }
+    if (target.getAnnotation(Validated.class) != null
+        && ClassUtils.isPresent("jakarta.validation.Validator", context.getClassLoader())) {
+      // Nested objects are validated only with @Valid.
+      validators.add(Validator.forType(type, beanValidation.get()::validate));
+    }
+    if (Validator.class.isAssignableFrom(type)) {
+      validators.add(
+          Validator.forType(type, (bound, errors) -> ((Validator) bound).validate(bound, errors)));
+    }
+    return validators;
+  }
+
+  /**
+   * Converts one property of a bean that cannot be created a second time, such as a connection
+   * pool.
+   *
+   * @return false if the bean has no such property
+   */
+  boolean convert(Bindable<?> bean, String property) {
+    ConfigurationProperties annotation = bean.getAnnotation(ConfigurationProperties.class);
+    ConfigurationPropertyName name = ConfigurationPropertyName.adapt(Names.dashed(property), '.');
+    int start = ConfigurationPropertyName.of(annotation.prefix()).getNumberOfElements();
+    ResolvableType type = bean.getType();
+    int depth = start;
+    for (; depth < name.getNumberOfElements() && !isAggregate(type.toClass()); depth++) {
+      Optional<Method> accessor =
+          accessor(type.toClass(), name.getElement(depth, ConfigurationPropertyName.Form.UNIFORM));
+      if (accessor.isEmpty()) {
+        return false;
+      }
+      type =
+          ResolvableType.forMethodParameter(
+              new MethodParameter(accessor.get(), accessor.get().getParameterCount() - 1), type);
+    }
+    if (!annotation.ignoreInvalidFields() && (depth > start || isAggregate(type.toClass()))) {
+      binder().bind(name.chop(depth), Bindable.of(type));
+    }
+    return true;
+  }
+
+  private static boolean isAggregate(Class<?> type) {
+    return type.isArray()
+        || Map.class.isAssignableFrom(type)
+        || Collection.class.isAssignableFrom(type);
+  }
+
+  /** The setter of a property, or its getter if there is no setter or several. */
+  static Optional<Method> accessor(Class<?> type, String letters) {
+    List<Method> methods =
+        List.of(
+            ReflectionUtils.getUniqueDeclaredMethods(
+                type,
+                method ->
+                    method.getParameterCount() <= 1
+                        && Names.letters(method.getName())
+                            .equals((method.getParameterCount() == 0 ? "get" : "set") + letters)));
+    Comparator<Method> setterLast = Comparator.comparingInt(Method::getParameterCount);
+    return methods.size() > 2 ? methods.stream().min(setterLast) : methods.stream().max(setterLast);
+  }
+}

@@ -1,0 +1,61 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.keys.SpringNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The difference between two sets of stored values, as far as the application can see it. */
+final class Change {
+  /**
+   * A property whose value changes.
+   *
+   * @param causes the stored properties that change it: itself, or those that it refers to
+   */
+  record Effect(String name, String uniform, Set<String> causes) {}
+
+  final Values before;
+  final Values after;
+
+  /** The stored properties that differ, also those that are overridden. */
+  final Set<String> names = new TreeSet<>();
+
+  final List<Effect> effects = new ArrayList<>();
+
+  Change(Sources sources, Values before, Values after) {
+    this.before = before;
+    this.after = after;
+    Map<String, Set<String>> direct = new HashMap<>();
+    for (String name : before.snapshot.differences(after.snapshot)) {
+      if (!name.startsWith("%") && before.snapshot.differsIn(name, after.snapshot)) {
+        names.add(name);
+        if (!Values.isReserved(name) && sources.overriding(name, sources.store()).isEmpty()) {
+          String uniform = SpringNames.uniform(name);
+          direct.computeIfAbsent(uniform, first -> new TreeSet<>()).add(name);
+          effects.add(new Effect(name, uniform, Set.of(name)));
+        }
+      }
+    }
+    if (!direct.isEmpty()) {
+      sources
+          .referringTo(direct.keySet(), after)
+          .forEach(
+              (name, referenced) ->
+                  effects.add(
+                      new Effect(
+                          name,
+                          SpringNames.uniform(name),
+                          referenced.stream()
+                              .flatMap(one -> direct.get(one).stream())
+                              .collect(Collectors.toSet()))));
+    }
+  }
+
+  List<Effect> effectsOn(Target target) {
+    return effects.stream().filter(effect -> target.reads(effect.uniform)).toList();
+  }
+}

@@ -1,0 +1,46 @@
+package io.holdfast.spring.internal.live;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The properties that some {@code @Value} expressions are made from. Not thread-safe. */
+final class Expressions {
+  private final BeanTracker beans;
+  private final List<String> texts;
+  private Optional<Set<String>> inputs = Optional.empty();
+
+  Expressions(BeanTracker beans, List<String> texts) {
+    this.beans = beans;
+    this.texts = texts;
+  }
+
+  boolean reads(String name) {
+    if (inputs.isEmpty()) {
+      inputs = Optional.of(inputsWith(beans.updater.source().current()));
+    }
+    return inputs.orElseThrow().contains(name);
+  }
+
+  /** While a change is rejected, the inputs of the old and of the new values both count. */
+  void prepare(Update update) {
+    Set<String> next = inputsWith(update.change.after);
+    Set<String> both = inputsWith(update.change.before);
+    both.addAll(next);
+    inputs = Optional.of(both);
+    update.actions.add(() -> inputs = Optional.of(next));
+  }
+
+  private Set<String> inputsWith(Values values) {
+    Set<String> names = new HashSet<>();
+    texts.forEach(
+        text ->
+            names.addAll(
+                beans
+                    .updater
+                    .sources()
+                    .references(values, () -> beans.factory.resolveEmbeddedValue(text))));
+    return names;
+  }
+}

@@ -1,0 +1,148 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.formats.keys.SpringNames;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+
+/** Records which properties are looked up, and which of them by startup code. Thread-safe. */
+final class Lookups {
+  private static final ThreadLocal<String> CREATING = new ThreadLocal<>();
+  private static final ThreadLocal<String> LAST_NAME = new ThreadLocal<>();
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  /** What a class on the stack says about a lookup. The first pattern that matches applies. */
+  private enum Role {
+    /** It serves a {@link Target}, which knows whether the value can follow. */
+    TRACKED(
+        "org\\.springframework\\.(boot\\.context\\.properties\\.ConfigurationPropertiesBinder|beans\\.factory\\.(annotation\\.AutowiredAnnotationBeanPostProcessor.*|support\\.ConstructorResolver|aot\\..*))"),
+    DISPLAY("org\\.springframework\\.boot\\.actuate\\.env\\..*"),
+    /** It reads all properties below the name. */
+    AGGREGATE("org\\.springframework\\.boot\\.context\\.properties\\.bind\\.Binder"),
+    BEAN_DEFINITION(
+        "org\\.springframework\\.beans\\..*(AutowireCapableBeanFactory|BeanDefinition(Visitor|ValueResolver))"),
+    INFRASTRUCTURE(
+        "(java|jdk|io\\.holdfast\\.spring\\.internal|org\\.springframework\\.(core|util|beans|context\\.support|boot\\.context\\.properties))\\..*"),
+    CALLER(".*");
+
+    private final Pattern classes;
+
+    Role(String classes) {
+      this.classes = Pattern.compile(classes);
+    }
+  }
+
+  private record Caller(Role role, String title, boolean binds) {}
+
+  private final Map<String, Role> roles = new ConcurrentHashMap<>();
+
+  // All by uniform name.
+  private final Map<String, Set<StartupRead>> ofProperties = new ConcurrentHashMap<>();
+  private final Map<String, Set<StartupRead>> ofPrefixes = new ConcurrentHashMap<>();
+  final Set<String> unread = ConcurrentHashMap.newKeySet();
+
+  private volatile Optional<Thread> starter = Optional.of(Thread.currentThread());
+  private volatile Predicate<String> inCreation = name -> false;
+
+  void startupEnded() {
+    starter = Optional.empty();
+  }
+
+  /** This thread begins to create a singleton, which may be long after the start. */
+  void creating(String bean, Predicate<String> isInCreation) {
+    inCreation = isInCreation;
+    if (!isStartupCode()) {
+      CREATING.set(bean);
+    }
+  }
+
+  /** Whether what this thread reads is likely to be kept. */
+  boolean isStartupCode() {
+    String bean = CREATING.get();
+    return Thread.currentThread().equals(starter.orElse(null))
+        || (bean != null && inCreation.test(bean));
+  }
+
+  void record(String name, Values values) {
+    boolean enumerated = values.isEnumerated(name);
+    if (!enumerated) {
+      LAST_NAME.set(name);
+    }
+    boolean startup = isStartupCode();
+    if (!startup && unread.isEmpty()) {
+      return;
+    }
+    String uniform = SpringNames.uniform(name);
+    if (!startup && !unread.contains(uniform)) {
+      return;
+    }
+    Caller caller = STACK.walk(frames -> caller(frames.iterator()));
+    if (caller.role == Role.DISPLAY || (enumerated && !caller.binds)) {
+      return;
+    }
+    unread.remove(uniform);
+    if (startup && caller.role != Role.TRACKED) {
+      (caller.binds ? ofPrefixes : ofProperties)
+          .computeIfAbsent(uniform, first -> new CopyOnWriteArraySet<>())
+          .add(new StartupRead(caller.title, values));
+    }
+  }
+
+  private Caller caller(Iterator<StackWalker.StackFrame> frames) {
+    boolean binds = false;
+    while (frames.hasNext()) {
+      StackWalker.StackFrame frame = frames.next();
+      Role role = roles.computeIfAbsent(frame.getClassName(), Lookups::roleOf);
+      binds |= role == Role.AGGREGATE;
+      if (role == Role.CALLER) {
+        boolean levels =
+            frame.getDeclaringClass() == LoggingApplicationListener.class
+                && frame.getMethodName().equals("setLogLevels");
+        return new Caller(
+            levels ? Role.TRACKED : role,
+            ClassFile.title(frame.getClassName(), frame.getMethodName()),
+            binds);
+      } else if (role != Role.AGGREGATE && role != Role.INFRASTRUCTURE) {
+        return new Caller(role, "a bean definition", binds);
+      }
+    }
+    return new Caller(Role.CALLER, "Spring", binds);
+  }
+
+  private static Role roleOf(String className) {
+    return Stream.of(Role.values())
+        .filter(role -> role.classes.matcher(className).matches())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** The name of this thread's last lookup, once. */
+  static Optional<String> takeLastName() {
+    String name = LAST_NAME.get();
+    LAST_NAME.set(null);
+    return Optional.ofNullable(name);
+  }
+
+  /** The startup code that has looked up a uniform name, or has bound a prefix of it. */
+  List<StartupRead> atStartup(String name) {
+    List<StartupRead> reads = new ArrayList<>(ofProperties.getOrDefault(name, Set.of()));
+    ofPrefixes.forEach(
+        (prefix, binders) -> {
+          if (Names.isUnder(name, prefix)) {
+            reads.addAll(binders);
+          }
+        });
+    return reads;
+  }
+}

@@ -1,0 +1,288 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.internal.evidence.CallGraph;
+import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.config.internal.evidence.ClassFile.Kind;
+import io.holdfast.config.internal.evidence.ClassFile.Step;
+import io.holdfast.spring.ConfigChangedEvent;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The fields that the application's startup code uses, from its class files. What that code has
+ * built from a field does not follow it. Thread-safe.
+ */
+final class StartupCode {
+  /** The types whose methods Spring calls once. */
+  private static final Pattern CALLBACK =
+      Pattern.compile(
+          ".*(Configurer|Customizer|Runner|Aware|Initializer|Lifecycle|FactoryBean|Initializing(Bean|Singleton)|ConfigurationSupport|PostProcessor)(;.*)?");
+
+  /** The organization of a package, such as {@code com.acme} or {@code io.github.acme}. */
+  private static final Pattern ORGANIZATION =
+      Pattern.compile(
+          "(org\\.springframework|\\w+\\.(github|gitlab)|\\w\\w\\.(co|com|org|ac|gov)|\\w+)\\.\\w+");
+
+  private record Created(Class<?> type, Optional<Method> factoryMethod, List<String> initMethods) {}
+
+  private record Access(Set<Field> read, Set<Field> written) {}
+
+  private final Set<String> packages = ConcurrentHashMap.newKeySet();
+  private final Map<Created, Values> created = new ConcurrentHashMap<>();
+  private final Map<Field, Set<StartupRead>> readers = new ConcurrentHashMap<>();
+  private final Set<Field> written = ConcurrentHashMap.newKeySet();
+  private final Map<Method, Set<Field>> assigned = new ConcurrentHashMap<>();
+
+  /** Guarded by this. */
+  private final Set<Created> examined = new HashSet<>();
+
+  /** Takes the sources of the {@code SpringApplication}. */
+  StartupCode(Set<Object> sources) {
+    for (Object source : sources) {
+      String name =
+          ClassUtils.getPackageName(
+              source instanceof Class<?> type ? type.getName() : source.toString());
+      Matcher organization = ORGANIZATION.matcher(name);
+      if (!name.matches("org\\.springframework\\.(boot|cloud).*")) {
+        packages.add(organization.lookingAt() ? organization.group() : name);
+      }
+    }
+  }
+
+  /** Component scanning has found this class. */
+  void addPackageOf(Class<?> type) {
+    if (!isOwn(type)) {
+      packages.add(type.getPackageName());
+    }
+  }
+
+  /** Whether a class is the application's, and not a library's. */
+  boolean isOwn(Class<?> type) {
+    return isOwn(type.getName());
+  }
+
+  private boolean isOwn(String name) {
+    return !name.startsWith("io.holdfast.spring.")
+        && packages.stream()
+            .anyMatch(one -> one.isEmpty() ? name.indexOf('.') < 0 : Names.isUnder(name, one));
+  }
+
+  /** A lasting bean was created with these values. */
+  void add(Class<?> type, Optional<RootBeanDefinition> definition, Values values) {
+    created.putIfAbsent(
+        new Created(
+            type,
+            definition.map(RootBeanDefinition::getResolvedFactoryMethod),
+            definition
+                .map(RootBeanDefinition::getInitMethodNames)
+                .map(Arrays::asList)
+                .orElse(List.of())),
+        values);
+  }
+
+  List<StartupRead> readersOf(Field field) {
+    return List.copyOf(readers.getOrDefault(field, Set.of()));
+  }
+
+  /** Whether startup code assigns the field after injection and binding. */
+  boolean isWritten(Field field) {
+    return written.contains(field);
+  }
+
+  Set<Field> assignedBy(Method setter) {
+    return assigned.computeIfAbsent(
+        setter,
+        first ->
+            access(classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter))).written);
+  }
+
+  private CallGraph.Classes classes() {
+    return new CallGraph.Classes(
+        created.keySet().stream()
+            .<Class<?>>map(Created::type)
+            .filter(this::isOwn)
+            .collect(Collectors.toSet()),
+        Set.of(),
+        name -> !isOwn(name));
+  }
+
+  synchronized void examineNewBeans() {
+    if (examined.size() == created.size()) {
+      return;
+    }
+    CallGraph.Classes classes = classes();
+    created.forEach(
+        (bean, values) -> {
+          if (examined.add(bean)) {
+            bean.factoryMethod
+                .filter(method -> isOwn(method.getDeclaringClass()))
+                .ifPresent(
+                    method ->
+                        examine(
+                            classes,
+                            method.getDeclaringClass(),
+                            List.of(CallGraph.call(method)),
+                            values));
+            if (isOwn(bean.type)) {
+              examine(classes, bean.type, initializers(classes, bean), values);
+            }
+          }
+        });
+  }
+
+  private static List<Step> initializers(CallGraph.Classes classes, Created bean) {
+    List<Step> calls =
+        calls(
+            bean.type,
+            method -> bean.initMethods.contains(method.getName()) || runsOnce(method, bean.type));
+    classes.file(bean.type).stream()
+        .flatMap(file -> file.methods().stream())
+        .filter(code -> code.name().equals("<init>"))
+        .forEach(
+            code ->
+                calls.add(
+                    new Step(
+                        Kind.DIRECT_CALL,
+                        bean.type.getName(),
+                        code.name(),
+                        code.descriptor(),
+                        false)));
+    return calls;
+  }
+
+  private static List<Step> calls(Class<?> type, ReflectionUtils.MethodFilter filter) {
+    List<Step> calls = new ArrayList<>();
+    ReflectionUtils.doWithMethods(
+        type,
+        method -> calls.add(CallGraph.call(method)),
+        ReflectionUtils.USER_DECLARED_METHODS.and(filter));
+    return calls;
+  }
+
+  static boolean isAutowired(Method method) {
+    return has(method, "Autowired") || has(method, "Inject");
+  }
+
+  /** By name, since the annotations of Jakarta are optional. */
+  private static boolean has(AnnotatedElement element, String annotation) {
+    for (Annotation present : element.getDeclaredAnnotations()) {
+      if (present.annotationType().getSimpleName().equals(annotation)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean runsOnce(Method method, Class<?> bean) {
+    return has(method, "PostConstruct")
+        || (isAutowired(method)
+            && !has(method, "Value")
+            && !Stream.of(method.getParameters()).allMatch(one -> has(one, "Value")))
+        || listensTo(method, SpringApplicationEvent.class)
+        || listensTo(method, ContextRefreshedEvent.class)
+        || Stream.concat(
+                Stream.of(ClassUtils.getAllInterfacesForClass(bean))
+                    .flatMap(one -> Stream.concat(Stream.of(one), Stream.of(one.getInterfaces()))),
+                Stream.of(bean.getSuperclass()))
+            .anyMatch(
+                type ->
+                    CALLBACK.matcher(type.getName()).matches()
+                        && ReflectionUtils.findMethod(type, method.getName(), (Class<?>[]) null)
+                            != null);
+  }
+
+  private static boolean listensTo(Method method, Class<?> event) {
+    EventListener listener = AnnotatedElementUtils.getMergedAnnotation(method, EventListener.class);
+    return Stream.of(
+            listener == null || listener.classes().length == 0
+                ? method.getParameterTypes()
+                : listener.classes())
+        .anyMatch(event::isAssignableFrom);
+  }
+
+  /** What the bean reads again when it is notified of a change is not read only once. */
+  private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
+    Set<Field> again =
+        access(classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)))
+            .read;
+    for (Step call : calls) {
+      Access access = access(classes, bean, List.of(call));
+      written.addAll(access.written);
+      StartupRead read = new StartupRead(ClassFile.title(call.owner(), call.name()), values);
+      access.read.stream()
+          .filter(field -> !again.contains(field))
+          .forEach(
+              field ->
+                  readers.computeIfAbsent(field, first -> new CopyOnWriteArraySet<>()).add(read));
+    }
+  }
+
+  private static Access access(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
+    Access access = new Access(new HashSet<>(), new HashSet<>());
+    CallGraph graph = new CallGraph(classes, bean);
+    graph.visit(
+        calls,
+        method -> {
+          List<Step> steps = method.code().steps();
+          for (int index = 0; index < steps.size(); index++) {
+            Step step = steps.get(index);
+            if (step.kind() == Kind.READ_FIELD || step.kind() == Kind.WRITE_FIELD) {
+              // A constructor sees its own fields before they are injected.
+              graph
+                  .field(step)
+                  .filter(
+                      field ->
+                          !(method.code().name().equals("<init>")
+                              && field.getDeclaringClass().isAssignableFrom(method.owner())))
+                  .ifPresent((step.kind() == Kind.READ_FIELD ? access.read : access.written)::add);
+            } else if (step.kind() == Kind.LAMBDA
+                ? runsAtOnce(graph, method.code(), steps.subList(index, steps.size()))
+                : step.isCall() && !step.name().equals("toString")) {
+              graph.follow(step);
+            }
+          }
+        });
+    return access;
+  }
+
+  /**
+   * Whether the lambda at the start of {@code rest} runs during startup, and not for each request.
+   */
+  private static boolean runsAtOnce(CallGraph graph, ClassFile.Code method, List<Step> rest) {
+    return CALLBACK
+            .matcher(method.descriptor().substring(method.descriptor().indexOf(')')))
+            .matches()
+        || rest.stream()
+            .filter(Step::isCall)
+            .findFirst()
+            .filter(
+                taker ->
+                    graph.runsLambda(taker)
+                        || CALLBACK.matcher(taker.descriptor()).matches()
+                        || taker.owner().matches(".*(Builder|Spec|PropertyMapper.*)")
+                            && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
+            .isPresent();
+  }
+}

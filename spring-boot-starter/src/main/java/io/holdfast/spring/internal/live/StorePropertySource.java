@@ -1,0 +1,100 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.StoredProperty;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.core.env.EnumerablePropertySource;
+
+/**
+ * The values that the application has accepted. A thread can try others without affecting the rest.
+ * Thread-safe.
+ */
+public final class StorePropertySource extends EnumerablePropertySource<Object>
+    implements OriginLookup<String> {
+  private static final ThreadLocal<Attempt> ATTEMPT = new ThreadLocal<>();
+
+  private record Attempt(Lookups owner, Values values, Set<String> names) {}
+
+  private record KeyOrigin(String key, long revision) implements Origin {
+    @Override
+    public String toString() {
+      return "Holdfast key " + key + (revision == 0 ? ", in a rollout" : ", revision " + revision);
+    }
+  }
+
+  final Lookups lookups = new Lookups();
+  private volatile Values values = new Values(ConfigSnapshot.EMPTY);
+
+  StorePropertySource() {
+    super("holdfast");
+  }
+
+  Values current() {
+    return values;
+  }
+
+  void publish(Values accepted) {
+    values = accepted;
+  }
+
+  /**
+   * Runs code for which this source has the given values, and adds the uniform names that it looks
+   * up.
+   */
+  <T> T with(Values other, Set<String> lookedUp, Supplier<T> code) {
+    Attempt outer = ATTEMPT.get();
+    ATTEMPT.set(new Attempt(lookups, other, lookedUp));
+    try {
+      return code.get();
+    } finally {
+      ATTEMPT.set(outer);
+    }
+  }
+
+  /** Runs code whose lookups do not count as the application's. */
+  public <T> T unrecorded(Supplier<T> code) {
+    return with(values, new HashSet<>(), code);
+  }
+
+  private Optional<Attempt> attempt() {
+    return Optional.ofNullable(ATTEMPT.get()).filter(one -> one.owner.equals(lookups));
+  }
+
+  private Values visible() {
+    return attempt().map(Attempt::values).orElse(values);
+  }
+
+  /** Not a copy: Boot asks at each lookup whether the names have changed. */
+  @Override
+  public String[] getPropertyNames() {
+    return visible().names;
+  }
+
+  @Override
+  public boolean containsProperty(String name) {
+    return getProperty(name) != null;
+  }
+
+  @Override
+  public Object getProperty(String name) {
+    Values visible = visible();
+    attempt()
+        .ifPresentOrElse(
+            one -> one.names.add(SpringNames.uniform(name)), () -> lookups.record(name, visible));
+    return visible.find(name).map(StoredProperty::value).orElse(null);
+  }
+
+  @Override
+  public Origin getOrigin(String name) {
+    return visible()
+        .find(name)
+        .map(one -> new KeyOrigin(one.key(), one.modRevision()))
+        .orElse(null);
+  }
+}

@@ -1,0 +1,255 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.spring.ConfigChangedEvent;
+import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Applies a revision in two steps. First each target that it concerns converts and validates the
+ * new values. The properties that one rejects keep their previous values everywhere; then the
+ * others take effect.
+ */
+public final class Updater {
+  private static final System.Logger LOG = System.getLogger(Updater.class.getName());
+
+  /** A target that may have missed the changes since these values. */
+  private record Late(Target target, Values values) {}
+
+  private final StorePropertySource source = new StorePropertySource();
+  private final PropertyEvidence evidence;
+  private final Queue<Late> late = new ConcurrentLinkedQueue<>();
+  private final Set<String> unannounced = new HashSet<>();
+  private final Set<LiveHolder<?>> changedHolders = ConcurrentHashMap.newKeySet();
+  private volatile Sources sources;
+  private volatile Supplier<List<Target>> targets = List::of;
+  private volatile Runnable wake = () -> {};
+  private volatile boolean applying;
+
+  // Those of the thread that applies changes.
+  private final List<Rejection> rejections = new ArrayList<>();
+  private Values offered = source.current();
+
+  public Updater(ConfigurableEnvironment environment) {
+    sources = new Sources(environment, source);
+    evidence = new PropertyEvidence(source, name -> sources.overriding(name, source));
+  }
+
+  public StorePropertySource source() {
+    return source;
+  }
+
+  public PropertyEvidence evidence() {
+    return evidence;
+  }
+
+  Sources sources() {
+    return sources;
+  }
+
+  /** The uniform names that the placeholders of a text look up in the store. */
+  public Set<String> referencesOf(String text) {
+    return sources.references(
+        source.current(), () -> sources.environment().resolvePlaceholders(text));
+  }
+
+  /** Sets the first values. {@code requestApply} has {@link #apply} called again. */
+  public void startWith(ConfigSnapshot first, Runnable requestApply) {
+    wake = requestApply;
+    offered = new Values(first);
+    source.publish(offered);
+    evidence.startWith(first);
+  }
+
+  /** Connects the context, whose environment may be a converted one. */
+  public BeanTracker attach(
+      ConfigurableApplicationContext context, Set<Object> applicationSources, boolean follows) {
+    sources = new Sources(context.getEnvironment(), source);
+    BeanTracker tracker =
+        new BeanTracker(context, this, new StartupCode(applicationSources), follows);
+    LiveFactory.register(tracker);
+    targets = tracker::targets;
+    return tracker;
+  }
+
+  public void startupEnded() {
+    source.current().snapshot.listedNames().stream()
+        .filter(Values::isReserved)
+        .forEach(
+            name ->
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    "{0} is ignored in the store; set it in a file or in the environment",
+                    name));
+    source.lookups.startupEnded();
+  }
+
+  /** A target has an object that was made from these values, perhaps while a change was applied. */
+  void created(Target target, Values values) {
+    if (applying || !values.equals(source.current())) {
+      late.add(new Late(target, values));
+      wake.run();
+    }
+  }
+
+  void changed(LiveHolder<?> holder) {
+    changedHolders.add(holder);
+  }
+
+  /** Applies what is valid of a snapshot. Called by one thread at a time. */
+  public Outcome apply(ConfigSnapshot snapshot) {
+    Values before = source.current();
+    List<Rejection> known = List.copyOf(rejections);
+    Set<String> required = evidence.restartRequired();
+    applying =
+        snapshot.revision() != offered.snapshot.revision()
+            || !snapshot.differences(offered.snapshot).isEmpty();
+    try {
+      List<Target> all = targets.get();
+      if (applying) {
+        offer(new Values(snapshot), all);
+      }
+    } finally {
+      applying = false;
+    }
+    for (Late one = late.poll(); one != null; one = late.poll()) {
+      List<Update> updates =
+          prepare(new Change(sources, one.values, source.current()), List.of(one.target));
+      commit(updates);
+      evidence.add(updates);
+    }
+    evidence.conclude(rejections, snapshot);
+    synchronized (unannounced) {
+      Values after = source.current();
+      before.snapshot.differences(after.snapshot).stream()
+          .filter(name -> before.differsIn(name, after))
+          .forEach(unannounced::add);
+    }
+    Map<String, String> reasons = new HashMap<>();
+    for (Rejection rejection : rejections) {
+      reasons.put(rejection.title(), rejection.reason());
+      if (!known.contains(rejection)) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "{0} rejected the change of {1}: {2}",
+            rejection.target().title(),
+            String.join(", ", rejection.names()),
+            rejection.reason());
+      }
+    }
+    evidence.restartRequired().stream()
+        .filter(name -> !required.contains(name))
+        .forEach(
+            name ->
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    "restart required for {0}: it was read at startup by {1}",
+                    name,
+                    evidence.of(name).detail()));
+    return new Outcome(reasons, evidence.restartRequired(), reasons.isEmpty(), reasons.isEmpty());
+  }
+
+  private void offer(Values next, List<Target> all) {
+    if (!rejections.isEmpty()) {
+      Change news = new Change(sources, offered, next);
+      // One rejection may be the result of another, so all are tried again together.
+      if (rejections.stream()
+          .anyMatch(
+              one ->
+                  !Collections.disjoint(one.names(), news.names)
+                      || !news.effectsOn(one.target()).isEmpty())) {
+        rejections.clear();
+      }
+    }
+    offered = next;
+    Values previous = source.current();
+    // Each further round holds back more properties. One after a setter's failure restores the
+    // other beans.
+    Set<String> held;
+    do {
+      held = heldNames();
+      Map<String, Optional<StoredProperty>> kept =
+          held.stream().collect(Collectors.toMap(name -> name, previous.snapshot::property));
+      Values candidate =
+          held.isEmpty() ? next : new Values(next.snapshot.with(next.snapshot.revision(), kept));
+      Change change = new Change(sources, source.current(), candidate);
+      List<Update> updates = prepare(change, all);
+      if (held.equals(heldNames())) {
+        evidence.changing(change);
+        source.publish(candidate);
+        commit(updates);
+        evidence.add(updates);
+      }
+    } while (!held.equals(heldNames()));
+  }
+
+  private Set<String> heldNames() {
+    return rejections.stream().flatMap(one -> one.names().stream()).collect(Collectors.toSet());
+  }
+
+  private List<Update> prepare(Change change, List<Target> candidates) {
+    List<Update> updates = new ArrayList<>();
+    for (Target target : candidates) {
+      Update update = new Update(source, target, change);
+      if (!update.effects.isEmpty() && succeeds(update, () -> target.prepare(update))) {
+        updates.add(update);
+      }
+    }
+    return updates;
+  }
+
+  private void commit(List<Update> updates) {
+    // Fields need not be volatile: a thread that sees a new object must see all of its state.
+    VarHandle.releaseFence();
+    updates.forEach(update -> succeeds(update, () -> update.actions.forEach(Runnable::run)));
+  }
+
+  private boolean succeeds(Update update, Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (RuntimeException failure) {
+      rejections.add(Rejection.of(update, failure));
+      return false;
+    }
+  }
+
+  /** Notifies the application's listeners of what has changed since the last call. */
+  public void notifyListeners(ApplicationEventPublisher events) {
+    Set<String> names;
+    synchronized (unannounced) {
+      names = Set.copyOf(unannounced);
+      unannounced.clear();
+    }
+    for (LiveHolder<?> holder : changedHolders) {
+      changedHolders.remove(holder);
+      holder.notifyListeners();
+    }
+    if (!names.isEmpty()) {
+      events.publishEvent(
+          new ConfigChangedEvent(
+              source.current().snapshot.revision(),
+              names,
+              evidence.restartRequired().stream()
+                  .filter(names::contains)
+                  .collect(Collectors.toSet())));
+    }
+  }
+}
