@@ -180,7 +180,11 @@ class ClientWorkTest {
             member
                 .extensions()
                 .get(SchemaUseCases.class)
-                .properties(Caller.ANONYMOUS, new ApplicationKeys("config/", "shop"), List.of())));
+                .properties(
+                    Caller.ANONYMOUS,
+                    new ApplicationKeys("config/", "shop"),
+                    List.of(),
+                    Optional.empty())));
   }
 
   @Test
