@@ -27,6 +27,14 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- Before they are packaged, the libraries need their own gRPC, and not that of Boot. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
