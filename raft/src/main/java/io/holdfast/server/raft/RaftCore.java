@@ -162,10 +162,10 @@ public final class RaftCore {
   /**
    * What keeps the leader in place while this member cannot be stepped: a leader's heartbeats, or a
    * follower's response to one. They commit, confirm and promise nothing, so they are as harmless
-   * as delayed copies of earlier ones. Changes no state.
+   * as delayed copies of earlier ones.
    *
-   * <p>A leader adds an empty append for each follower whose acknowledgement of committed entries
-   * it has not seen. That follower can then apply them at the same time, instead of afterwards.
+   * <p>A leader adds the committed entries and the commit index that it has held back, and records
+   * them as sent. Every follower can then apply them at the same time, instead of afterwards.
    */
   public List<Message> keepAliveMessages() {
     if (!member.isLeader()) {
@@ -177,21 +177,10 @@ public final class RaftCore {
     for (int i = 0; i < member.peers.count(); i++) {
       if (member.peers.idAt(i) != member.id) {
         heartbeats.add(new Heartbeat(member.id, member.peers.idAt(i), member.term, 0, 0, 0, 0));
-        commitOfSentEntries(member.peers.idAt(i), member.peers.at(i)).ifPresent(heartbeats::add);
+        heartbeats.addAll(replication.flushCommitted(member.peers.idAt(i), member.peers.at(i)));
       }
     }
     return heartbeats;
-  }
-
-  private Optional<Message> commitOfSentEntries(long to, Progress peer) {
-    long commit = member.log.commitIndex();
-    return peer.state() == PeerState.REPLICATE
-            && peer.matchIndex() < commit
-            && peer.nextIndex() > commit
-        ? Optional.of(
-            new AppendEntries(
-                member.id, to, member.term, commit, member.log.termAt(commit), List.of(), commit))
-        : Optional.empty();
   }
 
   /**

@@ -15,6 +15,7 @@ import io.holdfast.server.raft.message.RequestRepair;
 import io.holdfast.server.raft.message.TimeoutNow;
 import io.holdfast.server.raft.progress.PeerState;
 import io.holdfast.server.raft.progress.Progress;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -249,9 +250,7 @@ final class Replication {
   }
 
   private boolean appendThoughFull(long to, Progress peer, boolean evenEmpty) {
-    long prevIndex = peer.nextIndex() - 1;
-    long prevTerm = member.log.termAt(prevIndex);
-    if (prevTerm < 0) {
+    if (member.log.termAt(peer.nextIndex() - 1) < 0) {
       return sendSnapshot(to, peer);
     }
     List<Entry> entries =
@@ -261,15 +260,47 @@ final class Replication {
     if (entries.isEmpty() && !evenEmpty) {
       return false;
     }
-    member.outbox.send(
-        new AppendEntries(
-            member.id, to, member.term, prevIndex, prevTerm, entries, member.log.commitIndex()));
+    member.outbox.send(nextAppend(to, peer, entries));
+    return true;
+  }
+
+  /**
+   * Returns the appends that bring a peer up to the commit index without waiting for its next
+   * response. The limits on data in flight still apply.
+   */
+  List<AppendEntries> flushCommitted(long to, Progress peer) {
+    if (peer.state() != PeerState.REPLICATE || member.log.termAt(peer.nextIndex() - 1) < 0) {
+      return List.of();
+    }
+    long commit = member.log.commitIndex();
+    List<AppendEntries> appends = new ArrayList<>();
+    while (peer.nextIndex() <= commit && !peer.isAtInflightLimit()) {
+      appends.add(
+          nextAppend(
+              to, peer, member.log.sliceUpTo(peer.nextIndex(), member.config.appendBytesMax())));
+    }
+    if (peer.commitSent() < commit) {
+      appends.add(nextAppend(to, peer, List.of()));
+    }
+    return appends;
+  }
+
+  /** Creates the append at the peer's next index, and records it as sent. */
+  private AppendEntries nextAppend(long to, Progress peer, List<Entry> entries) {
+    long prevIndex = peer.nextIndex() - 1;
     long bytes = 0;
     for (Entry entry : entries) {
       bytes += entry.sizeBytes();
     }
     peer.sent(entries.size(), bytes, member.log.commitIndex());
-    return true;
+    return new AppendEntries(
+        member.id,
+        to,
+        member.term,
+        prevIndex,
+        member.log.termAt(prevIndex),
+        entries,
+        member.log.commitIndex());
   }
 
   private boolean sendSnapshot(long to, Progress peer) {

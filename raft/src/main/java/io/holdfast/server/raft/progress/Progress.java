@@ -150,6 +150,16 @@ public final class Progress {
     return state == PeerState.REPLICATE && (near ? inflight.count() > 0 : inflight.isFull());
   }
 
+  /** Whether the limit on messages or bytes in flight is reached, however near the member is. */
+  public boolean isAtInflightLimit() {
+    return inflight.isFull();
+  }
+
+  /** The commit index that was last sent with an append or a commit notice. */
+  public long commitSent() {
+    return commitSent;
+  }
+
   /** Whether the member has answered everything and was not told of this commit index. */
   public boolean waitsForCommit(long commitIndex) {
     return state == PeerState.REPLICATE && inflight.count() == 0 && commitSent < commitIndex;
