@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -32,10 +33,12 @@ final class ValueKey {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final String HMAC = "HmacSHA256";
+  private static final String GCM = "AES/GCM/NoPadding";
 
   private final byte[] id;
   private final SecretKeySpec forSalts;
   private final SecretKeySpec forValues;
+  private final AtomicReference<Algorithms> spare = new AtomicReference<>();
 
   /**
    * @param secret {@link #SECRET_BYTES} random bytes
@@ -50,9 +53,8 @@ final class ValueKey {
   }
 
   private static byte[] derive(byte[] secret, String purpose) {
-    return hmac(
-        new SecretKeySpec(secret, HMAC),
-        ("holdfast encryption " + purpose).getBytes(StandardCharsets.UTF_8));
+    return hmac(new SecretKeySpec(secret, HMAC))
+        .doFinal(("holdfast encryption " + purpose).getBytes(StandardCharsets.UTF_8));
   }
 
   /** What the key is called where it must not be shown. */
@@ -71,16 +73,19 @@ final class ValueKey {
   byte[] seal(byte[] key, long place, byte[] value) {
     byte[] where =
         ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(key.length).putLong(place).array();
-    byte[] salt = Arrays.copyOf(hmac(forSalts, where, key, value), SALT_BYTES);
+    Algorithms algorithms = takeAlgorithms();
+    byte[] salt = algorithms.salt(where, key, value);
     byte[] sealed = new byte[ValueSeal.OVERHEAD_BYTES + value.length];
     System.arraycopy(id, 0, sealed, 0, ID_BYTES);
     System.arraycopy(salt, 0, sealed, ID_BYTES, SALT_BYTES);
     try {
-      cipher(Cipher.ENCRYPT_MODE, salt, key)
+      algorithms
+          .encrypting(salt, key)
           .doFinal(value, 0, value.length, sealed, ID_BYTES + SALT_BYTES);
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException(impossible);
     }
+    spare.set(algorithms);
     return sealed;
   }
 
@@ -88,7 +93,8 @@ final class ValueKey {
     byte[] salt = Arrays.copyOfRange(sealed, ID_BYTES, ID_BYTES + SALT_BYTES);
     int start = ID_BYTES + SALT_BYTES;
     try {
-      return cipher(Cipher.DECRYPT_MODE, salt, key).doFinal(sealed, start, sealed.length - start);
+      return init(Cipher.getInstance(GCM), Cipher.DECRYPT_MODE, hmac(forValues), salt, key)
+          .doFinal(sealed, start, sealed.length - start);
     } catch (AEADBadTagException changed) {
       throw new IllegalArgumentException("an encrypted value failed its integrity check", changed);
     } catch (GeneralSecurityException impossible) {
@@ -96,26 +102,51 @@ final class ValueKey {
     }
   }
 
-  private Cipher cipher(int mode, byte[] salt, byte[] key) throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    cipher.init(
-        mode,
-        new SecretKeySpec(hmac(forValues, salt), "AES"),
-        new GCMParameterSpec(TAG_BYTES * Byte.SIZE, salt, 0, NONCE_BYTES));
-    cipher.updateAAD(key);
-    return cipher;
+  private Algorithms takeAlgorithms() {
+    Algorithms taken = spare.getAndSet(null);
+    return taken == null ? new Algorithms() : taken;
   }
 
-  private static byte[] hmac(SecretKeySpec secret, byte[]... parts) {
+  private static Mac hmac(SecretKeySpec secret) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(secret);
-      for (byte[] part : parts) {
-        mac.update(part);
-      }
-      return mac.doFinal();
+      return mac;
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException(impossible);
     }
+  }
+
+  /** Reused, as looking them up costs as much as encrypting a small value. Not thread-safe. */
+  private final class Algorithms {
+    private final Mac salts = hmac(forSalts);
+    private final Mac values = hmac(forValues);
+    private Cipher encrypting;
+    private byte[] lastSalt;
+
+    byte[] salt(byte[] where, byte[] key, byte[] value) {
+      salts.update(where);
+      salts.update(key);
+      return Arrays.copyOf(salts.doFinal(value), SALT_BYTES);
+    }
+
+    Cipher encrypting(byte[] salt, byte[] key) throws GeneralSecurityException {
+      // A cipher refuses its previous key and nonce, even though the value is then the same too.
+      if (encrypting == null || Arrays.equals(salt, lastSalt)) {
+        encrypting = Cipher.getInstance(GCM);
+      }
+      lastSalt = salt;
+      return init(encrypting, Cipher.ENCRYPT_MODE, values, salt, key);
+    }
+  }
+
+  private static Cipher init(Cipher cipher, int mode, Mac values, byte[] salt, byte[] key)
+      throws GeneralSecurityException {
+    cipher.init(
+        mode,
+        new SecretKeySpec(values.doFinal(salt), "AES"),
+        new GCMParameterSpec(TAG_BYTES * Byte.SIZE, salt, 0, NONCE_BYTES));
+    cipher.updateAAD(key);
+    return cipher;
   }
 }

@@ -59,6 +59,18 @@ class KeyRingTest {
   }
 
   @Test
+  void anEncryptedValueDoesNotDependOnEarlierOnes() {
+    ValueKey key = new ValueKey(SECRET);
+    byte[] name = {1, 2};
+    for (int length : new int[] {100, 3, 0, 100_000}) {
+      key.seal(new byte[length], length, new byte[length]);
+      assertEquals(
+          "lLFMkCc0zgK/PRm5RFQMY5b/rMRlS0W3t9OIJG/pTvhLUvAcDiMHLwDVDkigUtwTIhVP",
+          Base64.getEncoder().encodeToString(key.seal(name, 7, new byte[3])));
+    }
+  }
+
+  @Test
   void onlyTheSameKeyOpensAValueAndOnlyForItsKey() {
     ValueKey key = new ValueKey(SECRET);
     byte[] name = {1, 2};
