@@ -59,7 +59,7 @@ public enum Flavor {
    */
   public static final String FULL_JIT =
       "-XX:TieredStopAtLevel=4 -XX:+IgnoreUnrecognizedVMOptions -XX:+AOTReplayTraining"
-          + " -XX:Tier0InvokeNotifyFreqLog=4";
+          + " -XX:Tier0InvokeNotifyFreqLog=5";
 
   private static final Duration PREPARED_WITHIN = Duration.ofMinutes(5);
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -62,23 +63,33 @@ class RestingMemberIT {
   private static void readUntilWide(MemberProcess member) {
     try (Connection connection =
         Drivers.connect("etcd://" + member.endpoint() + "/?requestTimeout=20s")) {
-      Await.until(
-          () -> {
-            boolean wide = edenKib(member) >= WIDE_EDEN_KIB_MIN;
-            // Also once it is wide, so that the larger young generation becomes resident.
-            readEverythingFor(Duration.ofSeconds(3), connection);
-            return wide;
-          },
-          PATIENCE,
-          () -> "narrow under load");
+      readUntil(
+          () -> edenKib(member) >= WIDE_EDEN_KIB_MIN, "narrow under load", member, connection);
+      // The larger young generation is resident only when it has been filled.
+      long before = youngCollections(member);
+      readUntil(() -> youngCollections(member) > before, "no young GC", member, connection);
     }
   }
 
-  private static void readEverythingFor(Duration time, Connection connection) {
+  private static void readUntil(
+      BooleanSupplier done, String failure, MemberProcess member, Connection connection) {
+    Await.until(
+        () -> {
+          readEverythingFor(Duration.ofSeconds(3), member, connection);
+          return done.getAsBoolean();
+        },
+        PATIENCE,
+        () -> failure);
+  }
+
+  /** Also over REST, because gRPC sends a cached value without copying it on the heap. */
+  private static void readEverythingFor(
+      Duration time, MemberProcess member, Connection connection) {
     long end = System.nanoTime() + time.toNanos();
     do {
       for (int i = 0; i < KEYS; i++) {
         assertEquals(value(i), connection.get(key(i)).orElseThrow().value().asUtf8());
+        member.get("/api/v1/keys/" + key(i));
       }
     } while (System.nanoTime() - end < 0);
   }
@@ -102,6 +113,14 @@ class RestingMemberIT {
   }
 
   private static long edenKib(MemberProcess member) {
+    return number("eden space (\\d+)K", jcmd(member, "GC.heap_info"));
+  }
+
+  private static long youngCollections(MemberProcess member) {
+    return number("sun.gc.collector.0.invocations=(\\d+)", jcmd(member, "PerfCounter.print"));
+  }
+
+  private static String jcmd(MemberProcess member, String command) {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     try {
       Process asking =
@@ -110,11 +129,10 @@ class RestingMemberIT {
                   "-J-XX:TieredStopAtLevel=1",
                   "-J-XX:+UseSerialGC",
                   Long.toString(member.pid()),
-                  "GC.heap_info")
+                  command)
               .redirectErrorStream(true)
               .start();
-      String told = new String(asking.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return number("eden space (\\d+)K", told);
+      return new String(asking.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
