@@ -72,18 +72,19 @@ public final class Authority {
 
   /** The same, good for so many days. */
   public Identity issue(String name, String subject, String hosts, int days) {
-    openssl(
-        List.of(
-            "req",
-            "-newkey",
-            "rsa:2048",
-            "-nodes",
-            "-subj",
-            subject,
-            "-keyout",
-            file("new.key"),
-            "-out",
-            file("new.csr")));
+    return sign(name, subject, hosts, days, "rsa:2048");
+  }
+
+  /** Signs a certificate for the kind of key that these arguments of {@code -newkey} describe. */
+  public Identity issueWithKey(String name, String hosts, String... key) {
+    return sign(name, "/CN=" + name, hosts, 7, key);
+  }
+
+  private Identity sign(String name, String subject, String hosts, int days, String... key) {
+    List<String> request = new ArrayList<>(List.of("req", "-nodes", "-subj", subject, "-newkey"));
+    request.addAll(List.of(key));
+    request.addAll(List.of("-keyout", file("new.key"), "-out", file("new.csr")));
+    openssl(request);
     try {
       Path extensions = directory.resolve("extensions");
       Files.writeString(extensions, "subjectAltName=" + hosts + "\n");

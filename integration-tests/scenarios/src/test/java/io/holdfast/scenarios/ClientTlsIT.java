@@ -128,6 +128,27 @@ class ClientTlsIT {
   }
 
   @Test
+  void uncommonKeysAndCurvesWorkAtTheFirstAttempt() {
+    Authority.Identity server = authority.issue("server", HOSTS);
+    int port = Ports.free(1).get(0);
+    try (Cluster cluster =
+        start(
+            Flavor.HOLDFAST,
+            port,
+            "--cert-file=" + server.certificate(),
+            "--key-file=" + server.key(),
+            "--trusted-ca-file=" + authority.certificate())) {
+      List<String> responses = new ArrayList<>();
+      responses.add(curl(port, Optional.of(client), "/health", "--curves", "X448").out());
+      for (String key : List.of("ed25519", "ec -pkeyopt ec_paramgen_curve:P-521")) {
+        Authority.Identity uncommon = authority.issueWithKey("uncommon", HOSTS, key.split(" ", -1));
+        responses.add(curl(port, Optional.of(uncommon), "/health").out());
+      }
+      assertEquals(List.of(HEALTHY, HEALTHY, HEALTHY), responses, cluster::logTails);
+    }
+  }
+
+  @Test
   void oneAddressServesWithAndWithoutTls() {
     Authority.Identity server = authority.issue("server", HOSTS);
     int port = Ports.free(1).get(0);
@@ -157,7 +178,9 @@ class ClientTlsIT {
             port,
             "--cert-file=" + server.certificate(),
             "--key-file=" + server.key(),
-            "--trusted-ca-file=" + authority.certificate())) {
+            "--trusted-ca-file=" + authority.certificate(),
+            "--tls-provider=boringssl")) {
+      assertTrue(cluster.member(0).log().contains("uses BoringSSL"), cluster::logTails);
       String patient = "--command-timeout=60s";
       assertEquals("0 OK", outcome(holdfast(port, client, "put", "greeting", "hello", patient)));
       assertEquals(

@@ -60,7 +60,7 @@ record TlsSetup(
    */
   static TlsSetup load(ServerOptions options, UnaryOperator<SelfSigned> relocate) {
     if (Stream.concat(options.clientTls().stream(), options.peerTls().stream())
-        .anyMatch(tls -> tls.provider() == TlsProvider.AUTO)) {
+        .anyMatch(tls -> tls.provider() == TlsProvider.BORINGSSL)) {
       BoringSsl.chooseDirectory(options.dataDir());
     }
     SelfSigned client =

@@ -61,7 +61,7 @@ public record TlsOptions(
         TlsVersion.TLS_1_2,
         TlsVersion.TLS_1_3,
         1,
-        TlsProvider.AUTO);
+        TlsProvider.JDK);
   }
 
   /** The same, with certificates of callers that this authority has signed. */

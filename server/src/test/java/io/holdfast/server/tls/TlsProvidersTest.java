@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When BoringSSL is used, and that callers notice no difference. */
+/** When BoringSSL is used, and what callers notice of it. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
@@ -85,7 +85,10 @@ class TlsProvidersTest {
             .sync()
             .channel();
     authority = new TestAuthority(directory, "authority");
-    options = TlsOptions.ofServer(issue("server", "EC")).identifying(authority.authorityFile());
+    options =
+        TlsOptions.ofServer(issue("server", "EC"))
+            .identifying(authority.authorityFile())
+            .using(TlsProvider.BORINGSSL);
   }
 
   @AfterEach
@@ -221,7 +224,7 @@ class TlsProvidersTest {
         TlsVersion.TLS_1_2,
         TlsVersion.TLS_1_3,
         1,
-        TlsProvider.AUTO);
+        TlsProvider.BORINGSSL);
   }
 
   private SslContextBuilder trusting() {

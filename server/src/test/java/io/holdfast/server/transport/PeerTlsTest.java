@@ -25,6 +25,7 @@ import io.holdfast.server.snapshot.SnapshotFiles;
 import io.holdfast.server.tls.TestAuthority;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
+import io.holdfast.server.tls.TlsProvider;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
@@ -277,7 +278,8 @@ class PeerTlsTest {
   }
 
   private static PeerSecurity tls(TestAuthority files, KeyFiles own) {
-    TlsOptions options = TlsOptions.ofServer(own).demanding(files.authorityFile());
+    TlsOptions options =
+        TlsOptions.ofServer(own).demanding(files.authorityFile()).using(TlsProvider.BORINGSSL);
     TlsMaterial material = TlsMaterial.load(options, List.of("h2"), null);
     return PeerSecurity.tls(
         new PeerCertificates() {

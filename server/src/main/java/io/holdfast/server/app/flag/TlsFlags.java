@@ -88,10 +88,10 @@ public final class TlsFlags {
   public static final Flag TLS_PROVIDER =
       used(
           "tls-provider",
-          new FlagType.Choice(List.of("auto", "jdk")),
-          "auto",
-          "TLS implementation. auto uses BoringSSL where it supports the platform, the keys and"
-              + " the cipher suites, and otherwise the JDK.");
+          new FlagType.Choice(List.of("jdk", "boringssl")),
+          "jdk",
+          "TLS implementation. boringssl needs less CPU time on Linux, but is only for clients"
+              + " and peers with RSA, P-256 or P-384 keys.");
 
   private TlsFlags() {}
 
