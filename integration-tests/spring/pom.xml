@@ -93,6 +93,20 @@
       <version>${tested.cloud}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order of the build: a test runs the packaged demo. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-demo</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>

@@ -18,7 +18,6 @@ import org.springframework.boot.context.event.ApplicationContextInitializedEvent
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
-import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -85,7 +84,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   private static boolean isBelowStore(PropertySource<?> source) {
     return source instanceof StoreImport.Marker
         || source.getName().startsWith("Config resource ")
-        || DefaultPropertiesPropertySource.hasMatchingName(source);
+        || source.getName().equals("defaultProperties");
   }
 
   @Override
