@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.InvalidFileException;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +134,11 @@ class ApplicationFilesTest {
   void aConditionWithoutALayerNeedsADocument(String condition) {
     String text = "a: 1\n---\nspring: {profiles: " + condition + "}\na: 2\n";
     String refusal =
-        assertThrows(InvalidFileException.class, () -> new Keys().importing("a.yaml", text))
+        assertThrows(
+                InvalidFileException.class,
+                () ->
+                    new Keys()
+                        .importing(new ImportOptions("a.yaml").withDialect(Dialect.SMALLRYE), text))
             .getMessage();
     assertTrue(refusal.matches("line 3, column 10: .*--document.*"), refusal);
     assertEquals(

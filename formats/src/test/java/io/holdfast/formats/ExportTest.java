@@ -87,7 +87,7 @@ class ExportTest {
     assertTrue(lists.notes().contains("replaces the list hosts"), lists.notes());
     for (Keys keys :
         List.of(
-            new Keys().put("config/shop/a.yaml", "spring: {profiles: '!prod'}\na: 1"),
+            new Keys().put("config/shop/a.yaml", "spring: {profiles: '!prod'}\nmp.a: 1"),
             new Keys().put("config/shop/a.yaml", "a: ["),
             new Keys().put("config/shop,eu/%prod.a", "1"),
             new Keys().put("config/shop/a..b", "1"))) {

@@ -6,6 +6,7 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
@@ -105,6 +106,10 @@ final class Keys {
   }
 
   Map<String, StoredClaim> winners(String... strongestFirst) {
+    return winners(Dialect.SMALLRYE, strongestFirst);
+  }
+
+  Map<String, StoredClaim> winners(Dialect dialect, String... strongestFirst) {
     List<String> profiles = List.of(strongestFirst);
     List<Octets> layers =
         Stream.concat(profiles.stream().map(one -> "config/shop," + one + "/"), Stream.of(SHOP))
@@ -116,14 +121,14 @@ final class Keys {
           for (int layer = 0; layer < layers.size(); layer++) {
             if (key.startsWith(layers.get(layer))) {
               StoredKey.Reading reading =
-                  new StoredKey(key, layers.get(layer).length(), value, true)
+                  new StoredKey(key, layers.get(layer).length(), value, true, dialect)
                       .read(layer, Profiles.of(profiles), List::of);
               assertEquals(Optional.empty(), reading.problem(), key.toString());
               claims.addAll(reading.claims());
             }
           }
         });
-    return Precedence.winners(claims);
+    return Precedence.winners(claims, dialect);
   }
 
   Map<String, String> seen(String... strongestFirst) {

@@ -86,20 +86,23 @@ public record Plan(
   public static final class Options {
     /** All applications that the changes reach, with secrets masked. */
     public static final Options DEFAULT =
-        new Options(Optional.empty(), List.of(), List.of(), List.of(), false);
+        new Options(Optional.empty(), List.of(), List.of(), List.of(), false, "");
 
     private final Optional<String> prefix;
     private final List<String> applications;
     private final List<String> excluded;
     private final List<List<String>> profiles;
     private final boolean reveal;
+    private final String dialect;
 
     private Options(
         Optional<String> prefix,
         List<String> applications,
         List<String> excluded,
         List<List<String>> profiles,
-        boolean reveal) {
+        boolean reveal,
+        String dialect) {
+      this.dialect = dialect;
       this.prefix = prefix;
       this.applications = List.copyOf(applications);
       this.excluded = List.copyOf(excluded);
@@ -112,27 +115,40 @@ public record Plan(
      * {@code config/}.
      */
     public Options withPrefix(String root) {
-      return new Options(Optional.of(root), applications, excluded, profiles, reveal);
+      return new Options(Optional.of(root), applications, excluded, profiles, reveal, dialect);
     }
 
     /** Limits the plan to these applications; an empty list selects all. */
     public Options withApplications(List<String> names) {
-      return new Options(prefix, names, excluded, profiles, reveal);
+      return new Options(prefix, names, excluded, profiles, reveal, dialect);
     }
 
     /** Leaves these applications out. */
     public Options withExcluded(List<String> names) {
-      return new Options(prefix, applications, names, profiles, reveal);
+      return new Options(prefix, applications, names, profiles, reveal, dialect);
     }
 
     /** Examines these lists of profiles too; in each, later ones take precedence. */
     public Options withProfiles(List<List<String>> lists) {
-      return new Options(prefix, applications, excluded, lists, reveal);
+      return new Options(prefix, applications, excluded, lists, reveal, dialect);
     }
 
     /** Sets whether to include the values of secrets. */
     public Options withReveal(boolean secrets) {
-      return new Options(prefix, applications, excluded, profiles, secrets);
+      return new Options(prefix, applications, excluded, profiles, secrets, dialect);
+    }
+
+    /**
+     * Sets the rules for applications that have neither a schema nor a running instance: {@code
+     * spring}, or {@code smallrye}, which is the default.
+     */
+    public Options withDialect(String name) {
+      return new Options(prefix, applications, excluded, profiles, reveal, name);
+    }
+
+    /** Returns the name given to {@link #withDialect}, or an empty text. */
+    public String dialect() {
+      return dialect;
     }
 
     public Optional<String> prefix() {

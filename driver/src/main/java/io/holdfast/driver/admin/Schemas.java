@@ -117,6 +117,16 @@ public interface Schemas {
       String prefix, String application, List<String> profiles, boolean reveal);
 
   /**
+   * The same, with the rules for an application that has neither a schema nor a running instance.
+   *
+   * @param dialect {@code spring} or {@code smallrye}
+   */
+  default ApplicationProperties properties(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
+  }
+
+  /**
    * Returns the properties that changes would change if they were written in one revision. Writes
    * nothing, and ignores their conditions. They must fit in one request.
    */

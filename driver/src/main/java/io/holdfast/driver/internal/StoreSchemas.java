@@ -218,6 +218,12 @@ final class StoreSchemas implements Schemas {
   @Override
   public ApplicationProperties properties(
       String prefix, String application, List<String> profiles, boolean reveal) {
+    return properties(prefix, application, profiles, reveal, "");
+  }
+
+  @Override
+  public ApplicationProperties properties(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
     PropertiesResponse response =
         calls.read(
             "schemas.properties",
@@ -227,6 +233,7 @@ final class StoreSchemas implements Schemas {
                 .setApplication(application)
                 .addAllProfiles(profiles)
                 .setReveal(reveal)
+                .setDialect(dialect)
                 .build());
     return new ApplicationProperties(
         response.getHeader().getRevision(),

@@ -1,7 +1,10 @@
 package io.holdfast.formats.exporting;
 
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
@@ -9,6 +12,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -40,6 +44,7 @@ public final class Export {
   private final Syntax syntax;
   private final Optional<ProfileLayers> layers;
   private final Warnings warnings = new Warnings();
+  private Optional<Dialect> known = Optional.empty();
 
   /**
    * Prepares an export.
@@ -60,6 +65,19 @@ public final class Export {
         style == Style.APPLICATION && profiles
             ? ProfileLayers.of(this.folder, Optional.of(this.folder))
             : Optional.empty();
+  }
+
+  /** Sets the dialect of an application's file. Without one, the signs in the keys decide. */
+  public Export withDialect(Optional<Dialect> dialect) {
+    known = dialect;
+    return this;
+  }
+
+  /** The target of the schemas that decide the dialect; empty if the style has none. */
+  public Optional<String> schemaTarget() {
+    return style == Style.APPLICATION
+        ? Layer.baseOf(Layers.DEFAULT.prefixOf(folder).orElse(folder))
+        : Optional.empty();
   }
 
   /** The folder, and then what the layers of its profiles start with, if they are included. */
@@ -92,11 +110,7 @@ public final class Export {
    */
   public String write(SortedMap<Octets, StoredValue> stored) {
     if (style == Style.APPLICATION) {
-      SortedMap<String, String> properties =
-          new LayerProperties(folder, layers, stored).resolve(warnings);
-      return syntax == Syntax.PROPERTIES
-          ? Writers.properties(properties)
-          : NestedProperties.write(properties, syntax);
+      return application(stored);
     }
     int length = Octets.utf8(folder).length();
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
@@ -118,6 +132,70 @@ public final class Export {
                     "warning: %s and %s both set %s, and this file does not record that the former wins; --style exact does"
                         .formatted(one.winner(), one.loser(), one.property())));
     return flat(keys);
+  }
+
+  private String application(SortedMap<Octets, StoredValue> stored) {
+    Optional<Dialect> dialect =
+        known.or(
+            () ->
+                DialectSigns.ofKeys(
+                    byProfile(stored).values().stream().flatMap(keys -> keys.entrySet().stream())));
+    boolean spring = dialect.equals(Optional.of(Dialect.SPRING));
+    if (spring && syntax != Syntax.JSON) {
+      if (known.isEmpty()) {
+        warnings.add(
+            "written for Spring Boot, whose properties it has (--dialect smallrye overrides that)");
+      }
+      return spring(stored).write(syntax, warnings);
+    }
+    SortedMap<String, String> properties =
+        new LayerProperties(folder, layers, stored).resolve(warnings);
+    if (spring) {
+      warnings.add(
+          "warning: Spring Boot reads no JSON files, so this one follows SmallRye Config; use --format yaml");
+    } else if (dialect.isEmpty() && syntax != Syntax.JSON && differsForSpring(properties)) {
+      warnings.add(
+          "written for SmallRye Config, and Spring Boot would read it differently; "
+              + DialectSigns.REMEDY);
+    }
+    return syntax == Syntax.PROPERTIES
+        ? Writers.properties(properties)
+        : NestedProperties.write(properties, syntax);
+  }
+
+  /** Profile prefixes, escapes in joined lists, and the YAML name {@code ~}. */
+  private boolean differsForSpring(SortedMap<String, String> properties) {
+    return properties.keySet().stream()
+        .anyMatch(
+            name ->
+                name.startsWith("%")
+                    || (syntax == Syntax.PROPERTIES
+                        ? properties.containsKey(name + "[0]")
+                            && properties.get(name).contains("\\")
+                        : !properties.subMap(name + ".", name + "/").isEmpty()));
+  }
+
+  /**
+   * Whether two states of the keys give an application the same properties under each profile.
+   *
+   * @throws IllegalArgumentException if a property depends on a combination of profiles
+   */
+  public boolean givesSame(
+      SortedMap<Octets, StoredValue> one, SortedMap<Octets, StoredValue> other) {
+    return known.equals(Optional.of(Dialect.SPRING))
+        ? spring(one).byProfile().equals(spring(other).byProfile())
+        : write(one).equals(write(other));
+  }
+
+  private SpringExport spring(SortedMap<Octets, StoredValue> stored) {
+    return new SpringExport(
+        byProfile(stored),
+        profile -> profile.isEmpty() ? folder : layers.orElseThrow().folder(profile));
+  }
+
+  private SortedMap<String, Map<Octets, StoredValue>> byProfile(
+      SortedMap<Octets, StoredValue> stored) {
+    return LayerProperties.byProfile(folder, layers, stored);
   }
 
   /** What the user should know about the file that was written. */

@@ -41,22 +41,40 @@ final class LayerProperties {
 
   LayerProperties(
       String folder, Optional<ProfileLayers> places, SortedMap<Octets, StoredValue> stored) {
+    byProfile(folder, places, stored)
+        .forEach(
+            (profile, keys) -> {
+              Octets start =
+                  Octets.utf8(profile.isEmpty() ? folder : places.orElseThrow().folder(profile));
+              List<StoredKey> layer =
+                  profile.isEmpty()
+                      ? common
+                      : layers.computeIfAbsent(profile, any -> new ArrayList<>());
+              keys.forEach(
+                  (name, value) ->
+                      layer.add(new StoredKey(start.concat(name), start.length(), value, true)));
+            });
+  }
+
+  /** The keys by their names within each layer. The profile of the folder itself is empty. */
+  static SortedMap<String, Map<Octets, StoredValue>> byProfile(
+      String folder, Optional<ProfileLayers> places, SortedMap<Octets, StoredValue> stored) {
+    SortedMap<String, Map<Octets, StoredValue>> all = new TreeMap<>();
     Octets own = Octets.utf8(folder);
     stored.forEach(
         (key, value) -> {
           if (key.startsWith(own)) {
-            common.add(new StoredKey(key, own.length(), value, true));
+            all.computeIfAbsent("", any -> new TreeMap<>()).put(key.dropFirst(own.length()), value);
             return;
           }
           String rest = key.toString().substring(places.orElseThrow().prefix().length());
           String profile = rest.substring(0, Math.max(0, rest.indexOf('/')));
           if (!profile.isEmpty()) {
             int length = Octets.utf8(places.get().folder(profile)).length();
-            layers
-                .computeIfAbsent(profile, any -> new ArrayList<>())
-                .add(new StoredKey(key, length, value, true));
+            all.computeIfAbsent(profile, any -> new TreeMap<>()).put(key.dropFirst(length), value);
           }
         });
+    return all;
   }
 
   SortedMap<String, String> resolve(Warnings warnings) {
@@ -164,7 +182,7 @@ final class LayerProperties {
     return winners;
   }
 
-  private static List<StoredClaim> claims(StoredKey key, int layer, Profiles active) {
+  static List<StoredClaim> claims(StoredKey key, int layer, Profiles active) {
     StoredKey.Reading reading = key.read(layer, active, List::of);
     if (reading.problem().isPresent()) {
       throw Export.unfit("applications cannot read " + key.key() + ": " + reading.problem().get());

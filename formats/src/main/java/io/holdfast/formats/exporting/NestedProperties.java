@@ -136,7 +136,7 @@ final class NestedProperties {
     return mapping;
   }
 
-  private static Object typed(String text) {
+  static Object typed(String text) {
     if (text.equals("true") || text.equals("false")) {
       return Boolean.valueOf(text);
     }

@@ -32,12 +32,21 @@ public final class Writers {
           : new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(tree)
               + "\n";
     }
+    return yaml(tree, false);
+  }
+
+  /**
+   * {@code escape}: whether text with control characters stays text, instead of {@code !!binary}.
+   */
+  static String yaml(Map<String, ?> tree, boolean escape) {
     if (tree.isEmpty()) {
       return "";
     }
     DumperOptions options = new DumperOptions();
     options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     options.setSplitLines(false);
+    options.setNonPrintableStyle(
+        escape ? DumperOptions.NonPrintableStyle.ESCAPE : DumperOptions.NonPrintableStyle.BINARY);
     options.setIndicatorIndent(2);
     options.setIndentWithIndicator(true);
     return new Yaml(new SafeConstructor(new LoaderOptions()), new BlockText(options), options)

@@ -1,8 +1,9 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.parse.Entry;
-import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
@@ -10,11 +11,17 @@ import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One of an application's own files, parsed. {@link ApplicationFiles} merges them. */
 public final class ApplicationFile {
@@ -32,6 +39,8 @@ public final class ApplicationFile {
 
   private final Source source;
   private final Syntax syntax;
+  private final FileText file;
+  private final Optional<Dialect> known;
   private final String text;
   private final List<Section> sections;
   private final Warnings warnings = new Warnings();
@@ -41,20 +50,87 @@ public final class ApplicationFile {
   /**
    * Parses the whole file.
    *
+   * @param given empty if the file's signs are to decide
    * @throws IllegalArgumentException if it is invalid: an {@link InvalidFileException} where there
    *     is a position
    */
-  public ApplicationFile(Source source, byte[] content) {
+  public ApplicationFile(Source source, byte[] content, Optional<Dialect> given) {
+    this(
+        source,
+        FileText.detect(content, Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES),
+        text -> given.or(() -> signs(List.of(text), source.spring())));
+  }
+
+  private ApplicationFile(
+      Source source, FileText file, Function<String, Optional<Dialect>> dialectOfText) {
     this.source = source;
+    this.file = file;
     syntax = Syntax.ofName(source.path()).orElseThrow();
-    text = normalized(FileText.detect(content, syntax == Syntax.PROPERTIES));
-    sections = syntax == Syntax.PROPERTIES ? syntax.sections(text, warnings) : treeSections();
-    document = needsDocument(sections);
+    text = normalized(file);
+    known = dialectOfText.apply(text);
+    sections =
+        syntax == Syntax.PROPERTIES ? dialect().sections(syntax, text, warnings) : treeSections();
+    SpringChecks.check(syntax, file, sections, known, warnings);
+    document = needsDocument(sections, dialect());
     if (document) {
+      // Rejects too many profiles while the file can still be named.
+      unitsByProfile(sections, dialect());
       sections.forEach(section -> section.checkPlatform(warnings));
     } else {
       place();
     }
+  }
+
+  private static Optional<Dialect> signs(List<String> texts, boolean springName) {
+    return DialectSigns.of(texts).or(() -> Optional.of(Dialect.SPRING).filter(any -> springName));
+  }
+
+  /**
+   * The files of one application, in the given dialect or else that of all their signs.
+   *
+   * @throws IllegalArgumentException if one is invalid in it
+   */
+  public static List<ApplicationFile> inOneDialect(
+      List<ApplicationFile> files, Optional<Dialect> given) {
+    if (files.stream().allMatch(one -> one.known.equals(given.or(() -> files.get(0).known)))) {
+      return files;
+    }
+    Optional<Dialect> common =
+        given.or(
+            () ->
+                signs(
+                    files.stream().map(ApplicationFile::text).toList(),
+                    files.stream().anyMatch(one -> one.source.spring())));
+    return files.stream().map(one -> one.in(common)).toList();
+  }
+
+  private ApplicationFile in(Optional<Dialect> other) {
+    try {
+      return known.equals(other) ? this : new ApplicationFile(source, file, any -> other);
+    } catch (InvalidFileException invalid) {
+      throw new IllegalArgumentException(source.path() + ", " + invalid.getMessage(), invalid);
+    }
+  }
+
+  /**
+   * The properties and lists of the sections that layers stand for, by profile; empty for the base
+   * layer.
+   */
+  public static Map<String, Set<String>> unitsByProfile(List<Section> sections, Dialect dialect) {
+    Map<String, Set<String>> units = new TreeMap<>();
+    for (Section section : sections) {
+      List<String> own = section.entries().keySet().stream().map(dialect::unit).toList();
+      for (String profile : section.condition().map(dialect::layersOf).orElse(List.of(""))) {
+        units.computeIfAbsent(profile, any -> new HashSet<>()).addAll(own);
+        if (units.size() > ApplicationProperties.PROFILES_MAX + 1) {
+          throw new IllegalArgumentException(
+              "more than "
+                  + ApplicationProperties.PROFILES_MAX
+                  + " profiles; use import --document");
+        }
+      }
+    }
+    return units;
   }
 
   /** The same text for every encoding and line ending that a checkout may have. */
@@ -63,17 +139,17 @@ public final class ApplicationFile {
   }
 
   /** Whether a section has a Spring profile expression that no layer stands for. */
-  public static boolean needsDocument(List<Section> sections) {
+  public static boolean needsDocument(List<Section> sections, Dialect dialect) {
     // Every condition is parsed, so that a malformed one is found.
     return sections.stream()
         .flatMap(section -> section.condition().stream())
-        .map(ProfileExpression::alternatives)
+        .map(dialect::layersOf)
         .toList()
         .contains(List.<String>of());
   }
 
   private List<Section> treeSections() {
-    List<Tree> trees = syntax.trees(text, false, warnings);
+    List<Tree> trees = dialect().trees(syntax, text, warnings);
     boolean flat = true;
     for (Tree tree : trees) {
       if (!(tree instanceof Tree.Mapping mapping)) {
@@ -81,6 +157,9 @@ public final class ApplicationFile {
             tree.position(), "expected a mapping of names to values, such as greeting: hello");
       }
       flat &= mapping.members().stream().noneMatch(one -> one.value() instanceof Tree.Mapping);
+    }
+    if (dialect() == Dialect.SPRING) {
+      return dialect().sections(trees, text.length(), warnings);
     }
     if (flat || source.spring()) {
       return TreeProperties.dotted(trees, text.length());
@@ -100,11 +179,11 @@ public final class ApplicationFile {
   }
 
   private void place() {
-    Map<String, Entry> properties = ApplicationProperties.merge(sections, warnings);
+    Map<String, Entry> properties = ApplicationProperties.merge(sections, dialect(), warnings);
     Map<String, Octets> paths =
         syntax == Syntax.PROPERTIES
             ? ApplicationProperties.flatKeys(properties)
-            : ApplicationProperties.nestedKeys(properties);
+            : ApplicationProperties.nestedKeys(properties, dialect());
     if (!source.profile().isEmpty()
         || paths.keySet().stream().noneMatch(one -> one.startsWith("%"))) {
       keys.put(source.profile(), paths);
@@ -126,6 +205,25 @@ public final class ApplicationFile {
     return source;
   }
 
+  /** The one that it is read in. */
+  public Dialect dialect() {
+    return known.orElse(Dialect.SMALLRYE);
+  }
+
+  /** The properties and lists that it sets, under any profile. */
+  public Set<String> units() {
+    return sections.stream()
+        .flatMap(section -> section.entries().keySet().stream())
+        .filter(name -> !Section.isActivation(name))
+        .map(dialect()::unit)
+        .collect(Collectors.toSet());
+  }
+
+  /** Where its first {@code {cipher}} value is. */
+  public Optional<Position> firstCipher() {
+    return SpringChecks.ciphers(sections).map(Entry::position).findFirst();
+  }
+
   public Syntax syntax() {
     return syntax;
   }
@@ -145,7 +243,7 @@ public final class ApplicationFile {
   }
 
   boolean isSpring() {
-    return source.spring() || Section.hasConditions(sections);
+    return dialect() == Dialect.SPRING || source.spring() || Section.hasConditions(sections);
   }
 
   /** By profile, and then by their names within the layer; none for a document. */

@@ -1,8 +1,10 @@
 package io.holdfast.formats.importing;
 
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.SpringSources;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,19 +33,27 @@ public final class ApplicationFiles {
    *
    * @param path the key within the layer, as the file spells it
    */
-  public record Setting(String path, Octets value, ApplicationFile.Source file) {}
+  public record Setting(String path, Octets value, ApplicationFile.Source file) {
+    Setting withValueOf(Setting other) {
+      return new Setting(path, other.value, other.file);
+    }
+  }
 
   private final SortedMap<String, NavigableMap<String, Setting>> layers = new TreeMap<>();
   private final SortedMap<String, ApplicationFile> documents = new TreeMap<>();
+  private final Dialect dialect;
   private final List<String> notes = new ArrayList<>();
   private final Set<List<String>> reportedPairs = new HashSet<>();
 
   /**
-   * Merges the files.
+   * Merges files of {@link ApplicationFile#inOneDialect one dialect}.
    *
+   * @param inherited by profile, the properties that win over all files but those of that profile
    * @throws IllegalArgumentException if no keys give the properties that the files give together
    */
-  public ApplicationFiles(List<ApplicationFile> files) {
+  public ApplicationFiles(
+      List<ApplicationFile> files, Map<String, Map<String, Setting>> inherited) {
+    dialect = files.isEmpty() ? Dialect.SMALLRYE : files.get(0).dialect();
     boolean spring = files.stream().anyMatch(ApplicationFile::isSpring);
     List<String> extensions = spring ? SPRING_ORDER : QUARKUS_ORDER;
     List<ApplicationFile> weakestFirst = new ArrayList<>(files);
@@ -51,13 +61,18 @@ public final class ApplicationFiles {
         Comparator.comparing((ApplicationFile file) -> file.source().profile())
             .thenComparingInt(file -> file.source().rank())
             .thenComparingInt(file -> extensions.indexOf(extension(file.source().path()))));
-    for (ApplicationFile file : weakestFirst) {
-      file.warnings().forEach(text -> notes.add(file.source().path() + ": " + text));
-      if (file.isDocument()) {
-        addDocument(file);
-      } else {
-        file.keys().forEach((profile, keys) -> add(profile, settings(keys, file), file.source()));
-      }
+    weakestFirst.stream().filter(file -> file.source().profile().isEmpty()).forEach(this::addFile);
+    inherited.forEach(
+        (profile, some) -> add(profile, some, some.values().iterator().next().file()));
+    weakestFirst.stream().filter(file -> !file.source().profile().isEmpty()).forEach(this::addFile);
+  }
+
+  private void addFile(ApplicationFile file) {
+    file.warnings().forEach(text -> notes.add(file.source().path() + ": " + text));
+    if (file.isDocument()) {
+      addDocument(file);
+    } else {
+      file.keys().forEach((profile, keys) -> add(profile, settings(keys, file), file.source()));
     }
   }
 
@@ -85,21 +100,37 @@ public final class ApplicationFiles {
         profile.isEmpty() ? layers.values() : List.of(layer)) {
       if (!weaker.isEmpty()) {
         stronger.forEach((name, setting) -> noteOverride(name, weaker.remove(name), setting));
-        WholeLists.removeElements(weaker, stronger.keySet());
-        WholeLists.indexed(stronger.keySet()).forEach(weaker::remove);
+        if (dialect == Dialect.SPRING) {
+          giveWay(weaker, stronger);
+        } else {
+          WholeLists.removeElements(weaker, stronger.keySet());
+          WholeLists.indexed(stronger.keySet()).forEach(weaker::remove);
+        }
       }
     }
     layer.putAll(stronger);
     ApplicationFile document = documents.get(profile);
-    if (document != null) {
+    if (document != null && dialect != Dialect.SPRING) {
       // Beside a document, an indexed key replaces one element and not the list.
-      Set<String> roots = roots(document);
+      Set<String> units = document.units();
       for (String list : WholeLists.indexed(stronger.keySet())) {
-        if (roots.contains(list)) {
+        if (units.contains(list)) {
           throw inexpressible(document, file, "both set the list " + list);
         }
       }
     }
+  }
+
+  /** The sections of a profile's file are {@code %profile} keys, which must give way too. */
+  private static void giveWay(Map<String, Setting> weaker, Map<String, Setting> stronger) {
+    Map<String, Setting> everywhere = new HashMap<>(stronger);
+    weaker.keySet().stream()
+        .map(name -> name.substring(0, SpringNames.profilesLength(name)))
+        .distinct()
+        .forEach(
+            mark ->
+                stronger.forEach((name, setting) -> everywhere.putIfAbsent(mark + name, setting)));
+    SpringSources.giveWay(weaker, everywhere, Setting::withValueOf);
   }
 
   private void noteOverride(String name, Setting loser, Setting winner) {
@@ -120,33 +151,28 @@ public final class ApplicationFiles {
       throw inexpressible(file, other.source(), "both have such expressions");
     }
     // Keys win over a document, although their files are weaker.
-    Set<String> roots = roots(file);
+    Set<String> units = file.units();
     layers.forEach(
         (layer, settings) ->
             settings.forEach(
                 (name, setting) -> {
-                  if ((layer.equals(profile) || profile.isEmpty())
-                      && roots.contains(ListNames.root(name))) {
+                  if ((layer.equals(profile) || profile.isEmpty()) && dialect.isIn(units, name)) {
                     throw inexpressible(file, setting.file(), "both set " + name);
                   }
                 }));
     layers.computeIfAbsent(profile, any -> new TreeMap<>());
   }
 
-  private static Set<String> roots(ApplicationFile document) {
-    Set<String> roots = new HashSet<>();
-    document
-        .sections()
-        .forEach(one -> one.entries().keySet().forEach(name -> roots.add(ListNames.root(name))));
-    return roots;
-  }
-
   private static IllegalArgumentException inexpressible(
       ApplicationFile document, ApplicationFile.Source other, String reason) {
     return new IllegalArgumentException(
-        ("%s has a profile expression with !, & or default, and cannot be merged with %s, as %s;"
+        ("%s has a profile expression that no layer stands for, and cannot be merged with %s, as %s;"
                 + " combine the two files")
             .formatted(document.source().path(), other.path(), reason));
+  }
+
+  public Dialect dialect() {
+    return dialect;
   }
 
   /** The properties of each layer by name, without those of its {@link #documents}. */

@@ -1,7 +1,9 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpringSources;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Limits;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -9,6 +11,7 @@ import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Merges the sections of an application's file into one set of properties, and spells their keys.
@@ -27,23 +31,44 @@ import java.util.TreeMap;
 final class ApplicationProperties {
   static final int PROFILES_MAX = 100;
 
+  /** Each section of a Spring file is compared with all properties before it. */
+  private static final int SPRING_SECTIONS_MAX = 200;
+
+  /** Its dots are part of a map key. */
+  private static final Pattern DOTTED_MAP_KEY = Pattern.compile("\\[[^\\[\\].]*+\\.");
+
+  /** As in {@code paths[/api]}; an export escapes such a slash. */
+  static final Pattern SLASH_IN_MAP_KEY = Pattern.compile("\\[[^\\[\\]/\\\\]*+/");
+
   private final NavigableMap<String, Entry> common = new TreeMap<>();
   private final Map<String, NavigableMap<String, Entry>> byProfile = new TreeMap<>();
   private final Limits copies = new Limits(0);
 
-  private ApplicationProperties() {}
+  private final Dialect dialect;
+
+  private ApplicationProperties(Dialect dialect) {
+    this.dialect = dialect;
+  }
 
   /** By name. A later section wins, and replaces a list as a whole. */
-  static NavigableMap<String, Entry> merge(List<Section> sections, Warnings warnings) {
-    ApplicationProperties all = new ApplicationProperties();
+  static NavigableMap<String, Entry> merge(
+      List<Section> sections, Dialect dialect, Warnings warnings) {
+    if (dialect == Dialect.SPRING && sections.size() > SPRING_SECTIONS_MAX) {
+      throw new InvalidFileException(
+          Position.START, "more than " + SPRING_SECTIONS_MAX + " sections; use --document");
+    }
+    ApplicationProperties all = new ApplicationProperties(dialect);
     for (Section section : sections) {
       section.checkPlatform(warnings);
       Optional<Entry> condition = section.condition();
       if (condition.isPresent()) {
         all.addConditional(section, condition.get());
       } else {
-        all.addCommon(section.entries());
+        all.addCommon(all.propertiesOf(section));
       }
+    }
+    if (dialect == Dialect.SPRING) {
+      all.noteOrderOfProfiles(warnings);
     }
     all.byProfile.forEach(
         (profile, entries) -> {
@@ -52,34 +77,74 @@ final class ApplicationProperties {
             String name = "%" + profile + "." + entry.name();
             prefixed.put(name, entry.named(name));
           }
-          WholeLists.override(all.common, prefixed);
+          override(all.common, prefixed, dialect);
         });
     return all.common;
   }
 
-  private void addCommon(Map<String, Entry> entries) {
-    WholeLists.override(common, entries);
-    for (NavigableMap<String, Entry> earlier : byProfile.values()) {
-      WholeLists.removeElements(earlier, entries.keySet());
-      entries.keySet().forEach(earlier::remove);
+  private void noteOrderOfProfiles(Warnings warnings) {
+    Map<String, Octets> values = new HashMap<>();
+    byProfile.forEach(
+        (profile, entries) ->
+            entries.forEach(
+                (name, entry) -> {
+                  if (!profile.equals(ProfileExpression.DEFAULT)
+                      && !values
+                          .computeIfAbsent(dialect.uniform(name), first -> entry.value())
+                          .equals(entry.value())) {
+                    warnings.add(
+                        entry.position(),
+                        "several profiles set this; if they are active together, the last active profile wins, not the last section");
+                  }
+                }));
+  }
+
+  private Map<String, Entry> propertiesOf(Section section) {
+    if (dialect != Dialect.SPRING) {
+      return section.entries();
+    }
+    Map<String, Entry> entries = new HashMap<>(section.entries());
+    entries.keySet().removeIf(Section::isActivation);
+    return entries;
+  }
+
+  /** Puts the stronger entries in place of those that they replace. */
+  static void override(
+      NavigableMap<String, Entry> weaker, Map<String, Entry> stronger, Dialect dialect) {
+    giveWay(weaker, stronger, dialect);
+    weaker.putAll(stronger);
+  }
+
+  private static void giveWay(
+      NavigableMap<String, Entry> weaker, Map<String, Entry> stronger, Dialect dialect) {
+    if (dialect == Dialect.SPRING) {
+      SpringSources.giveWay(weaker, stronger, Entry::withValueOf);
+    } else {
+      WholeLists.removeElements(weaker, stronger.keySet());
+      stronger.keySet().forEach(weaker::remove);
     }
   }
 
+  private void addCommon(Map<String, Entry> entries) {
+    override(common, entries, dialect);
+    byProfile.values().forEach(earlier -> giveWay(earlier, entries, dialect));
+  }
+
   private void addConditional(Section section, Entry condition) {
-    List<String> profiles = ProfileExpression.alternatives(condition);
+    List<String> profiles = dialect.layersOf(condition);
     if (profiles.isEmpty()) {
       throw new InvalidFileException(
           condition.position(),
           "no layer matches this profile condition (it has !, & or default); use --document to"
               + " store the file whole, so that each application evaluates it");
     }
-    Map<String, Entry> entries = new HashMap<>(section.entries());
+    Map<String, Entry> entries = new HashMap<>(propertiesOf(section));
     entries.keySet().removeIf(Section::isCondition);
     for (String profile : profiles) {
       if (!profile.equals(profiles.get(0))) {
         entries.values().forEach(one -> copies.count(one.value().length(), one.position()));
       }
-      WholeLists.override(byProfile.computeIfAbsent(profile, name -> new TreeMap<>()), entries);
+      override(byProfile.computeIfAbsent(profile, name -> new TreeMap<>()), entries, dialect);
       if (byProfile.size() > PROFILES_MAX) {
         throw new InvalidFileException(
             condition.position(), "more than " + PROFILES_MAX + " profiles; use --document");
@@ -88,7 +153,8 @@ final class ApplicationProperties {
   }
 
   /** The keys for the properties of YAML or JSON. A list's elements give its joined form. */
-  static Map<String, Octets> nestedKeys(Map<String, Entry> properties) {
+  static Map<String, Octets> nestedKeys(Map<String, Entry> properties, Dialect dialect) {
+
     Set<String> derived = new HashSet<>();
     JoinedLists.ofScalars(properties.keySet())
         .forEach(
@@ -103,7 +169,9 @@ final class ApplicationProperties {
     Map<String, Octets> keys = new LinkedHashMap<>();
     properties.forEach(
         (name, entry) -> {
-          if (!derived.contains(name)) {
+          if (dialect == Dialect.SPRING) {
+            keys.put(path(entry, !DOTTED_MAP_KEY.matcher(name).find()), entry.value());
+          } else if (!derived.contains(name)) {
             keys.put(path(entry, true), entry.value());
           }
         });

@@ -1,14 +1,18 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
+import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +61,21 @@ final class ConfigMapFile {
     return object.mapping("metadata").flatMap(metadata -> metadata.text("name")).orElse("");
   }
 
-  static FileKeys read(List<Tree> documents, Optional<String> wanted, Warnings warnings) {
+  /** The signs in its names and embedded files. */
+  static Optional<Dialect> signs(List<Tree> documents, Optional<String> wanted) {
+    return DialectSigns.of(
+        members(choose(documents, wanted), "data").stream()
+            .map(
+                one ->
+                    APPLICATION_FILE.matcher(one.name()).matches()
+                        ? KeyRecords.scalar(one.value()).toString()
+                        : one.name())
+            .toList());
+  }
+
+  static FileKeys read(
+      List<Tree> documents, Optional<String> wanted, Optional<Dialect> known, Warnings warnings) {
+    Dialect dialect = known.orElse(Dialect.SMALLRYE);
     Tree.Mapping configMap = choose(documents, wanted);
     if (objects(documents).count() > 1) {
       warnings.add("the other objects in the file are skipped");
@@ -74,21 +92,24 @@ final class ConfigMapFile {
             new Entry(member.name(), KeyRecords.scalar(member.value()), member.position()));
       }
     }
-    // As among an application's files: a profile's file wins, and YAML wins over properties.
+    // As among an application's files: a profile's file wins, and only Spring prefers properties.
     files.sort(
         Comparator.comparing((Tree.Member file) -> file.name().contains("-"))
+            .thenComparing(file -> dialect == Dialect.SPRING && file.name().endsWith(".properties"))
             .thenComparing(Tree.Member::name));
-    files.forEach(file -> WholeLists.override(properties, embedded(file, warnings)));
+    files.forEach(
+        file ->
+            ApplicationProperties.override(properties, embedded(file, known, warnings), dialect));
     for (Tree.Member member : members(configMap, "binaryData")) {
       literals.put(
           member.name(),
           new Entry(member.name(), KeyRecords.base64(member.value()), member.position()));
     }
-    WholeLists.override(properties, literals);
+    ApplicationProperties.override(properties, literals, dialect);
     return FileKeys.of(
         ("the Kubernetes ConfigMap " + name(configMap)).strip(),
         Kind.PROPERTIES,
-        ApplicationProperties.nestedKeys(properties));
+        ApplicationProperties.nestedKeys(properties, dialect));
   }
 
   private static Tree.Mapping choose(List<Tree> documents, Optional<String> wanted) {
@@ -111,14 +132,18 @@ final class ConfigMapFile {
     return configMap.mapping(field).map(Tree.Mapping::members).orElse(List.of());
   }
 
-  private static Map<String, Entry> embedded(Tree.Member file, Warnings warnings) {
+  private static Map<String, Entry> embedded(
+      Tree.Member file, Optional<Dialect> known, Warnings warnings) {
+    Dialect dialect = known.orElse(Dialect.SMALLRYE);
     String text = KeyRecords.scalar(file.value()).toString();
     String prefix = StoredDocument.profileOf(file.name()).map(one -> "%" + one + ".").orElse("");
     Warnings own = new Warnings();
     Map<String, Entry> properties = new HashMap<>();
     try {
-      List<Section> sections = Syntax.ofName(file.name()).orElseThrow().sections(text, own);
-      for (Entry entry : ApplicationProperties.merge(sections, own).values()) {
+      Syntax syntax = Syntax.ofName(file.name()).orElseThrow();
+      List<Section> sections = dialect.sections(syntax, text, own);
+      SpringChecks.check(syntax, new FileText(text, StandardCharsets.UTF_8), sections, known, own);
+      for (Entry entry : ApplicationProperties.merge(sections, dialect, own).values()) {
         String name = prefix + entry.name();
         properties.put(name, new Entry(name, entry.value(), file.position()));
       }

@@ -26,7 +26,11 @@ public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredVa
     /** Can be a flat export or an application's file. */
     FLAT,
     /** An application's file. */
-    PROPERTIES
+    PROPERTIES,
+    /**
+     * An application's file that is stored whole, as no layers stand for its profile expressions.
+     */
+    CONDITIONAL
   }
 
   static FileKeys of(String description, Kind kind, Map<String, Octets> values) {
@@ -41,6 +45,6 @@ public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredVa
   }
 
   boolean hasWholeLists() {
-    return kind != Kind.KEYS && kind != Kind.TYPED_KEYS;
+    return kind != Kind.KEYS && kind != Kind.TYPED_KEYS && kind != Kind.CONDITIONAL;
   }
 }

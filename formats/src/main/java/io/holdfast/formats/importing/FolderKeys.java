@@ -1,10 +1,10 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
-import io.holdfast.formats.keys.StoredKey.Profiles;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.LayerUpdate;
 import io.holdfast.formats.layers.Overlaps;
@@ -33,6 +33,7 @@ final class FolderKeys {
   private final SortedMap<Octets, StoredValue> present;
   private final Warnings warnings;
   private final boolean ordered;
+  private final Dialect dialect;
   private final SortedMap<Octets, StoredValue> keys = new TreeMap<>();
   private final Set<Octets> listRemainders;
 
@@ -42,13 +43,16 @@ final class FolderKeys {
       SortedMap<Octets, StoredValue> wanted,
       SortedMap<Octets, StoredValue> present,
       boolean replace,
+      Dialect dialect,
       Warnings warnings) {
     this.file = file;
+    this.dialect = dialect;
     this.present = present;
     this.warnings = warnings;
     ordered = file.isOrdered();
     wanted.forEach((key, value) -> keys.put(key, typed(key, value)));
-    listRemainders = file.hasWholeLists() ? LayerUpdate.listRemainders(present, keys) : Set.of();
+    listRemainders =
+        file.hasWholeLists() ? LayerUpdate.listRemainders(present, keys, dialect) : Set.of();
     if (file.kind() == Kind.PROPERTIES) {
       wanted.forEach((key, value) -> updateUnquotedKey(key, value, replace));
     }
@@ -86,7 +90,7 @@ final class FolderKeys {
   private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
     StoredValue after =
-        file.kind() == Kind.TYPED_KEYS
+        file.kind() == Kind.TYPED_KEYS || file.kind() == Kind.CONDITIONAL
             ? value
             : StoredValue.of(value.value(), contentType(key.toString(), value.value(), before));
     return ordered ? after : before.filter(after::sameAs).orElse(after.at(NEWEST));
@@ -140,12 +144,18 @@ final class FolderKeys {
     Set<String> entries = new HashSet<>();
     keys.forEach(
         (key, value) ->
-            new StoredKey(key, 0, value, true)
-                .read(0, Profiles.NONE, List::of)
-                .claims()
-                .forEach(claim -> entries.add(claim.name())));
+            new StoredKey(key, 0, value, true, dialect)
+                .sections()
+                .forEach(
+                    section ->
+                        section
+                            .entries()
+                            .keySet()
+                            .forEach(name -> entries.add(dialect.unit(name)))));
     List<Octets> stronger =
-        others().filter(key -> name(key).filter(entries::contains).isPresent()).toList();
+        others()
+            .filter(key -> name(key).filter(name -> dialect.isIn(entries, name)).isPresent())
+            .toList();
     if (!stronger.isEmpty()) {
       warnings.add(
           "plain keys win over "

@@ -1,5 +1,6 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -48,6 +49,7 @@ public final class ImportOptions {
   private Optional<String> configMap = Optional.empty();
   private Optional<String> stripPrefix = Optional.empty();
   private Optional<String> root = Optional.empty();
+  private Optional<Dialect> dialect = Optional.empty();
   private boolean storedSpellings;
   private boolean document;
   private boolean inlineProfiles;
@@ -79,6 +81,16 @@ public final class ImportOptions {
 
   Optional<Names> names() {
     return names;
+  }
+
+  /** The rules by which the application reads its files. */
+  public ImportOptions withDialect(Dialect value) {
+    dialect = Optional.ofNullable(value);
+    return this;
+  }
+
+  Optional<Dialect> dialect() {
+    return dialect;
   }
 
   boolean hasNames(Names value) {

@@ -1,8 +1,12 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
@@ -17,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What importing a file changes. The caller reads the {@link #folders}, and passes their keys to
@@ -27,11 +32,16 @@ public final class ImportPlan {
 
   private final String folder;
   private final ImportOptions options;
-  private final Warnings warnings = new Warnings();
-  private final FileKeys file;
+  private final byte[] content;
+  private Warnings warnings;
+  private FileKeys file;
+  private Dialect dialect;
   private final Set<Octets> listRemainders = new HashSet<>();
   private Map<String, SortedMap<Octets, StoredValue>> wanted;
   private boolean inPlace;
+
+  /** By folder, the properties and lists whose keys would hide a file that is stored whole. */
+  private final Map<String, Set<String>> superseded = new TreeMap<>();
 
   /**
    * Reads the whole file.
@@ -42,8 +52,69 @@ public final class ImportPlan {
   public ImportPlan(byte[] content, String folder, ImportOptions options) {
     this.folder = folder;
     this.options = options;
-    file = KeyFileReader.read(content, folder, options, warnings);
+    this.content = content;
+    read(options.dialect());
+  }
+
+  private void read(Optional<Dialect> known) {
+    warnings = new Warnings();
+    KeyFileReader reader = new KeyFileReader(options, folder, known, warnings);
+    file = reader.read(content);
+    dialect = reader.dialect();
     wanted = new Placement(file, folder, options, warnings).folders();
+    superseded.clear();
+    if (file.kind() == Kind.CONDITIONAL) {
+      String own = folders().get(0);
+      Optional<ProfileLayers> layers =
+          ProfileLayers.of(folder, options.layer())
+              .filter(any -> own.equals(folder) && !options.inlineProfiles());
+      ApplicationFile.unitsByProfile(reader.sections(), dialect)
+          .forEach(
+              (profile, units) -> {
+                String mark =
+                    profile.isEmpty() || own.contains("," + profile + "/")
+                        ? ""
+                        : "%" + profile + ".";
+                units.forEach(
+                    root ->
+                        superseded.computeIfAbsent(own, any -> new HashSet<>()).add(mark + root));
+                layers
+                    .filter(any -> !profile.isEmpty())
+                    .ifPresent(all -> superseded.put(all.folder(profile), units));
+              });
+    }
+  }
+
+  /**
+   * The target of the schemas that decide the dialect; empty if an option does, or the file has
+   * only keys.
+   */
+  public Optional<String> schemaTarget() {
+    boolean hasProperties =
+        file.hasWholeLists() || file.kind() == Kind.CONDITIONAL || options.document();
+    return options.dialect().isEmpty() && hasProperties
+        ? Layer.baseOf(layers().prefixOf(folder).orElse(folder))
+        : Optional.empty();
+  }
+
+  /**
+   * Reads the file again, in the dialect of the schema of the {@link #schemaTarget}. Call it first.
+   *
+   * @throws IllegalArgumentException if the file is invalid in that dialect
+   */
+  public void followSchema(Dialect published) {
+    read(Optional.of(published));
+    if (file.keys().isEmpty()) {
+      throw new IllegalArgumentException("the file gives this application no properties");
+    }
+    if (published == Dialect.SPRING) {
+      warnings.add("read by Spring's rules, as the application's schema is that of Spring Boot");
+    }
+  }
+
+  /** The one that the file is read in. */
+  public Dialect dialect() {
+    return dialect;
   }
 
   public FileKeys file() {
@@ -52,12 +123,14 @@ public final class ImportPlan {
 
   /** The folders that the import writes to, each with its slash. */
   public List<String> folders() {
-    return List.copyOf(wanted.keySet());
+    return Stream.concat(wanted.keySet().stream(), superseded.keySet().stream())
+        .distinct()
+        .toList();
   }
 
   /** Whether keys go to the layer of a profile, which lies outside the folder. */
   public boolean usesLayers() {
-    return !folders().equals(List.of(folder));
+    return !wanted.keySet().equals(Set.of(folder));
   }
 
   /**
@@ -66,6 +139,10 @@ public final class ImportPlan {
    * @return false if there are none, or if the whole file belongs to a profile
    */
   public boolean inlineProfiles(String reason) {
+    if (superseded.keySet().retainAll(wanted.keySet())) {
+      warnings.add("keys in the layers of its profiles stay and win over it, since " + reason);
+      return true;
+    }
     if (wanted.size() == 1) {
       return false;
     }
@@ -141,6 +218,8 @@ public final class ImportPlan {
     inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
     Map<Octets, StoredValue> source = new HashMap<>();
+    Set<Octets> hiding = hidingKeys(stored);
+    hiding.forEach(kept::remove);
     Layers layers = options.layers();
     boolean replace = options.replace();
     for (var target : (inPlace ? Map.of(folder, file.keys()) : wanted).entrySet()) {
@@ -148,12 +227,13 @@ public final class ImportPlan {
       SortedMap<Octets, StoredValue> present = new TreeMap<>();
       stored.tailMap(prefix).entrySet().stream()
           .takeWhile(key -> key.getKey().startsWith(prefix))
+          .filter(key -> !hiding.contains(key.getKey()))
           .forEach(key -> present.put(key.getKey().dropFirst(prefix.length()), key.getValue()));
       SortedMap<Octets, StoredValue> given =
           options.storedSpellings()
               ? FolderKeys.inStoredSpellings(target.getValue(), present)
               : target.getValue();
-      FolderKeys own = new FolderKeys(file, given, present, replace, warnings);
+      FolderKeys own = new FolderKeys(file, given, present, replace, dialect, warnings);
       own.keys().forEach((name, value) -> source.put(prefix.concat(name), value));
       own.listRemainders().forEach(name -> listRemainders.add(prefix.concat(name)));
       if (replace) {
@@ -167,7 +247,7 @@ public final class ImportPlan {
       } else if (options.replace() && own.others().findAny().isPresent()) {
         warnings.add(
             target.getKey() + " keeps keys that the file lacks; --replace-profiles deletes them");
-      } else if (options.document()) {
+      } else if (options.document() || file.kind() == Kind.CONDITIONAL) {
         own.checkDocument();
       }
       if (givesProperties(own.keys())) {
@@ -188,11 +268,34 @@ public final class ImportPlan {
     return KeyUpdate.replacing(stored, promised, layers);
   }
 
+  /** The keys that the file would overwrite if it were not stored whole. */
+  private Set<Octets> hidingKeys(Map<Octets, StoredValue> stored) {
+    Set<Octets> hiding = new HashSet<>();
+    superseded.forEach(
+        (layer, units) -> {
+          Octets prefix = Octets.utf8(layer);
+          stored.keySet().stream()
+              .filter(key -> key.startsWith(prefix))
+              .filter(
+                  key ->
+                      options.replaceProfiles()
+                          || key.dropFirst(prefix.length())
+                              .text()
+                              .flatMap(PropertyName::of)
+                              .filter(name -> dialect.isIn(units, name))
+                              .isPresent())
+              .forEach(hiding::add);
+        });
+    return hiding;
+  }
+
   /** Makes any folder a layer. A file that spells a name twice is plain data, which stays whole. */
   private boolean givesProperties(Map<Octets, StoredValue> keys) {
     return options.document()
+        || file.kind() == Kind.CONDITIONAL
         || (file.hasWholeLists()
-            && Overlaps.rivals(keys).stream().allMatch(Overlaps.Rivals::inDocuments));
+            && Overlaps.rivals(keys, Dialect.SMALLRYE).stream()
+                .allMatch(Overlaps.Rivals::inDocuments));
   }
 
   private void warnOfTies(Map<Octets, StoredValue> source, Layers layers) {

@@ -3,8 +3,11 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.parse.EnvParser;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.parse.YamlErrors;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Recognizes what a file is, and reads all of its keys. */
@@ -28,22 +32,74 @@ final class KeyFileReader {
   private final String folder;
   private final Warnings warnings;
 
-  private KeyFileReader(ImportOptions options, String folder, Warnings warnings) {
+  private Optional<Dialect> known;
+  private List<Section> sections = List.of();
+
+  /**
+   * Prepares to read one file.
+   *
+   * @param folder where it is to be imported, with its slash; empty for the root
+   * @param known empty if the signs in the file are to decide
+   */
+  KeyFileReader(ImportOptions options, String folder, Optional<Dialect> known, Warnings warnings) {
+    this.known = options.hasNames(Names.KEYS) ? Optional.of(Dialect.SMALLRYE) : known;
     this.options = options;
     this.folder = folder;
     this.warnings = warnings;
   }
 
   /**
-   * Reads a file.
+   * Reads the file.
    *
-   * @param folder where it is to be imported, with its slash; empty for the root
    * @throws IllegalArgumentException if it is invalid or ambiguous: an {@link InvalidFileException}
    *     where there is a position
    */
-  static FileKeys read(byte[] content, String folder, ImportOptions options, Warnings warnings) {
-    KeyFileReader reader = new KeyFileReader(options, folder, warnings);
-    return options.document() ? reader.document(content) : reader.keys(content);
+  FileKeys read(byte[] content) {
+    return options.document() ? document(content) : keys(content);
+  }
+
+  /** The one that the file was read in. */
+  Dialect dialect() {
+    return known.orElse(Dialect.SMALLRYE);
+  }
+
+  /** Those of an application's file. */
+  List<Section> sections() {
+    return sections;
+  }
+
+  private void guess(Supplier<Optional<Dialect>> signs) {
+    if (known.isEmpty()) {
+      known = signs.get();
+      if (dialect() == Dialect.SPRING) {
+        warnings.add(
+            "it has Spring Boot's properties, and is read by Spring's rules (--dialect smallrye overrides that)");
+      }
+    }
+  }
+
+  /** The keys of the {@link #sections}, or the whole file if no keys stand for them. */
+  private FileKeys keysOrDocument(Syntax syntax, FileText text, Supplier<FileKeys> keys) {
+    if (dialect() != Dialect.SPRING || !ApplicationFile.needsDocument(sections, dialect())) {
+      FileKeys found = keys.get();
+      if (found.kind() != Kind.KEYS && found.kind() != Kind.FLAT_EXPORT) {
+        SpringChecks.check(syntax, text, sections, known, warnings);
+      }
+      return found;
+    }
+    SpringChecks.check(syntax, text, sections, known, warnings);
+    sections.forEach(section -> section.checkPlatform(warnings));
+    String name = options.fileName();
+    // The layer gives the profile, which --profile may have changed.
+    boolean fits =
+        StoredDocument.of(name, Optional.empty())
+            .filter(one -> one.syntax() == syntax && one.profile().isEmpty())
+            .isPresent();
+    return FileKeys.of(
+        "one " + syntax.label() + " document, as no layers stand for its profile expressions",
+        Kind.CONDITIONAL,
+        Map.of(
+            fits ? name : "application." + syntax, Octets.utf8(ApplicationFile.normalized(text))));
   }
 
   private FileKeys document(byte[] content) {
@@ -61,9 +117,14 @@ final class KeyFileReader {
             .map(charset -> Octets.utf8(FileText.decode(content, charset).text()))
             .orElseGet(() -> Octets.of(content));
     String text = document.text(value).text();
-    if (document.parse(text, warnings).isEmpty()) {
-      throw notAMapping(text, Position.START);
-    }
+    known = known.or(() -> DialectSigns.of(List.of(text)));
+    sections =
+        document
+            .parse(text, warnings, dialect())
+            .orElseThrow(() -> notAMapping(text, Position.START));
+    // Each application reads a document in its own dialect, so an unknown one does not matter.
+    SpringChecks.check(
+        document.syntax(), document.text(value), sections, Optional.of(dialect()), warnings);
     Map<String, Octets> keys = text.isBlank() ? Map.of() : Map.of(name, value);
     return FileKeys.of("one " + document.syntax().label() + " document", Kind.TYPED_KEYS, keys);
   }
@@ -78,11 +139,17 @@ final class KeyFileReader {
             .orElseGet(() -> FileText.detect(content, latin1));
     FileKeys keys;
     if (latin1) {
-      keys = PropertiesFile.read(text.text(), options, warnings);
+      guess(() -> DialectSigns.of(List.of(text.text())));
+      sections = dialect().sections(Syntax.PROPERTIES, text.text(), warnings);
+      keys =
+          keysOrDocument(
+              Syntax.PROPERTIES,
+              text,
+              () -> PropertiesFile.read(text.text(), sections, dialect(), options, warnings));
     } else if (format.equals(Optional.of(Format.ENV))) {
       keys = EnvFile.read(text.text(), options, warnings);
     } else {
-      keys = tree(text.text(), syntax(format, text.text()));
+      keys = tree(text, syntax(format, text.text()));
     }
     String encoding = text.charset().equals(StandardCharsets.UTF_8) ? "" : " in " + text.charset();
     return new FileKeys(keys.description() + encoding, keys.kind(), keys.keys());
@@ -108,7 +175,8 @@ final class KeyFileReader {
         : Syntax.YAML;
   }
 
-  private FileKeys tree(String text, Syntax syntax) {
+  private FileKeys tree(FileText file, Syntax syntax) {
+    String text = file.text();
     List<Tree> documents;
     try {
       documents = syntax.trees(text, options.hasNames(Names.KEYS), warnings);
@@ -116,7 +184,7 @@ final class KeyFileReader {
       throw assignments(text).orElse(invalid);
     }
     if (options.hasNames(Names.KEYS) && options.format().filter(this::isSyntax).isPresent()) {
-      return mappings(text, syntax, documents);
+      return mappings(file, syntax, documents);
     }
     if (ExactFile.matches(documents)) {
       return ExactFile.read(documents.get(0));
@@ -125,9 +193,10 @@ final class KeyFileReader {
       return ConsulFile.read(documents, folder, options.stripPrefix(), warnings);
     }
     if (is(Format.CONFIGMAP, ConfigMapFile.matches(documents))) {
-      return ConfigMapFile.read(documents, options.configMap(), warnings);
+      guess(() -> ConfigMapFile.signs(documents, options.configMap()));
+      return ConfigMapFile.read(documents, options.configMap(), known, warnings);
     }
-    return mappings(text, syntax, documents);
+    return mappings(file, syntax, documents);
   }
 
   private boolean isSyntax(Format format) {
@@ -138,7 +207,15 @@ final class KeyFileReader {
     return options.format().map(format::equals).orElse(recognized);
   }
 
-  private FileKeys mappings(String text, Syntax syntax, List<Tree> documents) {
+  private FileKeys mappings(FileText file, Syntax syntax, List<Tree> parsed) {
+    String text = file.text();
+    guess(() -> DialectSigns.of(List.of(text)));
+    List<Tree> documents = parsed;
+    if (dialect() == Dialect.SPRING) {
+      Warnings again = new Warnings();
+      documents = dialect().trees(syntax, text, again);
+      warnings.addNew(again);
+    }
     List<Tree.Mapping> mappings = new ArrayList<>();
     for (Tree document : documents) {
       if (!(document instanceof Tree.Mapping mapping)) {
@@ -146,7 +223,12 @@ final class KeyFileReader {
       }
       mappings.add(mapping);
     }
-    return new TreeFile(syntax, text.length(), warnings).read(mappings, options.names());
+    TreeFile tree = new TreeFile(syntax, text.length(), dialect(), warnings);
+    if (options.hasNames(Names.KEYS)) {
+      return tree.asWritten(mappings);
+    }
+    sections = tree.sections(mappings, options.names());
+    return keysOrDocument(syntax, file, () -> tree.read(mappings, sections, options.names()));
   }
 
   private static InvalidFileException notAMapping(String text, Position position) {

@@ -87,7 +87,8 @@ final class Placement {
     if (options.profile().isPresent()) {
       return options.profile().filter(name -> !name.isEmpty());
     }
-    return file.hasWholeLists() && Syntax.ofName(options.fileName()).isPresent()
+    return (file.hasWholeLists() || file.kind() == Kind.CONDITIONAL)
+            && Syntax.ofName(options.fileName()).isPresent()
         ? StoredDocument.profileOf(options.fileName()).filter(ProfileExpression::isName)
         : Optional.empty();
   }

@@ -3,10 +3,10 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.exporting.Writers;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.parse.Entry;
-import io.holdfast.formats.parse.PropertiesParser;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
@@ -27,27 +27,35 @@ final class PropertiesFile {
 
   private PropertiesFile() {}
 
-  static FileKeys read(String text, ImportOptions options, Warnings warnings) {
-    List<Section> sections = PropertiesParser.parse(text, warnings);
+  static FileKeys read(
+      String text,
+      List<Section> sections,
+      Dialect dialect,
+      ImportOptions options,
+      Warnings warnings) {
     Map<String, Octets> keys = new HashMap<>();
     if (options.hasNames(Names.KEYS)) {
       sections.forEach(
           one -> one.entries().forEach((name, entry) -> keys.put(name, entry.value())));
       return FileKeys.of("properties with keys as written", Kind.KEYS, keys);
     }
-    Map<String, Entry> properties = ApplicationProperties.merge(sections, warnings);
+    Map<String, Entry> properties = ApplicationProperties.merge(sections, dialect, warnings);
     boolean given = options.hasNames(Names.PROPERTIES);
     boolean exported = !given && isAsExported(text, properties);
     boolean hasFolders = false;
     for (Entry entry : properties.values()) {
-      if (!given && isKey(entry.name(), exported)) {
+      boolean isName =
+          given
+              || (dialect == Dialect.SPRING
+                  && ApplicationProperties.SLASH_IN_MAP_KEY.matcher(entry.name()).find());
+      if (!isName && isKey(entry.name(), exported)) {
         hasFolders = true;
         keys.put(entry.name(), entry.value());
         continue;
       }
       String path = ApplicationProperties.path(entry, false);
       keys.put(path, entry.value());
-      if (!given && !path.equals(entry.name())) {
+      if (!isName && !path.equals(entry.name())) {
         warnings.add(
             entry.position(),
             "a slash is kept as part of the property's name; --names keys makes it a folder");

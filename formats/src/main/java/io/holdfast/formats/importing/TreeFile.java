@@ -2,15 +2,17 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Limits;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
-import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,45 +21,69 @@ import java.util.Optional;
 final class TreeFile {
   private final Syntax syntax;
   private final int length;
+  private final Dialect dialect;
   private final Warnings warnings;
 
-  TreeFile(Syntax syntax, int length, Warnings warnings) {
+  TreeFile(Syntax syntax, int length, Dialect dialect, Warnings warnings) {
+    this.dialect = dialect;
     this.syntax = syntax;
     this.length = length;
     this.warnings = warnings;
   }
 
-  FileKeys read(List<Tree.Mapping> documents, Optional<Names> names) {
-    if (names.equals(Optional.of(Names.KEYS))) {
-      Map<String, Octets> keys = new HashMap<>();
-      Limits limits = new Limits(length);
-      documents.forEach(document -> addMembers(keys, "", document, limits));
-      if (documents.size() > 1) {
-        warnings.add("with --names keys all documents apply, whatever profile they name");
-      }
-      return FileKeys.of(syntax.label() + " with keys as written", Kind.KEYS, keys);
+  FileKeys asWritten(List<Tree.Mapping> documents) {
+    Map<String, Octets> keys = new HashMap<>();
+    Limits limits = new Limits(length);
+    documents.forEach(document -> addMembers(keys, "", document, limits));
+    if (documents.size() > 1) {
+      warnings.add("with --names keys all documents apply, whatever profile they name");
     }
-    if (names.isEmpty() && documents.size() == 1 && isFlat(documents.get(0))) {
+    return FileKeys.of(syntax.label() + " with keys as written", Kind.KEYS, keys);
+  }
+
+  /** The properties of the file. The names of a flat one get no quotes. */
+  List<Section> sections(List<Tree.Mapping> documents, Optional<Names> names) {
+    return dialect == Dialect.SMALLRYE && isFlat(documents, names)
+        ? List.of(flatSection(documents.get(0)))
+        : dialect.sections(List.copyOf(documents), length, warnings);
+  }
+
+  private static Section flatSection(Tree.Mapping document) {
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    for (Tree.Member member : document.members()) {
+      if (member.value() instanceof Tree.Scalar scalar) {
+        entries.put(member.name(), new Entry(member.name(), scalar.value(), member.position()));
+      }
+    }
+    return new Section(entries);
+  }
+
+  FileKeys read(List<Tree.Mapping> documents, List<Section> sections, Optional<Names> names) {
+    if (isFlat(documents, names) && !Section.hasConditions(sections)) {
       return flat(documents.get(0));
     }
-    List<Section> sections = TreeProperties.of(List.copyOf(documents), length);
-    if (names.isEmpty() && !Section.hasConditions(sections)) {
+    if (dialect == Dialect.SMALLRYE && names.isEmpty() && !Section.hasConditions(sections)) {
       documents.forEach(this::warnOfNames);
     }
     return FileKeys.of(
         syntax.label() + (documents.size() > 1 ? " with " + documents.size() + " documents" : ""),
         Kind.PROPERTIES,
-        ApplicationProperties.nestedKeys(ApplicationProperties.merge(sections, warnings)));
+        ApplicationProperties.nestedKeys(
+            ApplicationProperties.merge(sections, dialect, warnings), dialect));
   }
 
-  private static boolean isFlat(Tree.Mapping document) {
-    return document.members().stream()
-        .allMatch(
-            member ->
-                !member.nullName()
-                    && !Section.isCondition(member.name())
-                    && (member.value() instanceof Tree.Scalar
-                        || member.value() instanceof Tree.Null));
+  private boolean isFlat(List<Tree.Mapping> documents, Optional<Names> names) {
+    return names.isEmpty()
+        && documents.size() == 1
+        && documents.get(0).members().stream()
+            .allMatch(
+                member ->
+                    !member.nullName()
+                        && !(dialect == Dialect.SPRING
+                            && ApplicationProperties.SLASH_IN_MAP_KEY.matcher(member.name()).find())
+                        && !Section.isCondition(member.name())
+                        && (member.value() instanceof Tree.Scalar
+                            || member.value() instanceof Tree.Null));
   }
 
   /** Without nesting the names are keys, as an export has them. */
@@ -69,6 +95,8 @@ final class TreeFile {
       limits.count(0, member.position());
       if (member.value() instanceof Tree.Scalar scalar) {
         keys.put(member.name(), scalar.value());
+      } else if (dialect == Dialect.SPRING) {
+        keys.put(member.name(), Octets.EMPTY);
       }
       export |= member.name().contains("/");
     }

@@ -1,5 +1,7 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.PropertiesParser;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
@@ -9,6 +11,7 @@ import io.holdfast.formats.parse.YamlParser;
 import io.holdfast.formats.text.Warnings;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** The rules by which an application reads names, lists and files. */
 public enum Dialect {
@@ -25,6 +28,20 @@ public enum Dialect {
   /** Equal for all spellings of one property. */
   public String uniform(String name) {
     return this == SPRING ? SpringNames.uniform(name) : name;
+  }
+
+  /**
+   * What setting a name replaces: the list that it starts, or its property, such as {@code
+   * pages[404]}.
+   */
+  public String unit(String name) {
+    int list = name.indexOf("[0]");
+    return this == SPRING ? uniform(list < 0 ? name : name.substring(0, list)) : root(name);
+  }
+
+  /** Whether a name belongs to one of some {@link #unit units} or {@link #root roots}. */
+  public boolean isIn(Set<String> units, String name) {
+    return this == SPRING ? SpringSources.isIn(units, uniform(name)) : units.contains(root(name));
   }
 
   /** The documents of a YAML or JSON text. */
@@ -49,6 +66,21 @@ public enum Dialect {
     return this == SPRING
         ? SpringSections.ofProperties(text, warnings)
         : PropertiesParser.parse(text, warnings);
+  }
+
+  /** The profiles whose layers stand for a section's condition; none if no layers do. */
+  public List<String> layersOf(Entry condition) {
+    return this == SPRING
+        ? ProfileExpression.alternativesWithDefault(condition)
+        : ProfileExpression.alternatives(condition);
+  }
+
+  /** The active profiles of an instance that names this one, or none with an empty text. */
+  public List<String> active(String profile) {
+    if (!profile.isEmpty()) {
+      return List.of(profile);
+    }
+    return this == SPRING ? List.of(ProfileExpression.DEFAULT) : List.of();
   }
 
   @Override

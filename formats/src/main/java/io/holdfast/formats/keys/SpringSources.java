@@ -69,7 +69,7 @@ public final class SpringSources {
         .collect(Collectors.toSet());
   }
 
-  private static boolean isIn(Set<String> lists, String name) {
+  static boolean isIn(Set<String> lists, String name) {
     return lists.contains(name)
         || ListNames.elements(name).stream().anyMatch(one -> lists.contains(one.list()));
   }

@@ -174,7 +174,8 @@ public final class StoredKey {
     return Reading.of(claims.all);
   }
 
-  private boolean hasSections() {
+  /** Whether it holds a document, and not a value whose key only looks like one. */
+  public boolean hasSections() {
     return !sections().isEmpty() || sections.isPresent();
   }
 

@@ -36,6 +36,15 @@ public record Layer(String root, String application, Optional<String> profile) {
             : new Layer(folder, name.substring(0, comma), Optional.of(name.substring(comma + 1))));
   }
 
+  /**
+   * For a folder that is taken as a layer, its application's base layer; empty for a shared one.
+   */
+  public static Optional<String> baseOf(String layer) {
+    return of(layer, layer.substring(0, layer.lastIndexOf('/', layer.length() - 2) + 1))
+        .filter(one -> !one.isShared())
+        .map(one -> one.root + one.application + "/");
+  }
+
   /** What its keys start with. */
   public String prefix() {
     return root + application + profile.map(name -> "," + name).orElse("") + "/";

@@ -1,6 +1,8 @@
 package io.holdfast.formats.layers;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.SpringSources;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
@@ -177,6 +179,28 @@ public final class LayerUpdate {
           }
         });
     return remainders;
+  }
+
+  /** The same in a dialect: for Spring, under every spelling of the list. */
+  public static Set<Octets> listRemainders(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Dialect dialect) {
+    if (dialect != Dialect.SPRING) {
+      return listRemainders(stored, source);
+    }
+    Set<String> replaced =
+        SpringSources.replacedLists(allPlainNames(stored), allPlainNames(source));
+    return stored.keySet().stream()
+        .filter(
+            key ->
+                !source.containsKey(key)
+                    && plainNames(key, stored.get(key)).stream().anyMatch(replaced::contains))
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> allPlainNames(Map<Octets, StoredValue> keys) {
+    return keys.entrySet().stream()
+        .flatMap(key -> plainNames(key.getKey(), key.getValue()).stream())
+        .toList();
   }
 
   /** The revisions to write, in order: each key with its value, or empty to delete it. */

@@ -1,6 +1,8 @@
 package io.holdfast.formats.layers;
 
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -17,10 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the properties of one layer that depend on which key was modified last, under any profiles.
- * Keys are named within the layer.
+ * Keys are named within the layer. Without a dialect, the results hold for the readers of both.
  */
 public final class Overlaps {
   private static final long ENTRY_BYTES = 400;
@@ -63,7 +66,10 @@ public final class Overlaps {
   /** The shares of each are in the order of precedence. */
   private final Map<Contest, Map<Octets, Share>> contests = new LinkedHashMap<>();
 
-  private Overlaps(Map<Octets, StoredValue> keys) {
+  private final Dialect dialect;
+
+  private Overlaps(Map<Octets, StoredValue> keys, Dialect dialect) {
+    this.dialect = dialect;
     keys.keySet().stream().sorted(strongestFirst(keys)).forEach(key -> read(key, keys.get(key)));
   }
 
@@ -75,7 +81,21 @@ public final class Overlaps {
 
   /** Any order of the keys that keeps these pairs gives the same properties. */
   public static List<Overlap> of(Map<Octets, StoredValue> keys) {
-    Overlaps overlaps = new Overlaps(keys);
+    List<Overlap> ofSpring = WorkMeter.part(() -> of(springCandidates(keys), Dialect.SPRING));
+    List<Overlap> found = new ArrayList<>(of(keys, Dialect.SMALLRYE));
+    Set<List<Octets>> pairs = new HashSet<>();
+    found.forEach(one -> pairs.add(List.of(one.winner, one.loser)));
+    for (Overlap one : ofSpring) {
+      if (pairs.add(List.of(one.winner, one.loser))) {
+        found.add(new Overlap(one.property + " (in Spring Boot)", one.winner, one.loser));
+      }
+    }
+    return found;
+  }
+
+  /** The same for the readers of one dialect, with its {@link Dialect#uniform} names. */
+  public static List<Overlap> of(Map<Octets, StoredValue> keys, Dialect dialect) {
+    Overlaps overlaps = new Overlaps(keys, dialect);
     List<Overlap> found = new ArrayList<>();
     overlaps.contests.forEach(
         (contest, shares) -> {
@@ -88,7 +108,16 @@ public final class Overlaps {
 
   /** Also those whose order decides a property only once another key changes. */
   public static List<Rivals> rivals(Map<Octets, StoredValue> keys) {
-    return new Overlaps(keys)
+    List<Rivals> ofSpring = WorkMeter.part(() -> rivals(springCandidates(keys), Dialect.SPRING));
+    List<Rivals> found = new ArrayList<>(rivals(keys, Dialect.SMALLRYE));
+    Set<List<Octets>> groups = found.stream().map(Rivals::keys).collect(Collectors.toSet());
+    ofSpring.stream().filter(one -> !groups.contains(one.keys)).forEach(found::add);
+    return found;
+  }
+
+  /** The same for the readers of one dialect, with its {@link Dialect#uniform} names. */
+  public static List<Rivals> rivals(Map<Octets, StoredValue> keys, Dialect dialect) {
+    return new Overlaps(keys, dialect)
         .contests.entrySet().stream()
             .filter(one -> one.getValue().size() > 1)
             .map(
@@ -101,6 +130,22 @@ public final class Overlaps {
             .toList();
   }
 
+  /** None for the usual layer, which has one spelling of each name and at most one document. */
+  private static Map<Octets, StoredValue> springCandidates(Map<Octets, StoredValue> keys) {
+    Set<String> names = new HashSet<>();
+    int documents = 0;
+    for (Map.Entry<Octets, StoredValue> key : keys.entrySet()) {
+      String path = key.getKey().toString();
+      String name = PropertyName.of(path).orElse(path);
+      documents += StoredDocument.of(path, key.getValue().contentType()).isPresent() ? 1 : 0;
+      if (documents > 1
+          || !names.add(SpringNames.uniform(name.substring(SpringNames.profilesLength(name))))) {
+        return keys;
+      }
+    }
+    return Map.of();
+  }
+
   /** The names under which a key's own value is a property; none if it is unreadable. */
   static List<String> namesOf(Octets key, StoredValue value) {
     return new StoredKey(key, 0, value, false)
@@ -110,10 +155,14 @@ public final class Overlaps {
   }
 
   private void read(Octets key, StoredValue value) {
-    StoredKey stored = new StoredKey(key, 0, value, true);
+    StoredKey stored = new StoredKey(key, 0, value, true, dialect);
     for (StoredClaim claim : stored.read(0, StoredKey.Profiles.NONE, List::of).claims()) {
       if (!claim.rank().inDocument()) {
-        add(key, claim.name(), claim.property().value(), null, !claim.property().isListed());
+        // Spring does not list the names of inactive profiles, which are plain values nonetheless.
+        boolean plain =
+            claim.property().isListed()
+                || (dialect == Dialect.SPRING && stored.document().isEmpty());
+        add(key, claim.name(), claim.property().value(), null, !plain);
       }
     }
     List<Section> sections = sectionsOf(stored);
@@ -153,9 +202,9 @@ public final class Overlaps {
       }
       start = dot + 1;
     }
-    String plain = name.substring(start);
+    String plain = dialect.uniform(name.substring(start));
     // A document replaces a list as a whole, while plain keys compete for each element.
-    String contested = document == null ? plain : ListNames.root(plain);
+    String contested = document == null ? plain : dialect.root(plain);
     String fileProfile = document == null ? "" : document.profile().orElse("");
     for (String profile : prefixes == 0 ? List.of("") : profiles) {
       Share share =

@@ -21,6 +21,10 @@ public record Entry(String name, Octets value, Position position) {
     return OVERHEAD_BYTES + name.length() + value.length();
   }
 
+  public Entry withValueOf(Entry other) {
+    return new Entry(name, other.value, position);
+  }
+
   public Entry named(String other) {
     return new Entry(other, value, position);
   }

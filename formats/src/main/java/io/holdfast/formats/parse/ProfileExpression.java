@@ -13,7 +13,7 @@ public final class ProfileExpression {
   private static final int LENGTH_MAX = 1000;
 
   /** Active when no other profile is. */
-  private static final String DEFAULT = "default";
+  public static final String DEFAULT = "default";
 
   private final Deque<String> tokens = new ArrayDeque<>();
   private final List<String> active;
@@ -52,9 +52,14 @@ public final class ProfileExpression {
    * @throws InvalidFileException if it is malformed
    */
   public static List<String> alternatives(Entry condition) {
-    if (matches(condition, List.of())) {
-      return List.of();
-    }
+    List<String> names = alternativesWithDefault(condition);
+    return names.contains(DEFAULT) ? List.of() : names;
+  }
+
+  /** The same for Spring Boot, where {@code default} is a profile like any other. */
+  public static List<String> alternativesWithDefault(Entry condition) {
+    // Rejects a malformed expression.
+    matches(condition, List.of());
     List<String> names =
         new ProfileExpression(condition, List.of())
             .tokens.stream().filter(token -> !"()|,".contains(token)).distinct().toList();

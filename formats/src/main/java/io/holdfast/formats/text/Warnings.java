@@ -20,6 +20,12 @@ public final class Warnings {
     counts.merge(text, 1, Integer::sum);
   }
 
+  /** Adds what a second reading of the same file has found. */
+  public void addNew(Warnings others) {
+    others.first.forEach(first::putIfAbsent);
+    others.counts.forEach(counts::putIfAbsent);
+  }
+
   /** Each with the line of its first occurrence. */
   public List<String> lines() {
     return first.entrySet().stream()

@@ -64,6 +64,9 @@ class ProtectedPropertiesTest {
       textBlock =
           """
       true  | config/a/mail.host               | x
+      true  | config/a/Mail.host               | x
+      true  | config/a/null.yaml               | mail: {host: ~}
+      true  | acme/apps/c/Mail/one.yaml        | SMTP: {port: 1}
       true  | config/a,prod/mail/host          | x
       true  | config/a//mail//host             | x
       true  | config/a/%prod.mail.host         | x

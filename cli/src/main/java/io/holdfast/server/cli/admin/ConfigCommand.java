@@ -1,23 +1,33 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.admin.ApplicationProperties.Declaration;
 import io.holdfast.driver.admin.ApplicationProperties.Property;
 import io.holdfast.driver.admin.ApplicationProperties.Source;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.StoredFolders;
+import io.holdfast.server.cli.plan.DialectOption;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.input.CommaList;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +65,7 @@ public final class ConfigCommand extends Group {
       })
   int show(
       @Mixin StoreOptions store,
+      @Mixin DialectOption option,
       @Parameters(paramLabel = "APPLICATION", description = "The application's name.")
           String application,
       @Option(
@@ -76,10 +87,22 @@ public final class ConfigCommand extends Group {
         .use(
             new Action("read", "the keys under " + folder, "read " + folder + " --prefix"),
             connection -> {
-              ApplicationProperties found =
-                  Administration.of(connection)
-                      .schemas()
-                      .properties(prefix, application, CommaList.of(profiles), reveal);
+              Function<Dialect, ApplicationProperties> read =
+                  rules ->
+                      Administration.of(connection)
+                          .schemas()
+                          .properties(
+                              prefix,
+                              application,
+                              CommaList.of(profiles),
+                              reveal,
+                              rules.toString());
+              Dialect first = option.given().orElse(Dialect.SMALLRYE);
+              ApplicationProperties found = read.apply(first);
+              Dialect dialect = dialectOf(connection, folder, option.given(), found, store);
+              if (dialect != first && found.versions().isEmpty()) {
+                found = read.apply(dialect);
+              }
               Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
                   .map(TerminalText::line)
                   .ifPresent(store::complain);
@@ -94,9 +117,56 @@ public final class ConfigCommand extends Group {
               }
               Instances instances =
                   Instances.read(connection, application, found.layers(), store::complain);
-              store.print(answer(found, instances, RivalKeys.read(connection, found)));
+              store.print(answer(found, instances, RivalKeys.read(connection, found, dialect)));
               return 0;
             });
+  }
+
+  /** The store shows what the application reads, so here its schema wins over the option. */
+  private static Dialect dialectOf(
+      Connection connection,
+      String folder,
+      Optional<Dialect> given,
+      ApplicationProperties found,
+      StoreOptions store) {
+    Optional<Dialect> published =
+        found.versions().isEmpty() ? Optional.empty() : PublishedDialects.of(connection, folder);
+    if (published.isPresent() && given.isPresent() && !published.equals(given)) {
+      store.complain("--dialect is ignored: the application's schema says " + published.get());
+    }
+    // The shared layers may serve applications of both dialects.
+    String own = folder.substring(0, folder.length() - 1);
+    List<String> signs =
+        found.properties().stream()
+            .filter(
+                one ->
+                    one.source()
+                        .filter(
+                            source ->
+                                source.layer().equals(folder)
+                                    || source.layer().startsWith(own + ","))
+                        .isPresent())
+            .map(Property::name)
+            .toList();
+    Optional<Dialect> known = published.or(() -> given).or(() -> DialectSigns.of(signs));
+    if (known.isEmpty() && differsForSpring(connection, found, own + ",default/")) {
+      store.complain(
+          "the application has no schema, and Spring Boot reads these keys differently from SmallRye Config; "
+              + DialectSigns.REMEDY);
+    }
+    return known.orElse(Dialect.SMALLRYE);
+  }
+
+  private static boolean differsForSpring(
+      Connection connection, ApplicationProperties found, String defaultLayer) {
+    Set<String> names = new HashSet<>();
+    StoredFolders unread = new StoredFolders();
+    return found.properties().stream()
+            .map(Property::name)
+            .anyMatch(name -> name.contains("\"") || !names.add(Dialect.SPRING.uniform(name)))
+        || (!found.layers().contains(defaultLayer)
+            && unread.readIfPermitted(connection, Folder.of(defaultLayer), 0)
+            && !unread.isEmpty());
   }
 
   private static CommandOutput answer(

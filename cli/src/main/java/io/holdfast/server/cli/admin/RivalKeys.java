@@ -3,7 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
@@ -46,10 +46,14 @@ final class RivalKeys {
 
   private final Map<String, List<Group>> byProperty = new HashMap<>();
 
-  private RivalKeys() {}
+  private final Dialect dialect;
 
-  static RivalKeys read(Connection store, ApplicationProperties found) {
-    RivalKeys rivals = new RivalKeys();
+  private RivalKeys(Dialect dialect) {
+    this.dialect = dialect;
+  }
+
+  static RivalKeys read(Connection store, ApplicationProperties found, Dialect dialect) {
+    RivalKeys rivals = new RivalKeys(dialect);
     for (String layer : found.layers()) {
       StoredFolders stored = new StoredFolders();
       if (!found.unreadableLayers().contains(layer)
@@ -63,8 +67,10 @@ final class RivalKeys {
   /** Documents that agree are left out. */
   private void add(String layer, Map<Octets, StoredValue> keys) {
     Set<String> differing =
-        Overlaps.of(keys).stream().map(Overlaps.Overlap::property).collect(Collectors.toSet());
-    for (Overlaps.Rivals one : Overlaps.rivals(keys)) {
+        Overlaps.of(keys, dialect).stream()
+            .map(Overlaps.Overlap::property)
+            .collect(Collectors.toSet());
+    for (Overlaps.Rivals one : Overlaps.rivals(keys, dialect)) {
       if (!one.inDocuments() || differing.contains(one.property())) {
         byProperty
             .computeIfAbsent(one.property(), first -> new ArrayList<>())
@@ -76,7 +82,7 @@ final class RivalKeys {
 
   List<Group> of(String property) {
     String name = PROFILES.matcher(property).replaceFirst("");
-    return Stream.of(name, ListNames.root(name))
+    return Stream.of(dialect.uniform(name), dialect.root(name))
         .flatMap(one -> byProperty.getOrDefault(one, List.of()).stream())
         .distinct()
         .toList();

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
@@ -43,6 +44,11 @@ final class ApplyOptions {
 
   Optional<String> root() {
     return preview.root();
+  }
+
+  /** Sets the dialect in which the plan shows applications that the store does not know. */
+  void assume(Dialect dialect) {
+    preview.assume(dialect);
   }
 
   Layers layers() {

@@ -5,11 +5,13 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -85,7 +87,14 @@ public final class DraftSource {
       }
       Folder layer = layer(target);
       Map<Bytes, KeyContent> stored = unset.isEmpty() ? Map.of() : layer.read(store, 0);
-      deletions(layer, stored).forEach(one -> byKey.put(one.key(), one));
+      Dialect dialect =
+          unset.isEmpty()
+              ? Dialect.SMALLRYE
+              : fileOptions
+                  .dialect()
+                  .or(() -> PublishedDialects.of(store, target))
+                  .orElse(Dialect.SMALLRYE);
+      deletions(layer, stored, dialect).forEach(one -> byKey.put(one.key(), one));
       Changes changes = new Changes(List.copyOf(byKey.values()), List.of()).sparingLeases();
       changes.spared().forEach(one -> note(one.key().asUtf8() + " has a lease and is left alone"));
       SchemaPreview.of(store, changes, this::note).report(override, this::note);
@@ -151,6 +160,7 @@ public final class DraftSource {
           new ImportOptions("set.properties")
               .withProfile(fileOptions.profile().orElse(""))
               .withRoot(root(target))
+              .withDialect(fileOptions.dialect().orElse(null))
               .withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -160,14 +170,16 @@ public final class DraftSource {
   }
 
   /** Every spelling of a name, and the elements of a list. */
-  private List<Change> deletions(Folder layer, Map<Bytes, KeyContent> stored) {
+  private List<Change> deletions(Folder layer, Map<Bytes, KeyContent> stored, Dialect dialect) {
     List<Change> deletions = new ArrayList<>();
     for (String name : unset) {
       int before = deletions.size();
+      String wanted = dialect.uniform(name);
       stored.forEach(
           (path, held) -> {
-            String property = PropertyName.of(path.asUtf8()).orElse("");
-            if (property.equals(name) || property.startsWith(name + "[")) {
+            String property = PropertyName.of(path.asUtf8()).map(dialect::uniform).orElse("");
+            if (property.equals(wanted)
+                || (property.startsWith(wanted + "[") && path.asUtf8().contains("["))) {
               deletions.add(new Change(layer.key(path), Optional.of(held), Optional.empty()));
             }
           });

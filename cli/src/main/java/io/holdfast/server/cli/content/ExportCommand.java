@@ -12,6 +12,8 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.DialectOption;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Spec;
 public final class ExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
+  @Mixin private DialectOption dialect;
 
   @Parameters(
       paramLabel = "FOLDER",
@@ -94,7 +97,16 @@ public final class ExportCommand implements Callable<Integer> {
     return access.use(
         wanted.action("read", "read"),
         store -> {
-          print(export, read(access, store, prefixes), wanted);
+          StoredFolders stored = read(access, store, prefixes);
+          export.withDialect(
+              dialect
+                  .given()
+                  .or(
+                      () ->
+                          export
+                              .schemaTarget()
+                              .flatMap(target -> PublishedDialects.of(store, target))));
+          print(export, stored, wanted);
           List<String> left =
               style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);
           if (!left.isEmpty()) {

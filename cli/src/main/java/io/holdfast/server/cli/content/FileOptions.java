@@ -3,9 +3,12 @@ package io.holdfast.server.cli.content;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.DialectOption;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How {@code import} and {@code diff} read a file. */
@@ -72,6 +75,12 @@ public final class FileOptions {
           "Store profile sections in FOLDER as %%profile keys instead of in the profile layers.")
   private boolean inlineProfiles;
 
+  @Mixin private DialectOption dialect = new DialectOption();
+
+  Optional<Dialect> dialect() {
+    return dialect.given();
+  }
+
   Optional<String> profile() {
     return Optional.ofNullable(profile).filter(name -> !name.isEmpty());
   }
@@ -81,6 +90,7 @@ public final class FileOptions {
       return new ImportOptions(file)
           .withFormat(format)
           .withNames(names)
+          .withDialect(dialect().orElse(null))
           .withEncoding(encoding)
           .withProfile(profile)
           .withLayer(layer)

@@ -12,6 +12,7 @@ import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -92,6 +93,7 @@ public final class ImportCommand implements Comparison {
         writing(targets),
         store -> {
           Changes changes = changes(plan, access, store);
+          undertaking.assume(plan.dialect());
           plan.notes().forEach(note -> Notes.print(spec, ImportedFile.label(file) + ": " + note));
           return changes;
         });
@@ -104,6 +106,14 @@ public final class ImportCommand implements Comparison {
 
   /** The keys that the plan is compared with. */
   static StoredFolders stored(ImportPlan plan, Access access, Connection store) {
+    try {
+      plan.schemaTarget()
+          .flatMap(target -> PublishedDialects.of(store, target))
+          .ifPresent(plan::followSchema);
+    } catch (IllegalArgumentException unfit) {
+      throw CommandFailure.usage(
+          "in the dialect of the application's schema: " + unfit.getMessage(), "See --dialect.");
+    }
     if (plan.usesLayers()) {
       keepEncrypted(plan, store);
     }

@@ -5,6 +5,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
@@ -32,6 +33,12 @@ public final class PreviewOptions {
       paramLabel = "prefix",
       description = "What the layers of applications start with, if not with config/.")
   private String root;
+
+  private Dialect dialect = Dialect.SMALLRYE;
+
+  void assume(Dialect assumed) {
+    dialect = assumed;
+  }
 
   Optional<String> root() {
     return Optional.ofNullable(root);
@@ -94,7 +101,7 @@ public final class PreviewOptions {
         changes.order().revisions(changes.all()).stream()
             .map(step -> step.stream().map(Change::conditional).toList())
             .toList();
-    Plan.Options options = Plan.Options.DEFAULT.withReveal(reveal);
+    Plan.Options options = Plan.Options.DEFAULT.withReveal(reveal).withDialect(dialect.toString());
     try {
       return Plans.ofSteps(store, steps, root().map(options::withPrefix).orElse(options));
     } catch (HoldfastException failed) {

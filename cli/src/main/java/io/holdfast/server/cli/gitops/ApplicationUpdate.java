@@ -5,14 +5,13 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
-import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.LayerUpdate;
 import io.holdfast.formats.parse.ProfileExpression;
-import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
@@ -42,6 +41,7 @@ final class ApplicationUpdate {
   private final StoredApplication stored;
   private final FolderOptions options;
   private final boolean prune;
+  private final Dialect dialect;
   private final Predicate<String> encrypted;
   private final SortedMap<String, Map<String, Setting>> settings = new TreeMap<>();
 
@@ -67,6 +67,7 @@ final class ApplicationUpdate {
     this.stored = stored;
     this.options = options;
     this.prune = prune;
+    this.dialect = files.dialect();
     this.encrypted = encrypted;
     stored.layers().keySet().forEach(this::settings);
     files
@@ -126,7 +127,7 @@ final class ApplicationUpdate {
     }
     Set<String> inLayer = roots(stored.layer(profile).names().values().stream());
     for (Map.Entry<String, Setting> entry : List.copyOf(settings(profile).entrySet())) {
-      String root = ListNames.root(entry.getKey());
+      String root = dialect.root(entry.getKey());
       Setting setting = entry.getValue();
       if ((inBase.contains(mark + root) && !inLayer.contains(root))
           || (exposed && setting.file().profile().isEmpty())) {
@@ -142,8 +143,8 @@ final class ApplicationUpdate {
     }
   }
 
-  private static Set<String> roots(Stream<String> names) {
-    return names.map(ListNames::root).collect(Collectors.toSet());
+  private Set<String> roots(Stream<String> names) {
+    return names.map(dialect::root).collect(Collectors.toSet());
   }
 
   private void addDocument(ApplicationFile file) {
@@ -167,15 +168,13 @@ final class ApplicationUpdate {
             present.map(layer::textOf).filter(file.text()::equals).isPresent()
                 ? layer.all().get(key).at(0)
                 : StoredValue.of(Octets.utf8(file.text()), Optional.empty()));
-    for (Section section : file.sections()) {
-      List<String> layers =
-          section.condition().isEmpty()
-              ? List.of(profile)
-              : profile.isEmpty()
-                  ? ProfileExpression.alternatives(section.condition().get())
-                  : List.of();
-      layers.forEach(one -> superseded(one).addAll(roots(section.entries().keySet().stream())));
-    }
+    ApplicationFile.unitsByProfile(file.sections(), dialect)
+        .forEach(
+            (section, roots) -> {
+              if (section.isEmpty() || profile.isEmpty()) {
+                superseded(section.isEmpty() ? profile : section).addAll(roots);
+              }
+            });
   }
 
   private void compare(String profile, Map<String, Setting> properties) {
@@ -246,7 +245,7 @@ final class ApplicationUpdate {
         .forEach(
             (key, name) -> {
               if (!settings(profile).containsKey(name)
-                  && (prune || superseded(profile).contains(ListNames.root(name)))) {
+                  && (prune || dialect.isIn(superseded(profile), name))) {
                 changes.put(key, Optional.empty());
               }
             });
@@ -259,6 +258,10 @@ final class ApplicationUpdate {
           .forEach(
               key ->
                   notes.add(stored.prefix(profile) + key + " gives no property and is left alone"));
+    }
+    if (dialect == Dialect.SPRING) {
+      LayerUpdate.listRemainders(layer.all(), source, dialect)
+          .forEach(key -> changes.put(key, Optional.empty()));
     }
     Map<Octets, StoredValue> kept = new HashMap<>(layer.all());
     changes.keySet().forEach(kept::remove);
@@ -280,9 +283,10 @@ final class ApplicationUpdate {
       return false;
     }
     Export export =
-        new Export(stored.prefix(""), Export.Style.APPLICATION, Syntax.PROPERTIES, true);
+        new Export(stored.prefix(""), Export.Style.APPLICATION, Syntax.PROPERTIES, true)
+            .withDialect(Optional.of(dialect));
     try {
-      return export.write(readable(false)).equals(export.write(readable(true)));
+      return export.givesSame(readable(false), readable(true));
     } catch (IllegalArgumentException dependsOnSeveralProfiles) {
       // No list of properties describes such layers, so their keys decide.
       return false;
@@ -397,6 +401,10 @@ final class ApplicationUpdate {
     List<Change> all = new ArrayList<>();
     writes.forEach((profile, values) -> all.addAll(stored.changes(profile, values)));
     return new Changes(all, List.of());
+  }
+
+  Dialect dialect() {
+    return dialect;
   }
 
   List<String> notes() {

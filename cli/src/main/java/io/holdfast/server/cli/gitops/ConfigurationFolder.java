@@ -5,6 +5,7 @@ import static io.holdfast.formats.keys.LayerNames.SHARED;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.server.cli.TerminalText;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -182,17 +184,31 @@ final class ConfigurationFolder {
 
   /** The files that can set a selected layer: those of its profile, and those with sections. */
   List<Source> files(String application) {
-    return applications.getOrDefault(application, List.of()).stream()
+    return allFiles(application).stream()
         .filter(file -> file.profile().isEmpty() || options.hasProfile(file.profile()))
         .toList();
+  }
+
+  /** Whatever profiles the options select. */
+  List<Source> allFiles(String application) {
+    return applications.getOrDefault(application, List.of());
   }
 
   List<String> skipped() {
     return skipped;
   }
 
-  /** Reads and parses a file; throws a {@link CommandFailure} with its path and line. */
-  ApplicationFile read(Source source) {
+  /** Reads files of one application; throws a {@link CommandFailure} with the path and line. */
+  List<ApplicationFile> read(List<Source> sources, Optional<Dialect> dialect) {
+    List<ApplicationFile> files = sources.stream().map(one -> read(one, dialect)).toList();
+    try {
+      return ApplicationFile.inOneDialect(files, dialect);
+    } catch (IllegalArgumentException invalid) {
+      throw CommandFailure.usage(TerminalText.line(invalid.getMessage()), "");
+    }
+  }
+
+  private ApplicationFile read(Source source, Optional<Dialect> dialect) {
     Path file = directory.resolve(source.path());
     try {
       // A pull request could otherwise have its plan print any file of the build machine.
@@ -204,7 +220,7 @@ final class ConfigurationFolder {
       if (Files.size(file) > FILE_MEBIBYTES_MAX << 20 || !Files.isRegularFile(file)) {
         throw invalid(source.path(), "not a regular file of up to " + FILE_MEBIBYTES_MAX + " MiB");
       }
-      return new ApplicationFile(source, Files.readAllBytes(file));
+      return new ApplicationFile(source, Files.readAllBytes(file), dialect);
     } catch (IOException unreadable) {
       throw invalid(source.path(), Reasons.of(unreadable));
     } catch (InvalidFileException invalid) {
@@ -215,9 +231,10 @@ final class ConfigurationFolder {
   }
 
   /** Merges the files of one application; throws {@link CommandFailure}. */
-  static ApplicationFiles merge(List<ApplicationFile> files) {
+  static ApplicationFiles merge(
+      List<ApplicationFile> files, Map<String, Map<String, ApplicationFiles.Setting>> inherited) {
     try {
-      return new ApplicationFiles(files);
+      return new ApplicationFiles(files, inherited);
     } catch (IllegalArgumentException unfit) {
       throw CommandFailure.usage(TerminalText.line(unfit.getMessage()), "");
     }

@@ -1,10 +1,15 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.plan.DialectOption;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How a folder is read, and which layers of the store it is compared with. */
@@ -48,6 +53,14 @@ final class FolderOptions {
 
   @Option(names = "--external-links", description = "Follow symbolic links that lead out of DIR.")
   private boolean externalLinks;
+
+  @Option(
+      names = "--keep-ciphers",
+      description =
+          "Accept {cipher} values as written, for applications that decrypt them themselves.")
+  private boolean keepCiphers;
+
+  @Mixin private DialectOption dialect = new DialectOption();
 
   /** Whether an application or a profile can have this name. */
   static boolean isName(String name) {
@@ -97,6 +110,15 @@ final class FolderOptions {
     return excluded;
   }
 
+  boolean keepsCiphers() {
+    return keepCiphers;
+  }
+
+  /** That of the option, or else that of the application's schema. */
+  Optional<Dialect> dialectOf(String application, PublishedDialects published) {
+    return dialect.given().or(() -> published.of(root() + application + "/"));
+  }
+
   boolean followsExternalLinks() {
     return externalLinks;
   }
@@ -114,6 +136,10 @@ final class FolderOptions {
     if (externalLinks) {
       words.add("--external-links");
     }
+    if (keepCiphers) {
+      words.add("--keep-ciphers");
+    }
+    dialect.given().ifPresent(one -> words.add("--dialect=" + one));
     return words;
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.StoredClaim;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Finds the stored keys that stay, and that win over a value of the files in some profile. */
 final class HiddenValues {
@@ -23,6 +25,11 @@ final class HiddenValues {
   private final Map<String, List<StoredKey>> actual = new HashMap<>();
   private final Map<String, List<StoredKey>> shared = new HashMap<>();
   private final Set<String> profiles = new TreeSet<>(Set.of(""));
+  private final Dialect dialect;
+
+  private HiddenValues(Dialect dialect) {
+    this.dialect = dialect;
+  }
 
   /**
    * Describes each such key.
@@ -36,7 +43,7 @@ final class HiddenValues {
     if (!update.leavesOtherKeys()) {
       return List.of();
     }
-    HiddenValues all = new HiddenValues();
+    HiddenValues all = new HiddenValues(update.dialect());
     update
         .wanted()
         .forEach(
@@ -57,7 +64,7 @@ final class HiddenValues {
     List<StoredKey> read = new ArrayList<>();
     keys.forEach(
         (key, held) -> {
-          StoredKey stored = new StoredKey(start.concat(key), start.length(), held, true);
+          StoredKey stored = new StoredKey(start.concat(key), start.length(), held, true, dialect);
           read.add(stored);
           stored.document().flatMap(StoredDocument::profile).ifPresent(profiles::add);
           String path = key.toString();
@@ -97,18 +104,17 @@ final class HiddenValues {
   }
 
   private Map<String, StoredClaim> resolve(Map<String, List<StoredKey>> own, String profile) {
-    StoredKey.Profiles active =
-        StoredKey.Profiles.of(profile.isEmpty() ? List.of() : List.of(profile));
+    StoredKey.Profiles active = StoredKey.Profiles.of(dialect.active(profile));
     List<StoredClaim> claims = new ArrayList<>();
     int rank = 0;
     for (Map<String, List<StoredKey>> layers : List.of(own, shared)) {
-      for (String layer : profile.isEmpty() ? List.of("") : List.of(profile, "")) {
+      for (String layer : Stream.concat(active.names().stream(), Stream.of("")).toList()) {
         for (StoredKey key : layers.getOrDefault(layer, List.of())) {
           claims.addAll(key.read(rank, active, List::of).claims());
         }
         rank++;
       }
     }
-    return Precedence.winners(claims);
+    return Precedence.winners(claims, dialect);
   }
 }

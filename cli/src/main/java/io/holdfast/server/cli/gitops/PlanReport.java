@@ -5,6 +5,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
@@ -73,14 +74,15 @@ final class PlanReport {
     if (one.changes().isEmpty()) {
       return Optional.empty();
     }
+    Plan.Options own = options.withDialect(one.merged().dialect().toString());
     return Plans.of(
         store,
         Stream.concat(earlier.stream(), one.changes().all().stream())
             .map(Change::conditional)
             .toList(),
         one.name().equals(LayerNames.SHARED)
-            ? options.withExcluded(List.copyOf(shown))
-            : options.withApplications(List.of(one.name())));
+            ? own.withExcluded(List.copyOf(shown))
+            : own.withApplications(List.of(one.name())));
   }
 
   void add(Comparison one, Optional<Plan> plan, List<String> notes) {
@@ -88,7 +90,8 @@ final class PlanReport {
     String files =
         one.name()
             + ": read "
-            + one.files().stream().map(PlanReport::describe).collect(Collectors.joining(", "));
+            + one.files().stream().map(PlanReport::describe).collect(Collectors.joining(", "))
+            + (one.merged().dialect() == Dialect.SPRING ? ", by Spring's rules" : "");
     if (!one.files().isEmpty()) {
       Notes.print(command, files);
     }

@@ -14,6 +14,7 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Position;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -21,6 +22,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.SchemaPreview;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.input.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,6 +58,7 @@ final class Planner {
 
   private final Optional<List<KeyRange>> encrypted;
   private final SpringPrecedence spring;
+  private final PublishedDialects published;
 
   private final SortedMap<String, String> versions = new TreeMap<>();
   private final SortedMap<String, String> changed = new TreeMap<>();
@@ -83,12 +86,8 @@ final class Planner {
     this.prune = prune;
     this.hashes = hashes;
     encrypted = encryptedRanges(store);
-    spring =
-        new SpringPrecedence(
-            folder.files(SHARED).stream()
-                .filter(file -> !file.profile().isEmpty())
-                .map(folder::read)
-                .toList());
+    published = new PublishedDialects(store);
+    spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
   }
 
   /** Empty if the user may not know. */
@@ -120,11 +119,10 @@ final class Planner {
 
   /** {@code absent}: whether the application is known to have no keys. */
   private Comparison compare(String name, boolean absent) {
-    List<ApplicationFile> parsed = folder.files(name).stream().map(folder::read).toList();
-    ApplicationFiles merged = ConfigurationFolder.merge(parsed);
-    if (!name.equals(SHARED)) {
-      spring.check(name, merged);
-    }
+    List<ApplicationFile> parsed =
+        folder.read(folder.files(name), options.dialectOf(name, published));
+    parsed.forEach(this::checkCiphers);
+    ApplicationFiles merged = spring.merge(name, parsed);
     // Pruning has to know every profile's layer.
     StoredApplication stored =
         absent
@@ -133,6 +131,18 @@ final class Planner {
     ApplicationUpdate update =
         new ApplicationUpdate(merged, stored, options, prune, this::isEncrypted);
     return new Comparison(parsed, merged, stored, update, update.changes());
+  }
+
+  /** Config Server decrypts them, so an application would take the ciphertext for the value. */
+  private void checkCiphers(ApplicationFile file) {
+    Optional<Position> first = file.firstCipher();
+    if (first.isPresent() && !options.keepsCiphers()) {
+      throw CommandFailure.usage(
+          TerminalText.line(
+              "%s, line %d: the store does not decrypt {cipher} values"
+                  .formatted(folder.directory().resolve(file.source().path()), first.get().line())),
+          "Replace them with placeholders or their plain text. If the application decrypts them itself, add --keep-ciphers.");
+    }
   }
 
   /**
@@ -276,6 +286,7 @@ final class Planner {
                   ? " has no files, and no keys to delete"
                   : " has no files, so its keys are deleted"));
     }
+    notes.addAll(bounded(spring.copies(one, options.root(), this::isEncrypted)));
     notes.addAll(bounded(one.update().notes()));
     notes.addAll(
         bounded(

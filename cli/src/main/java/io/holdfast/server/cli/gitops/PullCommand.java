@@ -7,6 +7,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
@@ -21,11 +22,13 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -119,16 +122,29 @@ public final class PullCommand implements Callable<Integer> {
           if (names.isEmpty()) {
             note("there is no application under " + options.root());
           }
-          for (String name : names) {
-            read(store, access, name)
-                .ifPresent(
-                    stored -> {
-                      secretKeys = secretKeys(store, stored);
-                      pull(folder, stored);
-                    });
+          PublishedDialects published = new PublishedDialects(store);
+          // What the other files mean depends on the shared ones, which may be replaced.
+          if (names.remove(LayerNames.SHARED)) {
+            pullAll(store, access, published, List.of(LayerNames.SHARED));
           }
+          pullAll(store, access, published, names);
           return incomplete ? ExitCodes.FAILED : 0;
         });
+  }
+
+  private void pullAll(
+      Connection store, Access access, PublishedDialects published, Collection<String> names) {
+    ConfigurationFolder folder = new ConfigurationFolder(directory, options);
+    SpringPrecedence spring =
+        new SpringPrecedence(folder, options.dialectOf(LayerNames.SHARED, published));
+    for (String name : names) {
+      read(store, access, name)
+          .ifPresent(
+              stored -> {
+                secretKeys = secretKeys(store, stored);
+                pull(folder, stored, options.dialectOf(name, published), spring);
+              });
+    }
   }
 
   /** Empty for an application that the user has not named, and may read only in part. */
@@ -207,7 +223,11 @@ public final class PullCommand implements Callable<Integer> {
     return PLACEHOLDER.matcher(value).matches();
   }
 
-  private void pull(ConfigurationFolder folder, StoredApplication all) {
+  private void pull(
+      ConfigurationFolder folder,
+      StoredApplication all,
+      Optional<Dialect> dialect,
+      SpringPrecedence spring) {
     String name = all.name();
     if (all.layers().isEmpty()) {
       boolean hasFiles = folder.applications().contains(name);
@@ -219,8 +239,9 @@ public final class PullCommand implements Callable<Integer> {
       return;
     }
     PulledFiles pulled =
-        new PulledFiles(all.without((profile, key) -> isLeftOut(all, profile, key)), options);
-    List<ApplicationFile> present = folder.files(name).stream().map(folder::read).toList();
+        new PulledFiles(
+            all.without((profile, key) -> isLeftOut(all, profile, key)), options, dialect, spring);
+    List<ApplicationFile> present = folder.read(folder.files(name), dialect);
     List<ApplicationFile> replaced =
         present.stream().filter(file -> options.hasProfile(file.source().profile())).toList();
     try {

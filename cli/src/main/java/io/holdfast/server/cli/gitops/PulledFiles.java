@@ -4,10 +4,13 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.content.Change;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,15 +19,30 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Writes an application's layers as files, and reads them back to prove that nothing is lost. */
-record PulledFiles(StoredApplication stored, FolderOptions options) {
+/**
+ * Writes an application's layers as files, and reads them back to prove that nothing is lost.
+ *
+ * @param dialect empty if signs decide: those of the keys for writing, and those of the files for
+ *     reading
+ */
+record PulledFiles(
+    StoredApplication stored,
+    FolderOptions options,
+    Optional<Dialect> dialect,
+    SpringPrecedence spring) {
   /** Whether applying these files would change nothing, even with {@code --prune}. */
   boolean areGivenBy(List<ApplicationFile> files) {
     return firstChange(files).isEmpty();
   }
 
   private Optional<Change> firstChange(List<ApplicationFile> files) {
-    return new ApplicationUpdate(new ApplicationFiles(files), stored, options, true, key -> false)
+    ApplicationFiles merged;
+    try {
+      merged = spring.merge(stored.name(), ApplicationFile.inOneDialect(files, dialect));
+    } catch (CommandFailure unfit) {
+      throw new IllegalArgumentException(unfit.getMessage(), unfit);
+    }
+    return new ApplicationUpdate(merged, stored, options, true, key -> false)
         .changes().all().stream().findFirst();
   }
 
@@ -73,7 +91,9 @@ record PulledFiles(StoredApplication stored, FolderOptions options) {
       stem = ofDocument == own ? stored.name() : stem;
     }
     if (!keys.isEmpty() || document.isEmpty()) {
-      Export export = new Export(stored.prefix(profile), Export.Style.APPLICATION, own, false);
+      Export export =
+          new Export(stored.prefix(profile), Export.Style.APPLICATION, own, false)
+              .withDialect(dialect.or(this::signs));
       files.add(file(stem, profile, own, export.write(keys)));
     }
     if (files.stream().map(ApplicationFile::source).distinct().count() < files.size()) {
@@ -81,9 +101,14 @@ record PulledFiles(StoredApplication stored, FolderOptions options) {
     }
   }
 
+  private Optional<Dialect> signs() {
+    return DialectSigns.ofKeys(
+        stored.layers().values().stream().flatMap(layer -> layer.all().entrySet().stream()));
+  }
+
   private ApplicationFile file(String stem, String profile, Syntax syntax, String text) {
     String name = stem + (profile.isEmpty() ? "" : "-" + profile) + "." + syntax;
     Source source = ConfigurationFolder.inFolder(stored.name(), name).orElseThrow();
-    return new ApplicationFile(source, text.getBytes(StandardCharsets.UTF_8));
+    return new ApplicationFile(source, text.getBytes(StandardCharsets.UTF_8), dialect);
   }
 }

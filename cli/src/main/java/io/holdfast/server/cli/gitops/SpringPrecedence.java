@@ -1,102 +1,148 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
-import io.holdfast.formats.keys.ListNames;
-import io.holdfast.formats.parse.ProfileExpression;
-import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * In Spring Cloud Config, {@code application-prod.yml} wins over {@code orders.yml}. Here all of an
- * application's layers win over the shared ones, so a folder that depends on that is refused.
+ * application's layers win over the shared ones, so the values that it would hide are copied into
+ * its own layer of that profile. Files in the folder {@code application}, as {@code pull} writes
+ * them, stand for the layers as they are.
  */
 final class SpringPrecedence {
-  private static final int NAMED_MAX = 5;
+  private final ConfigurationFolder folder;
+  private final ApplicationFiles shared;
 
-  /** What the shared files of each profile set, by property or list. */
-  private final Map<String, Map<String, Value>> shared = new TreeMap<>();
+  SpringPrecedence(ConfigurationFolder folder, Optional<Dialect> ofShared) {
+    this.folder = folder;
+    shared =
+        ConfigurationFolder.merge(
+            folder.read(
+                folder.files(LayerNames.SHARED).stream()
+                    .filter(file -> isFlat(file) && !file.profile().isEmpty())
+                    .toList(),
+                ofShared),
+            Map.of());
+  }
 
-  /** A property's value, or all elements of a list. */
-  private record Value(ApplicationFile.Source file, Map<String, Octets> byName) {}
+  /** Merges an application's files with the shared values that win over them. */
+  ApplicationFiles merge(String application, List<ApplicationFile> files) {
+    if (application.equals(LayerNames.SHARED)
+        || shared.layers().isEmpty()
+        || files.stream()
+            .noneMatch(file -> file.source().spring() || file.dialect() == Dialect.SPRING)) {
+      return ConfigurationFolder.merge(files, Map.of());
+    }
+    Dialect dialect = files.get(0).dialect();
+    // The files of other profiles count too, as several profiles can be active.
+    List<Source> unselected = new ArrayList<>(folder.allFiles(application));
+    unselected.removeAll(folder.files(application));
+    List<ApplicationFile> all = new ArrayList<>(files);
+    all.addAll(folder.read(unselected, Optional.of(dialect)));
+    Set<String> hiding = new HashSet<>();
+    all.stream()
+        .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
+        .forEach(file -> file.units().stream().map(dialect::root).forEach(hiding::add));
+    Predicate<String> hidden =
+        name -> hiding.contains(dialect.root(name.substring(SpringNames.profilesLength(name))));
+    shared.documents().values().forEach(document -> check(application, document, hidden));
+    Map<String, Map<String, Setting>> inherited = new TreeMap<>();
+    shared
+        .layers()
+        .forEach(
+            (profile, layer) ->
+                layer.forEach(
+                    (name, setting) -> {
+                      if (hidden.test(name)) {
+                        inherited
+                            .computeIfAbsent(profile, any -> new HashMap<>())
+                            .put(name, setting);
+                      }
+                    }));
+    return ConfigurationFolder.merge(files, inherited);
+  }
 
-  SpringPrecedence(List<ApplicationFile> sharedFiles) {
-    ApplicationFiles merged = ConfigurationFolder.merge(sharedFiles);
-    for (String profile : merged.layers().keySet()) {
-      shared.put(profile, values(merged, profile, profile));
+  private static boolean isFlat(Source file) {
+    return !file.path().contains("/");
+  }
+
+  private static void check(
+      String application, ApplicationFile document, Predicate<String> hidden) {
+    Optional<String> name =
+        document.sections().stream()
+            .flatMap(one -> one.entries().keySet().stream())
+            .filter(hidden)
+            .findFirst();
+    if (name.isPresent()) {
+      throw CommandFailure.usage(
+          TerminalText.line(
+              "the files of %s would win over %s, unlike in Spring Cloud Config, for %s"
+                  .formatted(application, document.source().path(), name.get())),
+          "Remove the profile expressions with ! and & from that file, or set the property in only one place.");
     }
   }
 
   /**
-   * Throws a {@link CommandFailure} if the application would get another value than from Spring.
+   * Names the values that {@link #merge} has copied.
+   *
+   * @throws CommandFailure if a copy would not be encrypted at rest like its original
    */
-  void check(String application, ApplicationFiles own) {
-    shared.forEach(
-        (profile, ofProfile) -> {
-          NavigableMap<String, Value> lost = values(own, "", profile);
-          lost.keySet().removeAll(values(own, profile, profile).keySet());
-          lost.entrySet().removeIf(one -> !hides(one.getValue(), ofProfile.get(one.getKey())));
-          if (!lost.isEmpty()) {
-            throw CommandFailure.usage(
-                TerminalText.line(
-                    "%s would win over %s, unlike in Spring Cloud Config, for %s%s"
-                        .formatted(
-                            lost.firstEntry().getValue().file.path(),
-                            ofProfile.get(lost.firstKey()).file.path(),
-                            String.join(", ", lost.keySet().stream().limit(NAMED_MAX).toList()),
-                            lost.size() > NAMED_MAX ? " and others" : "")),
-                TerminalText.line(
-                    "Set the value for this profile in %s-%s.yml, or remove it from one of the files."
-                        .formatted(application, profile)));
-          }
-        });
-  }
-
-  private static boolean hides(Value own, Value ofShared) {
-    return ofShared != null && own.file.spring() && !own.byName.equals(ofShared.byName);
-  }
-
-  /** What a layer sets under a profile. Its keys win over its document. */
-  private static NavigableMap<String, Value> values(
-      ApplicationFiles files, String layer, String profile) {
-    NavigableMap<String, Value> values = new TreeMap<>();
-    ApplicationFile document = files.documents().get(layer);
-    for (Section section : document == null ? List.<Section>of() : document.sections()) {
-      if (section.condition().stream()
-          .allMatch(one -> ProfileExpression.matches(one, List.of(profile)))) {
-        Map<String, Setting> settings = new HashMap<>();
-        section
-            .entries()
-            .forEach(
-                (name, entry) -> {
-                  if (!Section.isCondition(name)) {
-                    settings.put(name, new Setting(name, entry.value(), document.source()));
-                  }
-                });
-        values.putAll(byRoot(settings));
-      }
+  List<String> copies(Comparison own, String root, Predicate<String> encrypted) {
+    List<String> notes = new ArrayList<>();
+    List<Source> originals =
+        own.name().equals(LayerNames.SHARED) ? List.of() : folder.allFiles(LayerNames.SHARED);
+    for (String profile : shared.layers().keySet()) {
+      String from = new Layer(root, LayerNames.SHARED, Optional.of(profile)).prefix();
+      String to = own.stored().prefix(profile);
+      own.merged()
+          .layers()
+          .getOrDefault(profile, new TreeMap<>())
+          .forEach(
+              (name, setting) -> {
+                if (!originals.contains(setting.file())) {
+                  return;
+                }
+                String path =
+                    own.stored()
+                        .layer(profile)
+                        .keyOf(name)
+                        .map(Octets::toString)
+                        .orElse(setting.path());
+                if (!encrypted.test(to + path)
+                    && Stream.of(name, name.replace('.', '/'), setting.path())
+                        .anyMatch(one -> encrypted.test(from + one))) {
+                  throw new CommandFailure(
+                      ExitCodes.FAILED,
+                      TerminalText.line(
+                          "%s is encrypted at rest in %s, and its copy in %s would not be"
+                              .formatted(name, from, to)),
+                      TerminalText.line("First run: holdfast encryption add " + to));
+                }
+                notes.add(
+                    "%s of %s is copied to %s, so that it wins as in Spring Cloud Config"
+                        .formatted(name, setting.file().path(), to));
+              });
     }
-    values.putAll(byRoot(files.layers().getOrDefault(layer, new TreeMap<>())));
-    return values;
-  }
-
-  private static Map<String, Value> byRoot(Map<String, Setting> settings) {
-    Map<String, Value> values = new HashMap<>();
-    settings.forEach(
-        (name, setting) ->
-            values
-                .computeIfAbsent(
-                    ListNames.root(name), root -> new Value(setting.file(), new HashMap<>()))
-                .byName
-                .put(name, setting.value()));
-    return values;
+    return notes;
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
@@ -96,8 +97,17 @@ final class StoredLayer {
                 key.document()
                     .filter(one -> one.prefix().isEmpty() && one.profile().isEmpty())
                     .isPresent())
-        .filter(key -> ApplicationFile.needsDocument(key.sections()))
+        .filter(this::isConditional)
         .findFirst();
+  }
+
+  /** Only Spring knows other spellings of a condition, such as {@code onProfile}. */
+  private boolean isConditional(StoredKey document) {
+    StoredKey ofSpring =
+        new StoredKey(document.key(), 0, all.get(document.key()), true, Dialect.SPRING);
+    return ApplicationFile.needsDocument(document.sections(), Dialect.SMALLRYE)
+        || (read(ofSpring).problem().isEmpty()
+            && ApplicationFile.needsDocument(ofSpring.sections(), Dialect.SPRING));
   }
 
   /** The text of a document, as {@link ApplicationFile#text} has it. */

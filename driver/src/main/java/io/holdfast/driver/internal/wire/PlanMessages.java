@@ -23,6 +23,7 @@ public final class PlanMessages {
         PlanOptions.newBuilder()
             .addAllApplications(options.applications())
             .addAllExcludedApplications(options.excluded())
+            .setDialect(options.dialect())
             .setReveal(options.reveal());
     options.prefix().ifPresent(request::setPrefix);
     options.profiles().forEach(list -> request.addProfiles(String.join(",", list)));

@@ -4,6 +4,7 @@ import static io.holdfast.server.rest.v1.RestApplication.AT_REVISION;
 
 import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -22,6 +23,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -85,6 +87,14 @@ public class ExportResource {
                       implementation = String.class,
                       enumeration = {"flat", "application", "exact"}))
           Style style,
+      @QueryParam("dialect")
+          @Parameter(
+              description = SchemaDialects.DESCRIPTION,
+              schema =
+                  @Schema(
+                      implementation = String.class,
+                      enumeration = {"smallrye", "spring"}))
+          Dialect dialect,
       @QueryParam("noProfiles")
           @DefaultValue("false")
           @Parameter(description = "Omit profile layers from an application file.")
@@ -101,10 +111,15 @@ public class ExportResource {
       throw Problem.badRequest("invalid-parameter", invalid.getMessage());
     }
     reader = new PrefixReader(exchange, "export", prefixes, revision);
-    return reader
-        .read()
+    return follow(Optional.ofNullable(dialect))
+        .thenCompose(ready -> reader.read())
         .thenCompose(stored -> exchange.work(fileBytes(stored), () -> write(stored)))
         .thenApply(file -> respond(Payload.text(syntax.mediaType(), file)));
+  }
+
+  private CompletionStage<Void> follow(Optional<Dialect> given) {
+    return SchemaDialects.of(exchange, export.schemaTarget().filter(any -> given.isEmpty()))
+        .thenAccept(published -> export.withDialect(given.or(() -> published)));
   }
 
   private long fileBytes(SortedMap<Octets, StoredValue> stored) {

@@ -3,6 +3,7 @@ package io.holdfast.server.rest.v1;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.server.rest.http.Problem;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.QueryParam;
@@ -39,6 +40,14 @@ public record ImportParameters(
                     implementation = String.class,
                     enumeration = {"keys", "properties"}))
         Names names,
+    @QueryParam("dialect")
+        @Parameter(
+            description = SchemaDialects.DESCRIPTION,
+            schema =
+                @Schema(
+                    implementation = String.class,
+                    enumeration = {"smallrye", "spring"}))
+        Dialect dialect,
     @QueryParam("encoding")
         @Parameter(description = "Default: UTF-8, UTF-16, or Latin-1 for properties.")
         String encoding,
@@ -78,6 +87,7 @@ public record ImportParameters(
       return new ImportOptions(Objects.requireNonNullElse(name, ""))
           .withFormat(format == null && name == null ? Format.YAML : format)
           .withNames(names)
+          .withDialect(dialect)
           .withEncoding(encoding)
           .withProfile(profile)
           .withLayer(layer)

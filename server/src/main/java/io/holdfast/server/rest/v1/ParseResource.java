@@ -6,6 +6,7 @@ import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
@@ -96,9 +97,24 @@ public class ParseResource {
   }
 
   private CompletionStage<Parsed> preview(ImportPlan plan, long workingBytes) {
-    return keepEncrypted(plan)
+    return SchemaDialects.of(exchange, plan.schemaTarget())
+        .thenCompose(
+            published ->
+                published
+                    .map(dialect -> exchange.work(workingBytes, () -> follow(plan, dialect)))
+                    .orElse(CompletableFuture.completedStage(plan)))
+        .thenCompose(this::keepEncrypted)
         .thenCompose(kept -> new PrefixReader(exchange, "import", plan.folders(), 0).read())
         .thenCompose(stored -> exchange.work(workingBytes, () -> changes(plan, stored)));
+  }
+
+  private static ImportPlan follow(ImportPlan plan, Dialect published) {
+    try {
+      plan.followSchema(published);
+    } catch (IllegalArgumentException invalid) {
+      throw unreadable(invalid);
+    }
+    return plan;
   }
 
   private CompletionStage<Void> keepEncrypted(ImportPlan plan) {

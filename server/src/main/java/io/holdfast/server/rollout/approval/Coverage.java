@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.approval;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
@@ -43,7 +44,7 @@ public final class Coverage {
   private final Predicate<Key> readable;
   private final Set<ApprovalRule> found = new LinkedHashSet<>();
   private final Map<Layer, List<KeyValue>> newestDocuments = new HashMap<>();
-  private final Map<String, Set<String>> namesByLayer = new HashMap<>();
+  private final Map<Map.Entry<String, Dialect>, Set<String>> namesByLayer = new HashMap<>();
   private boolean countsOverrides = true;
 
   /** Without a store, each key is judged as if it were the only one of its application. */
@@ -95,19 +96,23 @@ public final class Coverage {
   private boolean isInherited(ProtectedProperties properties, Place place) {
     return properties
         .inheritable(place)
-        .filter(name -> !isOverridden(properties, name))
+        .filter(name -> !isOverridden(properties, name, Dialect.SMALLRYE))
         .isPresent();
   }
 
-  private boolean isOverridden(ProtectedProperties properties, String name) {
+  private boolean isOverridden(ProtectedProperties properties, String name, Dialect dialect) {
     return countsOverrides
         && properties.profiles().stream()
             .map(profile -> properties.application() + "," + profile + "/")
-            .allMatch(layer -> namesByLayer.computeIfAbsent(layer, this::namesIn).contains(name));
+            .allMatch(
+                layer ->
+                    namesByLayer
+                        .computeIfAbsent(Map.entry(layer, dialect), any -> namesIn(layer, dialect))
+                        .contains(dialect.uniform(name)));
   }
 
   /** The properties that a layer sets without a condition or a lease. */
-  private Set<String> namesIn(String layer) {
+  private Set<String> namesIn(String layer, Dialect dialect) {
     Set<String> names = new HashSet<>();
     for (KeyValue pair : store.orElseThrow().keys(KeyRange.prefix(layer))) {
       if (pair.leaseId() != 0) {
@@ -116,13 +121,14 @@ public final class Coverage {
       String path = new String(pair.key(), StandardCharsets.UTF_8).substring(layer.length());
       Optional<Value> value = storedDocument(Key.of(pair.key()));
       if (value.isEmpty()) {
-        PropertyName.of(path).ifPresent(names::add);
+        PropertyName.of(path).map(dialect::uniform).ifPresent(names::add);
       } else if (!isVerbatim(value)) {
         StoredDocument document = document(path, value.get().contentType()).orElseThrow();
-        parse(document, value.get()).stream()
+        parse(document, value.get(), dialect).stream()
             .filter(section -> document.profile().isEmpty() && section.condition().isEmpty())
             .flatMap(section -> section.entries().values().stream())
-            .forEach(entry -> document.name(entry.name()).ifPresent(names::add));
+            .forEach(
+                entry -> document.name(entry.name()).map(dialect::uniform).ifPresent(names::add));
       }
     }
     return names;
@@ -193,32 +199,45 @@ public final class Coverage {
 
   private Set<Setting> settings(
       ProtectedProperties properties, Place place, Optional<Value> value) {
-    Set<Setting> found =
-        WorkMeter.part(
-            () ->
-                document(place, value)
-                    .map(document -> settings(properties, place, document, value.orElseThrow()))
-                    .orElse(Set.of()));
-    found.forEach(one -> WorkMeter.hold(one.sizeBytes()));
+    Set<Setting> found = new HashSet<>();
+    for (Dialect dialect : Dialect.values()) {
+      Set<Setting> some =
+          WorkMeter.part(
+              () ->
+                  document(place, value)
+                      .map(
+                          document ->
+                              settings(properties, place, document, value.orElseThrow(), dialect))
+                      .orElse(Set.of()));
+      some.forEach(one -> WorkMeter.hold(one.sizeBytes()));
+      found.addAll(some);
+    }
     return found;
   }
 
   private Set<Setting> settings(
-      ProtectedProperties properties, Place place, StoredDocument document, Value value) {
-    List<Section> sections = parse(document, value);
+      ProtectedProperties properties,
+      Place place,
+      StoredDocument document,
+      Value value,
+      Dialect dialect) {
+    List<Section> sections = parse(document, value, dialect);
     Set<Setting> all =
-        properties.settings(place, document, sections, name -> isOverridden(properties, name));
+        properties.settings(
+            place, document, sections, dialect, name -> isOverridden(properties, name, dialect));
     // A key such as quarkus.log.console.json only looks like a document.
     if ((sections.isEmpty() || isVerbatim(Optional.of(value))) && isInherited(properties, place)) {
-      all.add(new Setting(0, "", place.path(), value.bytes()));
+      all.add(new Setting(dialect, 0, "", place.path(), value.bytes()));
     }
     return all;
   }
 
-  private static List<Section> parse(StoredDocument document, Value value) {
+  private static List<Section> parse(StoredDocument document, Value value, Dialect dialect) {
 
     try {
-      return document.parse(document.text(value.bytes()).text(), new Warnings()).orElse(List.of());
+      return document
+          .parse(document.text(value.bytes()).text(), new Warnings(), dialect)
+          .orElse(List.of());
     } catch (InvalidFileException invalid) {
       // An application takes no property from it.
       return List.of();

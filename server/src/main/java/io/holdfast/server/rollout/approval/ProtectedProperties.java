@@ -1,8 +1,10 @@
 package io.holdfast.server.rollout.approval;
 
 import com.google.common.collect.Sets;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -126,7 +128,7 @@ record ProtectedProperties(
     WorkMeter.hold(property.length());
     Spelling given = Spelling.of(property);
     boolean selected = inProfile || given.profiles.stream().anyMatch(profiles::contains);
-    return (selected && isWithin(given.name, name, ".["))
+    return (selected && isWithin(given.name))
         || (VARIABLE.matcher(given.name).matches() && coversVariable(given.name, selected));
   }
 
@@ -149,6 +151,12 @@ record ProtectedProperties(
     return NOT_ALPHANUMERIC.matcher(property).replaceAll("_").toUpperCase(Locale.ROOT);
   }
 
+  /** Also under the spellings that Spring Boot binds alike. */
+  private boolean isWithin(String given) {
+    return isWithin(given, name, ".[")
+        || isWithin(SpringNames.uniform(given), SpringNames.uniform(name), ".[");
+  }
+
   private static boolean isWithin(String inner, String outer, String separators) {
     return outer.isEmpty()
         || inner.equals(outer)
@@ -161,12 +169,13 @@ record ProtectedProperties(
         StoredDocument.of(place.path, Optional.of(Syntax.JSON.mediaType())).orElseThrow().prefix();
     String folder = Spelling.of(front).name;
     return (name + ".").startsWith(folder)
-        || isWithin(folder, name, ".[")
+        || isWithin(SpringNames.uniform(name), SpringNames.uniform(folder), ".[")
+        || isWithin(folder)
         || inheritable(place).isPresent();
   }
 
   /** A protected property in a document, with all that decides whether it takes effect. */
-  record Setting(int section, String condition, String name, Octets value) {
+  record Setting(Dialect dialect, int section, String condition, String name, Octets value) {
     long sizeBytes() {
       return SETTING_BYTES + name.length() + value.length();
     }
@@ -178,7 +187,11 @@ record ProtectedProperties(
    * @param overridden whether the protected profiles have their own value for a property
    */
   Set<Setting> settings(
-      Place place, StoredDocument document, List<Section> sections, Predicate<String> overridden) {
+      Place place,
+      StoredDocument document,
+      List<Section> sections,
+      Dialect dialect,
+      Predicate<String> overridden) {
     Set<Setting> settings = new HashSet<>();
     boolean whole = isFor(place.profile) || document.profile().filter(this::isFor).isPresent();
     boolean general = place.profile.isEmpty() && document.profile().isEmpty();
@@ -202,7 +215,8 @@ record ProtectedProperties(
                       .filter(property -> covers(property, inProfile) || inherited.test(property))
                       .ifPresent(
                           property ->
-                              settings.add(new Setting(position, text, property, entry.value()))));
+                              settings.add(
+                                  new Setting(dialect, position, text, property, entry.value()))));
     }
     return settings;
   }

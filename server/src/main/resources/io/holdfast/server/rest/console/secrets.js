@@ -21,14 +21,18 @@ let bySchema = new Map();
 
 const patternOf = name => name.replaceAll('"', '').replace(/[^\w*]/g, sign => (sign === '.' ? '[./]' : `\\${sign}`)).replaceAll('*', '.+');
 
+/** Spring Boot binds a name in any letter case, and with any dashes and underscores. */
+const relaxedPatternOf = name => [...name.replace(/["_-]/g, '')].map(patternOf).join('[-_]*');
+
 async function rulesOf(target) {
   const {schemas} = await api.get('schemas', {target});
-  const names = schemas.filter(({kind, document}) => kind === 'application' && document)
-    .flatMap(({document}) => JSON.parse(document).properties ?? []).filter(({secret}) => secret).map(({name}) => name);
+  const documents = schemas.filter(({kind, document}) => kind === 'application' && document).map(({document}) => JSON.parse(document));
+  const names = documents.flatMap(({properties = []}) => properties).filter(({secret}) => secret).map(({name}) => name);
+  const [pattern, flags] = documents.some(({dialect}) => dialect === 'spring') ? [relaxedPatternOf, 'i'] : [patternOf, ''];
   return [...new Set(names)].map(name => ({
     target,
-    whole: new RegExp(`[./]${patternOf(name)}(?:\\[\\d+])?$`),
-    last: new RegExp(`(?<![\\w-])${patternOf(name.replace(/(\.\*|\[\*])+$/, '').split('.').at(-1))}(?![\\w-])`),
+    whole: new RegExp(`[./]${pattern(name)}(?:\\[\\d+])?$`, flags),
+    last: new RegExp(`(?<![\\w-])${pattern(name.replace(/(\.\*|\[\*])+$/, '').split('.').at(-1))}(?![\\w-])`, flags),
   }));
 }
 

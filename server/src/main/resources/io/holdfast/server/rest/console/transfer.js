@@ -11,6 +11,7 @@ import {MASK, concealed, isSecretKey, masked} from './secrets.js';
 
 const FORMATS = {yaml: 'YAML', json: 'JSON', properties: 'Properties'};
 const IMPORT_FORMATS = {'': 'Detect', ...FORMATS, env: '.env', consul: 'Consul export', configmap: 'Kubernetes ConfigMap'};
+const DIALECTS = {'': 'Detect', spring: 'Spring Boot', smallrye: 'MicroProfile, Quarkus'};
 const NAMES = {'': 'Detect', properties: 'Properties', keys: 'Keys as written'};
 const STYLES = {flat: 'Flat list of keys', application: 'Application file', exact: 'Exact copy, for restoring'};
 const TEXT_OPTIONS = {
@@ -60,7 +61,7 @@ async function importForm(prefix, signal, nextPage, root) {
     area.field,
     checkbox('replace', 'Delete keys that are not in the file'),
     element('details', {}, element('summary', {}, 'More options'),
-      bar(field('Interpret names as (--names)', select('names', NAMES)),
+      bar(field('Interpret names as (--names)', select('names', NAMES)), field('Dialect (--dialect)', select('dialect', DIALECTS)),
         Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))),
       checkbox('replaceProfiles', 'Also delete them from the layers of the file’s profiles (--replace-profiles)'),
       checkbox('inlineProfiles', 'Keep profile sections in this folder (--inline-profiles)'),
@@ -70,7 +71,7 @@ async function importForm(prefix, signal, nextPage, root) {
 
 /** An empty field is left out; two quotes are the empty text, as on the command line. */
 const importOptions = data => Object.fromEntries([
-  ...['format', 'names', ...Object.keys(TEXT_OPTIONS)].map(name => [name, data.get(name).trim()])
+  ...['format', 'names', 'dialect', ...Object.keys(TEXT_OPTIONS)].map(name => [name, data.get(name).trim()])
     .filter(([, value]) => value).map(([name, value]) => [name, value === "''" ? '' : value]),
   ...['replace', 'replaceProfiles', 'inlineProfiles', 'document'].filter(name => data.has(name)).map(name => [name, true]),
 ]);
@@ -93,6 +94,7 @@ async function importInto(prefix, file, options, root) {
 export function exportPage(prefix, signal) {
   const format = select('format', FORMATS);
   const style = select('style', STYLES);
+  const dialect = select('dialect', DIALECTS);
   const revision = input('revision', {type: 'number', min: 1, placeholder: 'latest'});
   const layers = prefix.replace(/\/?$/, ',');
   const readableProfiles = async () => {
@@ -101,7 +103,8 @@ export function exportPage(prefix, signal) {
   };
   const isPartial = () => style.value === 'application' && !prefix.includes(',') && !mayRead({prefix: layers});
   const file = async () => api.exported({
-    prefix, format: format.value, style: style.value, revision: revision.value || undefined, ...isPartial() && await readableProfiles(),
+    prefix, format: format.value, style: style.value, dialect: dialect.value || undefined, revision: revision.value || undefined,
+    ...isPartial() && await readableProfiles(),
   });
   const preview = livePart(signal, within({prefix}), async () => {
     const answer = await file();
@@ -121,7 +124,8 @@ export function exportPage(prefix, signal) {
   const name = prefix.split('/').findLast(Boolean) ?? 'holdfast';
   return [
     folderHeading(prefix, 'export'),
-    element('div', {class: 'bar', oninput: preview.refresh}, field('Style', style), field('Format', format), field('As of revision', revision),
+    element('div', {class: 'bar', oninput: preview.refresh}, field('Style', style), field('Format', format), field('Dialect', dialect),
+      field('As of revision', revision),
       button('Download', async () => download(`${name}.${format.value}`, await (await file()).blob()), {class: 'main'})),
     preview,
   ];

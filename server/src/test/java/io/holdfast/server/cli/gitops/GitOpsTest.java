@@ -19,8 +19,10 @@ import io.holdfast.driver.admin.TenantQuotas;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.content.ExportCommand;
+import io.holdfast.server.cli.content.ImportCommand;
 import io.holdfast.server.schema.SchemaStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -521,14 +523,52 @@ class GitOpsTest extends GitOpsFixture {
   }
 
   @Test
-  void aFolderThatSpringWouldReadOtherwiseIsRefused() throws IOException {
+  void aSharedProfileWinsAsInSpringCloudConfig() throws IOException {
     file("application-prod.yml", "size: 2\nhosts: [a]\nsame: 1\n");
     file("orders.yml", "size: 1\nhosts: [a, b]\nsame: 1\n");
-    apply().exits(ExitCodes.USAGE).says("Spring Cloud Config, for hosts, size", "orders-prod.yml");
-    plan("--application=orders").exits(ExitCodes.USAGE);
-    assertEquals(Map.of(), keys());
-    file("orders-prod.yml", "size: 2\nhosts: [a]\n");
-    apply().exits(0);
+    file("orders-prod.yml", "same: 3\n");
+    file("till/application.yml", "size: 1\n");
+    file("vets/vets.yml", "size: 1\n");
+    apply().exits(0).says("size of application-prod.yml is copied to " + prefix + "orders,prod/");
+    assertEquals(Map.of("size", "2", "hosts[0]", "a", "same", "3"), properties("orders", "prod"));
+    assertEquals("1", properties("till", "prod").get("size"));
+    assertEquals("2", properties("vets", "prod").get("size"));
+    assertSettled("--prune");
+    pull().exits(0).omits("wrote");
+
+    Administration.of(store).encryption().encrypt(Bytes.utf8(prefix + "application,"));
+    apply().exits(ExitCodes.FAILED).says("encryption add " + prefix + "orders,prod/");
+  }
+
+  @Test
+  void ciphersNeedAnOption() throws IOException {
+    file("orders.yml", "a: 1\nb: '{cipher}hunter2'\n");
+    apply().exits(ExitCodes.USAGE).says("orders.yml, line 2", "--keep-ciphers").omits("hunter2");
+    Path saved = work.resolve("plan");
+    plan("--keep-ciphers", "--dialect=spring", "--out=" + saved).exits(0);
+    applySaved(saved).exits(0);
+    assertEquals("{cipher}hunter2", keys().get("orders/b"));
+  }
+
+  @Test
+  void theOptionOrTheSchemaGivesTheDialect() throws IOException {
+    file("shop/application.yml", "log: {a.b: 010}\n");
+    plan().says("Spring Boot reads this differently", "log.\"a.b\": 010");
+    put("shop,default/x", "1");
+    run(new ConfigCommand(), "show", "shop", "--prefix=" + prefix, "--dialect=spring", ROOT)
+        .exits(0)
+        .says("shop,default/");
+    String schema = "{\"holdfastSchema\":2,\"dialect\":\"spring\",\"application\":\"shop\"}";
+    Administration.of(store).schemas().set(prefix + "shop/", Bytes.utf8(schema));
+    plan("--dialect=smallrye").says(": 010").omits("differently");
+
+    run(new ImportCommand(), prefix + "shop", folder + "/shop/application.yml", ROOT).exits(0);
+    assertEquals("8", keys().get("shop/log/a/b"));
+    plan("--exit-code").exits(0);
+    run(new ExportCommand(), prefix + "shop", "--style=application", ROOT)
+        .says("on-profile: default\nx: 1");
+    pull("--force").exits(0).says("application-default.yaml");
+    assertSettled("--prune");
   }
 
   @Test

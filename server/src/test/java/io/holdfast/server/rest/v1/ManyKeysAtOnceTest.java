@@ -178,6 +178,25 @@ class ManyKeysAtOnceTest {
   }
 
   @Test
+  void theSchemaOrAParameterGivesTheDialect() throws Exception {
+    put(
+        "holdfast/schemas/boot/shop/@application/1",
+        "{\"holdfastSchema\":2,\"dialect\":\"spring\",\"application\":\"shop\"}");
+    String file = "log: {a.b: 010}";
+    assertEquals(
+        "010",
+        parsed("prefix=boot/shop,dev&dialect=smallrye", file)
+            .getJsonArray("changes")
+            .getJsonObject(0)
+            .getString("value"));
+    batch(parsed("prefix=boot/shop,dev", file).getJsonArray("changes").encode());
+    String export = "/api/v1/export?prefix=boot/shop&style=application&format=properties";
+    assertEquals(
+        "spring.config.activate.on-profile=dev\nlog.a.b=8\n", Probe.text(http.get(export)));
+    assertEquals("%dev.log.a.b=8\n", Probe.text(http.get(export + "&dialect=smallrye")));
+  }
+
+  @Test
   void aValueIsCheckedAsItsKeysDocument() throws Exception {
     JsonObject problem = parsed("key=shop/application.yaml", "a: 1\n    b: [3");
     assertEquals(

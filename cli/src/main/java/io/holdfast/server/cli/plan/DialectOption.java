@@ -1,0 +1,20 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.formats.keys.Dialect;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option that says by whose rules an application reads its configuration. */
+public final class DialectOption {
+  @Option(
+      names = "--dialect",
+      paramLabel = "dialect",
+      description =
+          "Rules for names, lists and profiles: spring (Spring Boot) or smallrye (MicroProfile, Quarkus)."
+              + " Default: from the application's schema, or else its property names.")
+  private Dialect dialect;
+
+  public Optional<Dialect> given() {
+    return Optional.ofNullable(dialect);
+  }
+}

@@ -1,0 +1,234 @@
+package io.holdfast.formats.exporting;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.SpringSources;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Warnings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An application's layers as one Spring Boot file. Each source becomes a section, the weakest
+ * first, under the conjunction of the profiles of its layer, its file name, its section and its
+ * names.
+ */
+final class SpringExport {
+  private static final int SECTIONS_MAX = 1000;
+
+  /** Properties that apply if all conditions hold. */
+  private record Part(List<String> conditions, Map<String, String> properties) {}
+
+  private final List<Part> parts = new ArrayList<>();
+  private int sources;
+
+  /** Takes the keys by profile, which is empty for the base layer. */
+  SpringExport(
+      SortedMap<String, Map<Octets, StoredValue>> layers, Function<String, String> folders) {
+    layers.forEach((profile, keys) -> addLayer(profile, Octets.utf8(folders.apply(profile)), keys));
+  }
+
+  private void addLayer(String profile, Octets folder, Map<Octets, StoredValue> keys) {
+    List<StoredClaim> plain = new ArrayList<>();
+    SortedMap<String, List<StoredKey>> documents = new TreeMap<>();
+    for (Octets name :
+        keys.keySet().stream().sorted(Overlaps.strongestFirst(keys).reversed()).toList()) {
+      StoredKey key =
+          new StoredKey(folder.concat(name), folder.length(), keys.get(name), true, Dialect.SPRING);
+      Optional<String> own = key.document().flatMap(StoredDocument::profile);
+      List<StoredClaim> claims =
+          LayerProperties.claims(key, 0, new StoredKey.Profiles(own.stream().toList(), List.of()));
+      if (key.hasSections()) {
+        documents.computeIfAbsent(own.orElse(""), any -> new ArrayList<>()).add(key);
+      } else if (!claims.isEmpty()) {
+        StoredClaim first = claims.get(0);
+        plain.add(
+            new StoredClaim(
+                first.rank(),
+                first.name(),
+                first.property().with(StoredProperty.Visibility.LISTED)));
+      }
+    }
+    documents.forEach(
+        (own, files) -> {
+          List<Part> sections = new ArrayList<>();
+          files.forEach(
+              file ->
+                  file.sections()
+                      .forEach(section -> sections.add(part(profile, own, file, section))));
+          add(sections);
+        });
+    Map<String, String> values = new HashMap<>();
+    Precedence.winners(plain, Dialect.SPRING)
+        .forEach((name, claim) -> values.put(name, claim.property().value()));
+    add(List.of(new Part(List.of(profile), values)));
+  }
+
+  private static Part part(String layer, String fileProfile, StoredKey file, Section section) {
+    Map<String, String> values = new HashMap<>();
+    section
+        .entries()
+        .forEach(
+            (name, entry) ->
+                file.document()
+                    .orElseThrow()
+                    .name(name)
+                    .filter(any -> !Section.isActivation(name))
+                    .ifPresent(
+                        whole ->
+                            values.put(SpringNames.unquoted(whole), entry.value().toString())));
+    return new Part(
+        List.of(
+            layer, fileProfile, section.condition().map(one -> one.value().toString()).orElse("")),
+        values);
+  }
+
+  /** Among sources of one rank, {@code %a.x} wins over {@code %a,b.x}, and that over {@code x}. */
+  private void add(List<Part> weakestFirst) {
+    SortedMap<Integer, List<Part>> byStrength = new TreeMap<>();
+    for (Part source : weakestFirst) {
+      SortedMap<String, Map<String, String>> byMark = new TreeMap<>();
+      source.properties.forEach(
+          (name, value) -> {
+            int length = SpringNames.profilesLength(name);
+            if (!Section.isActivation(name.substring(length))) {
+              byMark
+                  .computeIfAbsent(name.substring(0, length), any -> new HashMap<>())
+                  .put(name.substring(length), value);
+            }
+          });
+      byMark.forEach(
+          (mark, values) -> {
+            List<String> conditions =
+                Stream.concat(source.conditions.stream(), Stream.of(mark.split("[%.]", -1)))
+                    .filter(one -> !one.isEmpty())
+                    .distinct()
+                    .toList();
+            byStrength
+                .computeIfAbsent(
+                    mark.isEmpty() ? Integer.MIN_VALUE : -mark.split(",", -1).length,
+                    any -> new ArrayList<>())
+                .add(new Part(conditions, values));
+          });
+    }
+    byStrength.values().forEach(some -> some.forEach(this::append));
+  }
+
+  private void append(Part part) {
+    if (++sources > SECTIONS_MAX) {
+      throw Export.unfit("there are more than " + SECTIONS_MAX + " profiles and sections");
+    }
+    if (!parts.isEmpty() && parts.get(parts.size() - 1).conditions.equals(part.conditions)) {
+      override(parts.get(parts.size() - 1).properties, part.properties);
+    } else {
+      parts.add(part);
+    }
+  }
+
+  private static void override(Map<String, String> weaker, Map<String, String> stronger) {
+    SpringSources.giveWay(weaker, stronger, (own, winner) -> winner);
+    weaker.putAll(stronger);
+  }
+
+  String write(Syntax syntax, Warnings warnings) {
+    List<String> texts = new ArrayList<>();
+    Map<String, Map.Entry<List<String>, String>> earlier = new HashMap<>();
+    for (Part part : parts) {
+      String head = "";
+      if (!part.conditions.isEmpty()) {
+        Map<String, String> condition = Map.of(Section.ON_PROFILE, expression(part.conditions));
+        head =
+            syntax == Syntax.PROPERTIES
+                ? Writers.properties(condition)
+                : Writers.tree(condition, syntax);
+      }
+      if (!head.isEmpty() && !part.conditions.contains(ProfileExpression.DEFAULT)) {
+        part.properties.forEach(
+            (name, value) -> {
+              var other = earlier.put(SpringNames.uniform(name), Map.entry(part.conditions, value));
+              if (other != null
+                  && !other.getKey().equals(part.conditions)
+                  && !other.getValue().equals(value)) {
+                warnings.add(
+                    "if profiles that set one property are active together, the last section of this file wins; holdfast pull writes a file for each profile");
+              }
+            });
+      }
+      texts.add(
+          head
+              + (syntax == Syntax.PROPERTIES
+                  ? Writers.properties(part.properties)
+                  : SpringYaml.write(part.properties)));
+    }
+    return String.join(syntax == Syntax.PROPERTIES ? "#---\n" : "---\n", texts);
+  }
+
+  /**
+   * Spring splits a condition at its commas first, and does not mix operators without parentheses.
+   */
+  private static String expression(List<String> conditions) {
+    return conditions.size() == 1
+        ? conditions.get(0)
+        : conditions.stream()
+            .map(
+                one ->
+                    one.contains(",")
+                        ? Stream.of(one.split(",", -1))
+                            .map(SpringExport::operand)
+                            .collect(Collectors.joining(" | "))
+                        : one)
+            .map(SpringExport::operand)
+            .collect(Collectors.joining(" & "));
+  }
+
+  private static String operand(String expression) {
+    return ProfileExpression.isName(expression.strip())
+        ? expression.strip()
+        : "(" + expression + ")";
+  }
+
+  /** The properties without a condition, and those under each profile. */
+  Map<String, Map<String, String>> byProfile() {
+    Map<String, String> base = new HashMap<>();
+    Map<String, Map<String, String>> all = new HashMap<>();
+    for (Part part : parts) {
+      if (part.conditions.isEmpty()) {
+        override(base, part.properties);
+        all.values().forEach(one -> override(one, part.properties));
+        continue;
+      }
+      List<String> profiles =
+          Dialect.SPRING.layersOf(
+              new Entry(
+                  Section.ON_PROFILE, Octets.utf8(expression(part.conditions)), Position.START));
+      if (profiles.isEmpty()) {
+        throw Export.unfit("a property depends on a combination of profiles");
+      }
+      profiles.forEach(
+          profile ->
+              override(all.computeIfAbsent(profile, any -> new HashMap<>(base)), part.properties));
+    }
+    all.put("", base);
+    return all;
+  }
+}

@@ -1,0 +1,105 @@
+package io.holdfast.formats.importing;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.FileText;
+import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Warnings;
+import io.holdfast.formats.text.WorkMeter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a user must know about a file that is, or may be, Spring Boot's. No warning quotes a value.
+ */
+final class SpringChecks {
+  private static final Octets CIPHER = Octets.utf8("{cipher}");
+  private static final Pattern BOOTSTRAP =
+      Pattern.compile(
+          "spring\\.(?:profiles\\.(?:active|default|include|group)|config\\.import)(?![\\w-])");
+
+  private SpringChecks() {}
+
+  /**
+   * Checks a file.
+   *
+   * @param read its sections, in the dialect or else as SmallRye Config reads them
+   */
+  static void check(
+      Syntax syntax,
+      FileText file,
+      List<Section> read,
+      Optional<Dialect> dialect,
+      Warnings warnings) {
+    ciphers(read)
+        .forEach(
+            entry ->
+                warnings.add(
+                    entry.position(),
+                    "warning: the store does not decrypt {cipher} values; replace them with their plain text, unless the application has the key"));
+    if (dialect.isEmpty()) {
+      WorkMeter.part(() -> firstDifference(syntax, file.text(), read))
+          .ifPresent(
+              position ->
+                  warnings.add(
+                      position,
+                      "read as SmallRye Config does, but Spring Boot reads this differently; "
+                          + DialectSigns.REMEDY));
+    } else if (dialect.get() == Dialect.SPRING) {
+      entries(read)
+          .filter(entry -> BOOTSTRAP.matcher(entry.name()).lookingAt())
+          .forEach(
+              entry ->
+                  warnings.add(
+                      entry.position(),
+                      "the store activates no profiles and imports no files; keep this property in the application's own file"));
+      if (syntax == Syntax.PROPERTIES
+          && file.charset().equals(StandardCharsets.UTF_8)
+          && file.text()
+              .lines()
+              .anyMatch(
+                  line ->
+                      !line.startsWith("#")
+                          && line.chars().anyMatch(one -> one > Byte.MAX_VALUE))) {
+        warnings.add(
+            "read as UTF-8, while Spring Boot reads properties files as ISO-8859-1 by default");
+      }
+    }
+  }
+
+  /** The values that Spring Cloud Config has encrypted. */
+  static Stream<Entry> ciphers(List<Section> sections) {
+    return entries(sections).filter(entry -> entry.value().startsWith(CIPHER));
+  }
+
+  private static Stream<Entry> entries(List<Section> sections) {
+    return sections.stream().flatMap(section -> section.entries().values().stream());
+  }
+
+  private static Optional<Position> firstDifference(
+      Syntax syntax, String text, List<Section> read) {
+    if (syntax == Syntax.JSON
+        || (syntax == Syntax.PROPERTIES && !text.contains("[]") && !text.contains("---"))) {
+      return Optional.empty();
+    }
+    Set<Entry> same = entries(read).collect(Collectors.toSet());
+    try {
+      return entries(Dialect.SPRING.sections(syntax, text, new Warnings()))
+          .filter(entry -> !same.contains(entry))
+          .map(Entry::position)
+          .findFirst();
+    } catch (InvalidFileException invalidForSpring) {
+      return Optional.of(invalidForSpring.position());
+    }
+  }
+}

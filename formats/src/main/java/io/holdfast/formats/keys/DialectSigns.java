@@ -1,0 +1,66 @@
+package io.holdfast.formats.keys;
+
+import io.holdfast.formats.text.Octets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Recognizes a dialect by the top-level names that only its frameworks use. */
+public final class DialectSigns {
+  /** What to do if the dialect is not known. */
+  public static final String REMEDY = "choose with --dialect spring or --dialect smallrye";
+
+  private static final String START = "(?m)^[\"']?(?:%[^.\\s]++\\.)?";
+
+  /** Follows a name that has members, in properties or YAML. */
+  private static final String MEMBERS = "(?:\\.|[\"']?:[ \\t]*+[{#\\r\\n])";
+
+  private static final Pattern SPRING =
+      Pattern.compile(
+          START
+              + "(?:(?:spring|eureka)"
+              + MEMBERS
+              + "|logging[.:][\\s{]*+level"
+              + MEMBERS
+              + "|management[.:][\\s{]*+endpoints?"
+              + MEMBERS
+              + ")");
+  private static final Pattern SMALLRYE =
+      Pattern.compile(START + "(?:quarkus|mp|smallrye)" + MEMBERS);
+  private static final Pattern PROFILE = Pattern.compile("(?m)^[\"']?%(?!YAML |TAG )");
+
+  private DialectSigns() {}
+
+  /** Of files or property names; empty if they have no signs, or those of both dialects. */
+  public static Optional<Dialect> of(List<String> texts) {
+    boolean spring = texts.stream().anyMatch(SPRING.asPredicate());
+    boolean smallrye = texts.stream().anyMatch(SMALLRYE.asPredicate());
+    if (spring) {
+      return smallrye ? Optional.empty() : Optional.of(Dialect.SPRING);
+    }
+    return smallrye || texts.stream().anyMatch(PROFILE.asPredicate())
+        ? Optional.of(Dialect.SMALLRYE)
+        : Optional.empty();
+  }
+
+  /** Of keys, which are named within their layers. */
+  public static Optional<Dialect> ofKeys(Stream<Map.Entry<Octets, StoredValue>> keys) {
+    List<String> texts = new ArrayList<>();
+    keys.forEach(
+        key -> {
+          String path = key.getKey().toString();
+          boolean isFile =
+              StoredDocument.of(path, key.getValue().contentType())
+                  .filter(one -> one.prefix().isEmpty())
+                  .isPresent();
+          texts.add(
+              isFile
+                  ? key.getValue().plainText().orElse(key.getValue().value().toString())
+                  : path.replace('/', '.'));
+        });
+    return of(texts);
+  }
+}
