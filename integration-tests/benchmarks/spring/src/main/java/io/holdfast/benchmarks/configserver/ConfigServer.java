@@ -1,0 +1,14 @@
+package io.holdfast.benchmarks.configserver;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.cloud.config.server.EnableConfigServer;
+
+/** The Spring Cloud Config server of measure-spring.sh. */
+@SpringBootApplication
+@EnableConfigServer
+public class ConfigServer {
+  public static void main(String[] arguments) {
+    SpringApplication.run(ConfigServer.class, arguments);
+  }
+}
