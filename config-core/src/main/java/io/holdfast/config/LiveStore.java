@@ -597,8 +597,8 @@ abstract class LiveStore implements AutoCloseable {
     public void onDisconnected(HoldfastException cause) {
       lastFailure = Optional.of(cause);
       contact.lost(cause, snapshot, loaded.getCount() == 0);
-      if (saved.isPresent()) {
-        // No reason to wait for it any longer.
+      if (saved.isPresent()
+          && !StatusTracker.isTimeout(cause)) { // No reason to wait for it any longer.
         loadedOrRefused.countDown();
       }
     }

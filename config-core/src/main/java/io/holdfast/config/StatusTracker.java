@@ -134,6 +134,12 @@ final class StatusTracker {
         : Optional.empty();
   }
 
+  /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
+  static boolean isTimeout(HoldfastException failure) {
+    // The driver has one error state for all members, and the reason of each only in its message.
+    return failure.getMessage().contains("timed out");
+  }
+
   static boolean refusesCredentials(Throwable failure) {
     return is(failure, ErrorState.INVALID_AUTHORISATION);
   }

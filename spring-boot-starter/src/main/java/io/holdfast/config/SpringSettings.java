@@ -52,7 +52,21 @@ public final class SpringSettings {
             String.join(",", active.length > 0 ? active : environment.getDefaultProfiles()));
   }
 
+  /**
+   * A test that reads a real store must not replace the schema there, or take a place in a rollout.
+   */
+  private boolean isOffInTest(String key) {
+    PropertySource<?> test = environment.getPropertySources().get("Inlined Test Properties");
+    return test != null
+        && (key.equals(ConfigSetting.REPORT.key())
+            || key.equals(ConfigSetting.PUBLISH_SCHEMA.key()))
+        && !test.containsProperty(key);
+  }
+
   private Optional<String> find(String key) {
+    if (isOffInTest(key)) {
+      return Optional.empty();
+    }
     try {
       return Optional.ofNullable(environment.getProperty(Names.dashed(key)));
     } catch (IllegalArgumentException unresolved) {

@@ -9,6 +9,8 @@ import io.holdfast.config.Live;
 import io.holdfast.spring.ConfigChangedEvent;
 import io.holdfast.spring.ConfigRejectedEvent;
 import io.holdfast.spring.LiveValue;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -224,5 +229,81 @@ class LiveBeansIT extends WithStore {
     change("client.timeout=9s");
     start(Client.class);
     assertEquals(Duration.ofSeconds(1), bean(Client.class).timeout.get());
+  }
+
+  static class Styles implements MeterBinder {
+    private static final Logger LOG = LoggerFactory.getLogger(Styles.class);
+
+    @Value("${in.binder:a}")
+    String inBinder;
+
+    @Value("${in.cache:a}")
+    String inCache;
+
+    @Value("${in.log:a}")
+    String inLog;
+
+    @Autowired Twins twins;
+    @Autowired Live<ReportedBugsIT.Held> live;
+    @Autowired ObjectProvider<ReportedBugsIT.Held> provider;
+    StringBuilder client;
+    Duration delay;
+
+    @PostConstruct
+    void init() {
+      LOG.info("{} {}", inLog, twins.getReplica().getDelay());
+      delay = twins.getPrimary().getDelay();
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+      registry.counter(inBinder);
+    }
+
+    StringBuilder client() {
+      if (client == null) {
+        client = new StringBuilder(inCache);
+      }
+      return client;
+    }
+  }
+
+  @ConfigurationProperties("twins")
+  @EnableConfigurationProperties(ReportedBugsIT.Held.class)
+  static class Twins {
+    private final Mail.Retry primary = new Mail.Retry();
+    private final Mail.Retry replica = new Mail.Retry();
+
+    public Mail.Retry getPrimary() {
+      return primary;
+    }
+
+    public Mail.Retry getReplica() {
+      return replica;
+    }
+  }
+
+  @Test
+  void callbacksAndCachesKeepAValueButLoggingDoesNot() {
+    start(Styles.class, Twins.class);
+    change(
+        "in.binder=2",
+        "in.cache=2",
+        "in.log=2",
+        "held.size=2",
+        "twins.primary.delay=2",
+        "twins.replica.delay=2");
+    assertEquals(
+        Set.of("in.binder", "in.cache", "held.size", "twins.primary.delay"),
+        config().restartRequired());
+  }
+
+  @Test
+  void anObjectThatIsAutowiredByHandFollows() {
+    start();
+    Greeter greeter = new Greeter();
+    context.getAutowireCapableBeanFactory().autowireBean(greeter);
+    change("greeting=ahoy");
+    assertEquals("ahoy!", greeter.greet());
   }
 }

@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.Connection;
 import io.holdfast.harness.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,9 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** The import, its settings, and what Actuator and Spring Cloud see of it. */
@@ -86,6 +95,7 @@ class StartupIT extends WithStore {
   @ExtendWith(OutputCaptureExtension.class)
   void savedValuesAreTheLastGoodOnes(@TempDir Path folder, CapturedOutput log) {
     settings.put("holdfast.config.savedValues", folder.resolve("saved").toString());
+    settings.put("logging.level.io.holdfast", "INFO");
     settings.put("holdfast.config.repport", "true");
     start(Mail.class);
     change("mail.max-size=7");
@@ -94,6 +104,7 @@ class StartupIT extends WithStore {
     importAnAbsentStore("");
     start(Mail.class);
     assertEquals(7, bean(Mail.class).getMaxSize());
+    assertTrue(log.getAll().contains("profiles [default], layers config/"));
     assertTrue(log.getAll().contains("starting with the saved values"));
     assertTrue(log.getAll().contains("unknown setting holdfast.config.repport"));
     assertFalse(log.getAll().contains("unknown setting holdfast.config.savedValues"));
@@ -132,5 +143,41 @@ class StartupIT extends WithStore {
     assertEquals(
         config().revision(),
         (long) bean(MeterRegistry.class).get("holdfast.config.revision").gauge().value());
+  }
+
+  @Test
+  void aTestIsNotAnInstanceOfTheApplication() {
+    settings.put("holdfast.config.report", "true");
+    ConfigurableEnvironment environment = new StandardEnvironment();
+    TestPropertySourceUtils.addInlinedPropertiesToEnvironment(
+        environment, "holdfast.config.instance=test");
+    try (ConfigurableApplicationContext test =
+        new SpringApplicationBuilder(Minimal.class)
+            .environment(environment)
+            .properties(settings)
+            .run()) {
+      start();
+      await(() -> report().contains("\"id\":"));
+      assertFalse(report().contains("\"test\""), this::report);
+    }
+  }
+
+  @Test
+  void aSlowStoreIsAwaitedDespiteSavedValues(@TempDir Path folder) throws IOException {
+    settings.put("holdfast.config.saved-values", folder.resolve("saved").toString());
+    change("title=saved");
+    start();
+    context.close();
+    change("title=current");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      settings.put(
+          "holdfast.config.url",
+          "etcd://127.0.0.1:" + silent.getLocalPort() + "?requestTimeout=100ms");
+      settings.put("holdfast.config.startup-timeout", "3s");
+      Instant deadline = Instant.now().plusSeconds(3);
+      start();
+      assertFalse(Instant.now().isBefore(deadline), "it gave up after the first request");
+      assertEquals("saved", property("title"));
+    }
   }
 }

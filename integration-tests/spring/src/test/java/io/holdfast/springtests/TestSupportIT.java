@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.SpringBootTest;
 
 /** With one instance for the class, Spring loads the context before any callback of JUnit. */
@@ -22,6 +23,9 @@ class TestSupportIT {
   @Autowired Greeter greeter;
   @Autowired RolloutIT.Pool pool;
 
+  @Value("${greeting:none}")
+  String greeting;
+
   @Test
   void boot26148TheStoreIsThereBeforeTheImport() {
     assertEquals(7, pool.size());
@@ -31,6 +35,7 @@ class TestSupportIT {
   @Test
   @WithConfig(name = "greeting", value = "ahoy")
   void greets() {
+    assertEquals("ahoy", greeting);
     assertEquals("ahoy!", greeter.greet());
   }
 }

@@ -81,7 +81,7 @@ public abstract class StoreOpener implements Ordered {
       String message = getFormatter().formatMessage(record);
       if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
         log.warn(message, record.getThrown());
-      } else if (isLoggable(record)) {
+      } else if (record.getLevel().intValue() >= Level.INFO.intValue()) {
         log.info(message, record.getThrown());
       }
     }

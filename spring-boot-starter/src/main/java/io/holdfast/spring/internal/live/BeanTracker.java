@@ -123,7 +123,12 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
 
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String name) {
-    INSTANTIATED.get().put(name, updater.source().current());
+    if (definition(name).isPresent()) {
+      INSTANTIATED.get().put(name, updater.source().current());
+    } else {
+      // An object that is autowired by hand is not always initialized.
+      track(bean, name, updater.source().current());
+    }
     return true;
   }
 
@@ -132,10 +137,14 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     // Spring does not populate records.
     Values values =
         bean instanceof Record ? updater.source().current() : INSTANTIATED.get().remove(name);
-    if (values == null || factory.containsSingleton(name)) {
-      // Spring Cloud initializes existing beans again.
-      return bean;
+    // Spring Cloud initializes existing beans again.
+    if (values != null && !factory.containsSingleton(name)) {
+      track(bean, name, values);
     }
+    return bean;
+  }
+
+  private void track(Object bean, String name, Values values) {
     Class<?> type = ClassUtils.getUserClass(bean);
     Optional<RootBeanDefinition> definition = definition(name);
     Optional<Method> factoryMethod = definition.map(RootBeanDefinition::getResolvedFactoryMethod);
@@ -171,7 +180,6 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
       target.add(bean, values, lasting, factoryMethod.isPresent());
       updater.created(target, values);
     }
-    return bean;
   }
 
   private static List<Member> membersOf(Class<?> type) {

@@ -58,6 +58,9 @@ final class Binders {
   private final Supplier<List<ConversionService>> conversions =
       SingletonSupplier.of(this::conversionServices);
   private final Supplier<Validator> beanValidation;
+  private final Supplier<PropertySources> propertySources =
+      SingletonSupplier.of(this::findPropertySources);
+  private final Supplier<List<ConfigurationPropertiesBindHandlerAdvisor>> advisors;
 
   /** Boot's adapters cache names, so each set of values needs its own adapter for the store. */
   private final Map<PropertySource<?>, ConfigurationPropertySource> adapters =
@@ -65,6 +68,13 @@ final class Binders {
 
   Binders(ConfigurableApplicationContext context) {
     this.context = context;
+    this.advisors =
+        SingletonSupplier.of(
+            () ->
+                context
+                    .getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
+                    .orderedStream()
+                    .toList());
     this.beanValidation = SingletonSupplier.of(() -> BeanValidation.validator(context));
   }
 
@@ -79,13 +89,16 @@ final class Binders {
     }
   }
 
-  Binder binder() {
+  private PropertySources findPropertySources() {
     PropertySourcesPlaceholderConfigurer configurer =
         context.getBeanProvider(PropertySourcesPlaceholderConfigurer.class).getIfUnique();
-    PropertySources sources =
-        configurer == null
-            ? context.getEnvironment().getPropertySources()
-            : configurer.getAppliedPropertySources();
+    return configurer == null
+        ? context.getEnvironment().getPropertySources()
+        : configurer.getAppliedPropertySources();
+  }
+
+  Binder binder() {
+    PropertySources sources = propertySources.get();
     List<ConfigurationPropertySource> adapted = new ArrayList<>();
     for (ConfigurationPropertySource fresh : ConfigurationPropertySources.from(sources)) {
       adapted.add(
@@ -141,11 +154,7 @@ final class Binders {
       handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
     }
     handler = new ValidationBindHandler(handler, validators(type).toArray(Validator[]::new));
-    for (ConfigurationPropertiesBindHandlerAdvisor advisor :
-        context
-            .getBeanProvider(ConfigurationPropertiesBindHandlerAdvisor.class)
-            .orderedStream()
-            .toList()) {
+    for (ConfigurationPropertiesBindHandlerAdvisor advisor : advisors.get()) {
       handler = advisor.apply(handler);
     }
     return binder()

@@ -88,7 +88,9 @@ final class GroupTarget implements Target {
 
   /** Whether the application reads the properties only through a {@code Live}. */
   private boolean isUnused() {
-    return beans.hasTarget(type) && beans.factory.getDependentBeans(beanName).length == 0;
+    return beans.hasTarget(type)
+        && beans.factory.getDependentBeans(beanName).length == 0
+        && !beans.code.isHeldInField(type);
   }
 
   @Override
@@ -112,7 +114,7 @@ final class GroupTarget implements Target {
     if (old.isPresent()) {
       Object next = update.withNewValues(() -> beans.binders.bind(bindable));
       if (isUpdated()) {
-        instances.all().forEach(bean -> copy(update, uniformPrefix, bean, old.get(), next));
+        instances.all().forEach(bean -> copy(update, uniformPrefix, bean, old.get(), next, true));
         return;
       }
     } else {
@@ -139,8 +141,13 @@ final class GroupTarget implements Target {
     }
   }
 
-  /** Nested beans keep their identity, since other beans may hold them. */
-  private void copy(Update update, String path, Object bean, Object old, Object next) {
+  /**
+   * Nested beans keep their identity, since other beans may hold them.
+   *
+   * @param reached whether startup code reads the fields that lead to this object
+   */
+  private void copy(
+      Update update, String path, Object bean, Object old, Object next, boolean reached) {
     for (Field field : Fields.of(next.getClass())) {
       String name = (path.isEmpty() ? "" : path + ".") + Names.letters(field.getName());
       List<Change.Effect> own =
@@ -158,10 +165,10 @@ final class GroupTarget implements Target {
       if (!concerned || Fields.same(before, after)) {
         continue;
       }
-      List<StartupRead> readers = beans.code.readersOf(field);
+      List<StartupRead> readers = reached ? beans.code.readersOf(field) : List.of();
       List<Change.Effect> causes = own.isEmpty() ? update.effects : own;
       if (!own.isEmpty() && isNestedBean(present, before, after)) {
-        copy(update, name, present, before, after);
+        copy(update, name, present, before, after, !readers.isEmpty());
       } else if (!Fields.same(present, before)
           && (!readers.isEmpty() || beans.code.isWritten(field))) {
         // Startup code has adjusted the bound value.

@@ -109,15 +109,21 @@ final class Lookups {
         boolean levels =
             frame.getDeclaringClass() == LoggingApplicationListener.class
                 && frame.getMethodName().equals("setLogLevels");
-        return new Caller(
-            levels ? Role.TRACKED : role,
-            ClassFile.title(frame.getClassName(), frame.getMethodName()),
-            binds);
+        return new Caller(levels ? Role.TRACKED : role, titleOf(frame), binds);
       } else if (role != Role.AGGREGATE && role != Role.INFRASTRUCTURE) {
         return new Caller(role, "a bean definition", binds);
       }
     }
     return new Caller(Role.CALLER, "Spring", binds);
+  }
+
+  private static String titleOf(StackWalker.StackFrame frame) {
+    return switch (frame.getDeclaringClass().getPackageName()) {
+      case "org.springframework.boot.autoconfigure.condition" -> "a @Conditional annotation";
+      case "org.springframework.scheduling.annotation" -> "a @Scheduled annotation";
+      case "org.springframework.context.expression" -> "a SpEL expression";
+      default -> ClassFile.title(frame.getClassName(), frame.getMethodName());
+    };
   }
 
   private static Role roleOf(String className) {

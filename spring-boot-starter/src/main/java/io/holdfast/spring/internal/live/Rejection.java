@@ -20,6 +20,8 @@ import org.springframework.validation.FieldError;
  * @param reason never contains a value, which Spring's own messages do
  */
 record Rejection(Target target, SortedSet<String> names, String reason) {
+  private static final int NAMES_MAX = 5;
+
   static Rejection of(Update update, RuntimeException failure) {
     SortedSet<String> names = new TreeSet<>();
     update.effects.forEach(effect -> names.addAll(effect.causes()));
@@ -28,7 +30,10 @@ record Rejection(Target target, SortedSet<String> names, String reason) {
 
   /** Starts with a property, as rollouts expect. */
   String title() {
-    return names.first() + " (" + target.title() + ")";
+    return names.stream().limit(NAMES_MAX).collect(Collectors.joining(" and "))
+        + " ("
+        + target.title()
+        + ")";
   }
 
   private static String reasonFor(RuntimeException failure) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.Live;
 import io.holdfast.config.internal.evidence.CallGraph;
 import io.holdfast.config.internal.evidence.ClassFile;
 import io.holdfast.config.internal.evidence.ClassFile.Kind;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,6 +28,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -36,9 +39,10 @@ import org.springframework.util.ReflectionUtils;
  */
 final class StartupCode {
   /** The types whose methods Spring calls once. */
-  private static final Pattern CALLBACK =
+  static final Pattern CALLBACK =
       Pattern.compile(
-          ".*(Configurer|Customizer|Runner|Aware|Initializer|Lifecycle|FactoryBean|Initializing(Bean|Singleton)|ConfigurationSupport|PostProcessor)(;.*)?");
+          ".*(Configurer|Customizer|Runner|Aware|Initializer|Lifecycle|FactoryBean|MeterBinder|Registrar"
+              + "|ServletContextListener|Initializing(Bean|Singleton)|ConfigurationSupport|PostProcessor)(;.*)?");
 
   /** The organization of a package, such as {@code com.acme} or {@code io.github.acme}. */
   private static final Pattern ORGANIZATION =
@@ -46,8 +50,6 @@ final class StartupCode {
           "(org\\.springframework|\\w+\\.(github|gitlab)|\\w\\w\\.(co|com|org|ac|gov)|\\w+)\\.\\w+");
 
   private record Created(Class<?> type, Optional<Method> factoryMethod, List<String> initMethods) {}
-
-  private record Access(Set<Field> read, Set<Field> written) {}
 
   private final Set<String> packages = ConcurrentHashMap.newKeySet();
   private final Map<Created, Values> created = new ConcurrentHashMap<>();
@@ -111,11 +113,24 @@ final class StartupCode {
     return written.contains(field);
   }
 
+  /** Whether a bean has a field with a provider of this type, other than a {@code Live}. */
+  boolean isHeldInField(Class<?> type) {
+    return created.keySet().stream()
+        .map(Created::type)
+        .filter(this::isOwn)
+        .flatMap(bean -> Fields.of(bean).stream())
+        .anyMatch(
+            field ->
+                field.getType() != Live.class
+                    && ResolvableType.forField(field).getGeneric(0).toClass() == type);
+  }
+
   Set<Field> assignedBy(Method setter) {
     return assigned.computeIfAbsent(
         setter,
         first ->
-            access(classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter))).written);
+            new FieldAccess(classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter)))
+                .written);
   }
 
   private CallGraph.Classes classes() {
@@ -197,6 +212,7 @@ final class StartupCode {
 
   private static boolean runsOnce(Method method, Class<?> bean) {
     return has(method, "PostConstruct")
+        || method.getName().matches("init(FilterBean|ServletBean)?")
         || (isAutowired(method)
             && !has(method, "Value")
             && !Stream.of(method.getParameters()).allMatch(one -> has(one, "Value")))
@@ -225,64 +241,27 @@ final class StartupCode {
   /** What the bean reads again when it is notified of a change is not read only once. */
   private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
     Set<Field> again =
-        access(classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)))
+        new FieldAccess(
+                classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)))
             .read;
+    BiConsumer<String, FieldAccess> record =
+        (title, access) ->
+            access.read.stream()
+                .filter(field -> !again.contains(field))
+                .forEach(
+                    field ->
+                        readers
+                            .computeIfAbsent(field, first -> new CopyOnWriteArraySet<>())
+                            .add(new StartupRead(title, values)));
     for (Step call : calls) {
-      Access access = access(classes, bean, List.of(call));
+      FieldAccess access = new FieldAccess(classes, bean, List.of(call));
       written.addAll(access.written);
-      StartupRead read = new StartupRead(ClassFile.title(call.owner(), call.name()), values);
-      access.read.stream()
-          .filter(field -> !again.contains(field))
-          .forEach(
-              field ->
-                  readers.computeIfAbsent(field, first -> new CopyOnWriteArraySet<>()).add(read));
+      record.accept(ClassFile.title(call.owner(), call.name()), access);
     }
-  }
-
-  private static Access access(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
-    Access access = new Access(new HashSet<>(), new HashSet<>());
-    CallGraph graph = new CallGraph(classes, bean);
-    graph.visit(
-        calls,
-        method -> {
-          List<Step> steps = method.code().steps();
-          for (int index = 0; index < steps.size(); index++) {
-            Step step = steps.get(index);
-            if (step.kind() == Kind.READ_FIELD || step.kind() == Kind.WRITE_FIELD) {
-              // A constructor sees its own fields before they are injected.
-              graph
-                  .field(step)
-                  .filter(
-                      field ->
-                          !(method.code().name().equals("<init>")
-                              && field.getDeclaringClass().isAssignableFrom(method.owner())))
-                  .ifPresent((step.kind() == Kind.READ_FIELD ? access.read : access.written)::add);
-            } else if (step.kind() == Kind.LAMBDA
-                ? runsAtOnce(graph, method.code(), steps.subList(index, steps.size()))
-                : step.isCall() && !step.name().equals("toString")) {
-              graph.follow(step);
-            }
-          }
-        });
-    return access;
-  }
-
-  /**
-   * Whether the lambda at the start of {@code rest} runs during startup, and not for each request.
-   */
-  private static boolean runsAtOnce(CallGraph graph, ClassFile.Code method, List<Step> rest) {
-    return CALLBACK
-            .matcher(method.descriptor().substring(method.descriptor().indexOf(')')))
-            .matches()
-        || rest.stream()
-            .filter(Step::isCall)
-            .findFirst()
-            .filter(
-                taker ->
-                    graph.runsLambda(taker)
-                        || CALLBACK.matcher(taker.descriptor()).matches()
-                        || taker.owner().matches(".*(Builder|Spec|PropertyMapper.*)")
-                            && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
-            .isPresent();
+    for (ClassFile.Code method : classes.file(bean).map(ClassFile::methods).orElse(List.of())) {
+      record.accept(
+          ClassFile.title(bean.getName(), method.name()),
+          FieldAccess.ofLazyInitialization(classes, bean, method));
+    }
   }
 }

@@ -1,0 +1,121 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.internal.evidence.CallGraph;
+import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.config.internal.evidence.ClassFile.Kind;
+import io.holdfast.config.internal.evidence.ClassFile.Step;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The fields that some code of a bean reads and writes, with all that it calls in the application.
+ */
+final class FieldAccess {
+  private static final Pattern LOGGER =
+      Pattern.compile("L?(.*[./$](Log|Logger)|java.io.PrintStream);?");
+
+  final Set<Field> read = new HashSet<>();
+  final Set<Field> written = new HashSet<>();
+  private final CallGraph graph;
+
+  FieldAccess(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
+    graph = new CallGraph(classes, bean);
+    visit(calls);
+  }
+
+  /**
+   * For the part of a method between testing a field and assigning it, as in {@code if (client ==
+   * null) client = ...}.
+   */
+  static FieldAccess ofLazyInitialization(
+      CallGraph.Classes classes, Class<?> bean, ClassFile.Code method) {
+    FieldAccess access = new FieldAccess(classes, bean, List.of());
+    List<Step> steps = method.steps();
+    Map<String, Integer> tests = new HashMap<>();
+    for (int index = 0; index < steps.size(); index++) {
+      Step step = steps.get(index);
+      if (step.owner().equals(bean.getName()) && step.descriptor().startsWith("L")) {
+        if (step.kind() == Kind.READ_FIELD && steps.get(index + 1).kind() == Kind.OTHER) {
+          tests.put(step.name(), index);
+        } else if (step.kind() == Kind.WRITE_FIELD && tests.containsKey(step.name())) {
+          access.add(
+              new CallGraph.Target(bean, method), steps.subList(tests.get(step.name()) + 1, index));
+        }
+      }
+    }
+    access.visit(List.of());
+    return access;
+  }
+
+  private void visit(List<Step> calls) {
+    graph.visit(calls, method -> add(method, method.code().steps()));
+  }
+
+  private void add(CallGraph.Target method, List<Step> steps) {
+    int index = 0;
+    while (index < steps.size()) {
+      Step step = steps.get(index);
+      List<Step> rest = steps.subList(index, steps.size());
+      if (step.kind() == Kind.READ_FIELD || step.kind() == Kind.WRITE_FIELD) {
+        // A constructor sees its own fields before they are injected.
+        graph
+            .field(step)
+            .filter(
+                field ->
+                    !(method.code().name().equals("<init>")
+                        && field.getDeclaringClass().isAssignableFrom(method.owner())))
+            .ifPresent((step.kind() == Kind.READ_FIELD ? read : written)::add);
+      } else if (step.kind() == Kind.LAMBDA
+          ? runsAtOnce(method.code(), rest)
+          : step.isCall() && !step.name().equals("toString")) {
+        graph.follow(step);
+      }
+      index += 1 + loggedSteps(rest);
+    }
+  }
+
+  /**
+   * If a log statement starts here, how many steps follow in it. What is only logged is not kept.
+   */
+  private static int loggedSteps(List<Step> rest) {
+    if (rest.get(0).kind() == Kind.READ_FIELD
+        && LOGGER.matcher(rest.get(0).descriptor()).matches()) {
+      for (int index = 1;
+          index < rest.size() && rest.get(index).kind() != Kind.WRITE_FIELD;
+          index++) {
+        Step step = rest.get(index);
+        if (step.isCall() && !step.name().matches("(get|is)[A-Z].*|valueOf|toString|size")) {
+          return LOGGER.matcher(step.owner()).matches() ? index : 0;
+        }
+        if (step.isCall() && LOGGER.matcher(step.owner()).matches()) {
+          return 0;
+        }
+      }
+    }
+    return 0;
+  }
+
+  /**
+   * Whether the lambda at the start of {@code rest} runs during startup, and not for each request.
+   */
+  private boolean runsAtOnce(ClassFile.Code method, List<Step> rest) {
+    return StartupCode.CALLBACK
+            .matcher(method.descriptor().substring(method.descriptor().indexOf(')')))
+            .matches()
+        || rest.stream()
+            .filter(Step::isCall)
+            .findFirst()
+            .filter(
+                taker ->
+                    graph.runsLambda(taker)
+                        || StartupCode.CALLBACK.matcher(taker.descriptor()).matches()
+                        || taker.owner().matches(".*(Builder|Spec|PropertyMapper.*)")
+                            && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
+            .isPresent();
+  }
+}
