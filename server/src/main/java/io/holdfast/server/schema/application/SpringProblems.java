@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Finds the properties that one version of a Spring application would reject. Used once. */
 final class SpringProblems {
@@ -190,10 +191,19 @@ final class SpringProblems {
     boolean shadowed =
         rule.property().type() == ValueType.GROUP
             ? node.bound
+                || hasEntries(node)
                 || !config.isWhole()
                 || (!inList && (!complete || declarations.mayBeElsewhere(node.name())))
             : !inList && declarations.isOverridden(node.name());
     node.bound |= shadowed || checkValues(node, rule, true);
+  }
+
+  /** A map ignores its own value if any name is below it, even one that binds nothing. */
+  private boolean hasEntries(Node node) {
+    return !node.children.isEmpty()
+        && !declarations
+            .boundAt(Stream.concat(node.path.stream(), Stream.of(BoundNames.KEY)).toList())
+            .isEmpty();
   }
 
   private void bindList(Node list, ValueRule rule, boolean inList, boolean closed) {
@@ -211,7 +221,9 @@ final class SpringProblems {
     int size = 0;
     for (Node element; (element = unbound.get("[" + size + "]")) != null; size++) {
       if (type != ValueType.GROUP && element.claim.isPresent()) {
-        checkValues(element, rule, false);
+        if (!checkValues(element, rule, false)) {
+          break;
+        }
       } else {
         bind(element, true, closed);
         if (!element.bound && type != ValueType.UNCHECKED) {
@@ -262,6 +274,10 @@ final class SpringProblems {
     if (result instanceof Expansion.Text text) {
       String value = text.value();
       Optional<String> broken = whole ? check(rule, value, true) : rule.checkElement(value, false);
+      // An empty list.0 ends its list, while an empty list[0] is reported as unbound.
+      if (!whole && !name.endsWith("]") && broken.equals(Optional.of(ValueRule.EMPTY))) {
+        return false;
+      }
       broken.ifPresent(
           one ->
               problems.add(

@@ -17,7 +17,7 @@ import org.eclipse.microprofile.config.spi.Converter;
 
 /** Checks the expanded value of one declared property. Its messages follow the property's name. */
 final class ValueRule {
-  private static final String EMPTY = "must not be empty";
+  static final String EMPTY = "must not be empty";
 
   /** Converting more digits takes quadratic time, so they are left unchecked. */
   private static final int DIGITS_MAX = 10_000;
