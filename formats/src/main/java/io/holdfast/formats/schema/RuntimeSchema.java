@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * A type is followed by its constants, {@code []} for a list, {@code ?} if it may be empty, {@code
- * ~} if it needs no restart, {@code #} with the number that its aliases share, and {@code !} if it
- * is advisory. Text that cannot be read declares nothing.
+ * ~} if it needs no restart, {@code #} with the number that its aliases share, {@code !} if it is
+ * advisory, and {@code %} for {@link Trait#NO_PLUS_HEX}. Text that cannot be read declares nothing.
  *
  * @param sections the tree below the first two segments of a name
  */
@@ -39,7 +39,8 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
   private static final String DELIMITERS = "={} ";
   private static final Pattern INDEX = Pattern.compile("\\[\\d{1,9}]$");
   private static final Pattern TYPE =
-      Pattern.compile("=([a-z-]++)(?:\\(([^(){} ]*+)\\))?(\\[])?(\\?)?(~)?(?:#(\\d{1,9}))?(!)?");
+      Pattern.compile(
+          "=([a-z-]++)(?:\\(([^(){} ]*+)\\))?(\\[])?(\\?)?(~)?(?:#(\\d{1,9}))?(!)?(%)?");
 
   /**
    * One setting. None is required, and none has a default or a constraint.
@@ -122,7 +123,8 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
         + (property.is(Trait.MAY_BE_EMPTY) ? "?" : "")
         + (property.is(Trait.RESTART_REQUIRED) ? "" : "~")
         + (setting.aliases() == 0 ? "" : "#" + setting.aliases())
-        + (property.is(Trait.ADVISORY) ? "!" : "");
+        + (property.is(Trait.ADVISORY) ? "!" : "")
+        + (property.is(Trait.NO_PLUS_HEX) ? "%" : "");
   }
 
   private static String sectionOf(List<String> segments) {
@@ -245,6 +247,9 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
     }
     if (type.group(7) != null) {
       traits.add(Trait.ADVISORY);
+    }
+    if (type.group(8) != null) {
+      traits.add(Trait.NO_PLUS_HEX);
     }
     if (type.group(5) == null) {
       traits.add(Trait.RESTART_REQUIRED);

@@ -97,6 +97,13 @@ record Changes(Random random) {
         }
       }
     }
+    // The store does not apply constraints to random values.
+    changes
+        .entrySet()
+        .removeIf(
+            one ->
+                one.getKey().equalsIgnoreCase("pool.tag")
+                    && one.getValue().orElse("").contains("random"));
     return changes;
   }
 

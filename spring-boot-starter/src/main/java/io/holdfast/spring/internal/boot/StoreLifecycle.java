@@ -145,7 +145,16 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
                 .updater
                 .source()
                 .unrecorded(() -> SpringSchema.build(context, target, tracker.declarations()));
-    current.schemaFile.ifPresent(file -> file.write(schema.apply(file.target())));
+    current.schemaFile.ifPresent(
+        file ->
+            file.write(
+                current
+                    .updater
+                    .source()
+                    .unrecorded(
+                        () ->
+                            SpringSchema.buildForFile(
+                                context, file.target(), tracker.declarations()))));
     current.store.ifPresent(
         store -> store.started(context, () -> Readiness.checks(context), schema::apply));
   }

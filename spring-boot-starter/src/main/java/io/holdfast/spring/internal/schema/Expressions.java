@@ -17,8 +17,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Finds the properties in the placeholders of {@code @Value} and {@code @Scheduled}. */
@@ -77,7 +77,8 @@ final class Expressions {
 
   /** Adds none unless scheduling is enabled. */
   void addSchedules(ConfigurableListableBeanFactory beans) {
-    if (!beans.containsBean(TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME)) {
+    if (beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false).length
+        == 0) {
       return;
     }
     for (String name : beans.getBeanDefinitionNames()) {
