@@ -188,22 +188,27 @@ final class SpringProblems {
   }
 
   private void bindValue(Node node, ValueRule rule, boolean inList) {
-    boolean shadowed =
-        rule.property().type() == ValueType.GROUP
-            ? node.bound
-                || hasEntries(node)
-                || !config.isWhole()
-                || (!inList && (!complete || declarations.mayBeElsewhere(node.name())))
-            : !inList && declarations.isOverridden(node.name());
-    node.bound |= shadowed || checkValues(node, rule, true);
-  }
-
-  /** A map ignores its own value if any name is below it, even one that binds nothing. */
-  private boolean hasEntries(Node node) {
-    return !node.children.isEmpty()
-        && !declarations
+    if (rule.property().type() != ValueType.GROUP) {
+      node.bound |=
+          (!inList && declarations.isOverridden(node.name())) || checkValues(node, rule, true);
+      return;
+    }
+    boolean isMap =
+        !declarations
             .boundAt(Stream.concat(node.path.stream(), Stream.of(BoundNames.KEY)).toList())
             .isEmpty();
+    // A group with members ignores its own value. For a map, any name below it counts.
+    boolean ignored =
+        (isMap ? !node.children.isEmpty() : node.bound)
+            || !config.isWhole()
+            || (!inList && (!complete || declarations.mayBeElsewhere(node.name())));
+    if (!ignored && isMap) {
+      checkValues(node, rule, true);
+    } else if (!ignored) {
+      String raw = node.claim.orElseThrow().property().value();
+      rule.checkType(raw, true).ifPresent(one -> problems.add(new Problem(node.name(), one, raw)));
+    }
+    node.bound = true;
   }
 
   private void bindList(Node list, ValueRule rule, boolean inList, boolean closed) {
