@@ -14,6 +14,8 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import jakarta.annotation.PostConstruct;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -248,9 +250,29 @@ class LiveBeansIT extends WithStore {
     @Autowired ObjectProvider<ReportedBugsIT.Held> provider;
     StringBuilder client;
     Duration delay;
+    static String shared;
+    String combined;
+
+    @Value("${in.sibling:a}")
+    String inSibling;
+
+    @Value("${in.static:a}")
+    void setShared(String value) {
+      share(value);
+    }
+
+    static void share(String value) {
+      shared = value;
+    }
+
+    @Value("${in.setter:a}")
+    void setCombined(String value) {
+      combined = value + inSibling;
+    }
 
     @PostConstruct
     void init() {
+      Objects.requireNonNull(shared);
       LOG.info("{} {}", inLog, twins.getReplica().getDelay());
       delay = twins.getPrimary().getDelay();
     }
@@ -290,11 +312,15 @@ class LiveBeansIT extends WithStore {
         "in.binder=2",
         "in.cache=2",
         "in.log=2",
+        "in.static=2",
+        "in.sibling=2",
+        "in.setter=2",
         "held.size=2",
         "twins.primary.delay=2",
         "twins.replica.delay=2");
     assertEquals(
-        Set.of("in.binder", "in.cache", "held.size", "twins.primary.delay"),
+        Set.of(
+            "in.binder", "in.cache", "in.static", "in.sibling", "held.size", "twins.primary.delay"),
         config().restartRequired());
   }
 
@@ -305,5 +331,16 @@ class LiveBeansIT extends WithStore {
     context.getAutowireCapableBeanFactory().autowireBean(greeter);
     change("greeting=ahoy");
     assertEquals("ahoy!", greeter.greet());
+  }
+
+  @Test
+  void aListenerThatThrowsIsReportedUntilItSucceeds() {
+    start(Client.class);
+    bean(Client.class).timeout.onChange(timeout -> Objects.checkIndex(0, timeout.toMillis()));
+    change("client.timeout=0");
+    change("unrelated=1");
+    assertEquals(Set.of("client.timeout (a listener)"), config().rejected().keySet());
+    change("client.timeout=1");
+    assertEquals(Map.of(), config().rejected());
   }
 }

@@ -24,6 +24,8 @@ public final class ClassFile {
   public enum Kind {
     READ_FIELD,
     WRITE_FIELD,
+    READ_STATIC,
+    WRITE_STATIC,
     /** A call that a subclass may override. */
     VIRTUAL_CALL,
     DIRECT_CALL,

@@ -25,6 +25,7 @@ final class ClassFileParser {
   private static final int TABLESWITCH = 170;
   private static final int LOOKUPSWITCH = 171;
   private static final int GETSTATIC = 178;
+  private static final int PUTSTATIC = 179;
   private static final int GETFIELD = 180;
   private static final int PUTFIELD = 181;
   private static final int INVOKEVIRTUAL = 182;
@@ -153,8 +154,11 @@ final class ClassFileParser {
       case GETSTATIC -> {
         // As int.class is compiled.
         Step field = member(Kind.TYPE, at(position + 1), guarded);
-        yield field.name().equals("TYPE") && field.owner().startsWith("java.lang.") ? field : OTHER;
+        yield field.name().equals("TYPE") && field.owner().startsWith("java.lang.")
+            ? field
+            : member(Kind.READ_STATIC, at(position + 1), guarded);
       }
+      case PUTSTATIC -> member(Kind.WRITE_STATIC, at(position + 1), guarded);
       case GETFIELD -> member(Kind.READ_FIELD, at(position + 1), guarded);
       case PUTFIELD -> member(Kind.WRITE_FIELD, at(position + 1), guarded);
       case INVOKEVIRTUAL, INVOKEINTERFACE -> member(Kind.VIRTUAL_CALL, at(position + 1), guarded);

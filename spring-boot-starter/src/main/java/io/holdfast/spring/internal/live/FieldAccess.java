@@ -40,9 +40,9 @@ final class FieldAccess {
     for (int index = 0; index < steps.size(); index++) {
       Step step = steps.get(index);
       if (step.owner().equals(bean.getName()) && step.descriptor().startsWith("L")) {
-        if (step.kind() == Kind.READ_FIELD && steps.get(index + 1).kind() == Kind.OTHER) {
+        if (reads(step) && steps.get(index + 1).kind() == Kind.OTHER) {
           tests.put(step.name(), index);
-        } else if (step.kind() == Kind.WRITE_FIELD && tests.containsKey(step.name())) {
+        } else if (writes(step) && tests.containsKey(step.name())) {
           access.add(
               new CallGraph.Target(bean, method), steps.subList(tests.get(step.name()) + 1, index));
         }
@@ -61,7 +61,7 @@ final class FieldAccess {
     while (index < steps.size()) {
       Step step = steps.get(index);
       List<Step> rest = steps.subList(index, steps.size());
-      if (step.kind() == Kind.READ_FIELD || step.kind() == Kind.WRITE_FIELD) {
+      if (reads(step) || writes(step)) {
         // A constructor sees its own fields before they are injected.
         graph
             .field(step)
@@ -69,7 +69,7 @@ final class FieldAccess {
                 field ->
                     !(method.code().name().equals("<init>")
                         && field.getDeclaringClass().isAssignableFrom(method.owner())))
-            .ifPresent((step.kind() == Kind.READ_FIELD ? read : written)::add);
+            .ifPresent((reads(step) ? read : written)::add);
       } else if (step.kind() == Kind.LAMBDA
           ? runsAtOnce(method.code(), rest)
           : step.isCall() && !step.name().equals("toString")) {
@@ -83,11 +83,8 @@ final class FieldAccess {
    * If a log statement starts here, how many steps follow in it. What is only logged is not kept.
    */
   private static int loggedSteps(List<Step> rest) {
-    if (rest.get(0).kind() == Kind.READ_FIELD
-        && LOGGER.matcher(rest.get(0).descriptor()).matches()) {
-      for (int index = 1;
-          index < rest.size() && rest.get(index).kind() != Kind.WRITE_FIELD;
-          index++) {
+    if (reads(rest.get(0)) && LOGGER.matcher(rest.get(0).descriptor()).matches()) {
+      for (int index = 1; index < rest.size() && !writes(rest.get(index)); index++) {
         Step step = rest.get(index);
         if (step.isCall() && !step.name().matches("(get|is)[A-Z].*|valueOf|toString|size")) {
           return LOGGER.matcher(step.owner()).matches() ? index : 0;
@@ -114,8 +111,19 @@ final class FieldAccess {
                 taker ->
                     graph.runsLambda(taker)
                         || StartupCode.CALLBACK.matcher(taker.descriptor()).matches()
-                        || taker.owner().matches(".*(Builder|Spec|PropertyMapper.*)")
+                        || taker
+                                .owner()
+                                .matches(
+                                    ".*(Builder|Spec|PropertyMapper.*|SingletonSupplier|Suppliers|Lazy)")
                             && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
             .isPresent();
+  }
+
+  private static boolean reads(Step step) {
+    return step.kind() == Kind.READ_FIELD || step.kind() == Kind.READ_STATIC;
+  }
+
+  private static boolean writes(Step step) {
+    return step.kind() == Kind.WRITE_FIELD || step.kind() == Kind.WRITE_STATIC;
   }
 }

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 
 /** A value that is replaced as a whole. Thread-safe. */
 final class LiveHolder<T> implements Live<T> {
-  private static final System.Logger LOG = System.getLogger(LiveHolder.class.getName());
 
   private final StorePropertySource source;
   private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
@@ -53,17 +52,9 @@ final class LiveHolder<T> implements Live<T> {
     return true;
   }
 
-  void notifyListeners() {
+  /** A call of each listener with the current value. */
+  List<Runnable> notifications() {
     T current = value;
-    for (Consumer<T> listener : listeners) {
-      try {
-        listener.accept(current);
-      } catch (RuntimeException failure) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "a listener of a Live threw an exception; the change was applied",
-            failure);
-      }
-    }
+    return listeners.stream().<Runnable>map(listener -> () -> listener.accept(current)).toList();
   }
 }

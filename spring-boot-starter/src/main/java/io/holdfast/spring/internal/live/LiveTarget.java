@@ -75,7 +75,7 @@ final class LiveTarget implements Target {
       update.actions.add(
           () -> {
             if (holder.set(value, update.change.after.snapshot.revision())) {
-              beans.updater.changed(holder);
+              beans.updater.listeners.changed(holder);
             }
           });
     }

@@ -36,7 +36,7 @@ record Rejection(Target target, SortedSet<String> names, String reason) {
         + ")";
   }
 
-  private static String reasonFor(RuntimeException failure) {
+  static String reasonFor(RuntimeException failure) {
     String property =
         failure instanceof BindException binding ? binding.getName().toString() : "the value";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

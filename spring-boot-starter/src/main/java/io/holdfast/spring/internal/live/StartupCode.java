@@ -125,12 +125,19 @@ final class StartupCode {
                     && ResolvableType.forField(field).getGeneric(0).toClass() == type);
   }
 
+  /** The fields that get a setter's argument, including builders. */
   Set<Field> assignedBy(Method setter) {
     return assigned.computeIfAbsent(
         setter,
-        first ->
-            new FieldAccess(classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter)))
-                .written);
+        first -> {
+          FieldAccess access =
+              new FieldAccess(
+                  classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter)));
+          access.read.stream()
+              .filter(field -> field.getType().getName().endsWith("Builder"))
+              .forEach(access.written::add);
+          return access.written;
+        });
   }
 
   private CallGraph.Classes classes() {
@@ -257,6 +264,13 @@ final class StartupCode {
       FieldAccess access = new FieldAccess(classes, bean, List.of(call));
       written.addAll(access.written);
       record.accept(ClassFile.title(call.owner(), call.name()), access);
+    }
+    for (Step setter : calls(bean, method -> has(method, "Value"))) {
+      // It is not called again when another field changes.
+      FieldAccess access = new FieldAccess(classes, bean, List.of(setter));
+      access.read.removeIf(
+          field -> access.written.contains(field) || field.getType().getName().endsWith("Builder"));
+      record.accept(ClassFile.title(setter.owner(), setter.name()), access);
     }
     for (ClassFile.Code method : classes.file(bean).map(ClassFile::methods).orElse(List.of())) {
       record.accept(

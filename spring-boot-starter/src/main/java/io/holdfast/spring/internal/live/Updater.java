@@ -3,18 +3,14 @@ package io.holdfast.spring.internal.live;
 import io.holdfast.config.internal.Outcome;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
-import io.holdfast.spring.ConfigChangedEvent;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,8 +32,7 @@ public final class Updater {
   private final StorePropertySource source = new StorePropertySource();
   private final PropertyEvidence evidence;
   private final Queue<Late> late = new ConcurrentLinkedQueue<>();
-  private final Set<String> unannounced = new HashSet<>();
-  private final Set<LiveHolder<?>> changedHolders = ConcurrentHashMap.newKeySet();
+  final Listeners listeners = new Listeners();
   private volatile Sources sources;
   private volatile Supplier<List<Target>> targets = List::of;
   private volatile Runnable wake = () -> {};
@@ -109,10 +104,6 @@ public final class Updater {
     }
   }
 
-  void changed(LiveHolder<?> holder) {
-    changedHolders.add(holder);
-  }
-
   /** Applies what is valid of a snapshot. Called by one thread at a time. */
   public Outcome apply(ConfigSnapshot snapshot) {
     Values before = source.current();
@@ -136,13 +127,8 @@ public final class Updater {
       evidence.add(updates);
     }
     evidence.conclude(rejections, snapshot);
-    synchronized (unannounced) {
-      Values after = source.current();
-      before.snapshot.differences(after.snapshot).stream()
-          .filter(name -> before.differsIn(name, after))
-          .forEach(unannounced::add);
-    }
-    Map<String, String> reasons = new HashMap<>();
+    listeners.applied(before, source.current());
+    Map<String, String> reasons = listeners.failures();
     for (Rejection rejection : rejections) {
       reasons.put(rejection.title(), rejection.reason());
       if (!known.contains(rejection)) {
@@ -233,23 +219,10 @@ public final class Updater {
 
   /** Notifies the application's listeners of what has changed since the last call. */
   public void notifyListeners(ApplicationEventPublisher events) {
-    Set<String> names;
-    synchronized (unannounced) {
-      names = Set.copyOf(unannounced);
-      unannounced.clear();
-    }
-    for (LiveHolder<?> holder : changedHolders) {
-      changedHolders.remove(holder);
-      holder.notifyListeners();
-    }
-    if (!names.isEmpty()) {
-      events.publishEvent(
-          new ConfigChangedEvent(
-              source.current().snapshot.revision(),
-              names,
-              evidence.restartRequired().stream()
-                  .filter(names::contains)
-                  .collect(Collectors.toSet())));
+    Map<String, String> failures = listeners.failures();
+    listeners.announce(events, evidence.restartRequired());
+    if (!failures.equals(listeners.failures())) {
+      wake.run();
     }
   }
 }
