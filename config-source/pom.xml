@@ -23,7 +23,18 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-driver</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-formats</artifactId>
+    </dependency>
+    <!-- Its sources are compiled into this module; see below. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-config-core</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <!-- The specification implemented here; the runtime brings the implementation. -->
     <dependency>
@@ -129,6 +140,24 @@
 
   <build>
     <plugins>
+      <!-- The core has public classes of this library, so it belongs in its source and Javadoc jars. As a
+           dependency, it would also reach the applications of this build twice under the same names. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>core</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>${project.basedir}/../config-core/src/main/java</sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -155,6 +184,7 @@
               <!-- The beans and their annotations. Other classes extend types that are relocated
                    later, or optional, and each would be a warning in an application's build. -->
               <includes>
+                <include>io/holdfast/config/Live.class</include>
                 <include>io/holdfast/config/LiveConfig.class</include>
                 <include>io/holdfast/config/PinnedConfig.class</include>
                 <include>io/holdfast/config/RefreshScoped.class</include>
@@ -166,12 +196,6 @@
                 <!-- Without it WildFly does not see the health check that it adds. -->
                 <include>io/holdfast/config/inject/PortableFollowing.class</include>
                 <include>io/holdfast/config/inject/RequestInstances.class</include>
-              </includes>
-            </fileSet>
-            <fileSet>
-              <directory>${project.basedir}/../config-core/target/classes</directory>
-              <includes>
-                <include>io/holdfast/config/Live.class</include>
               </includes>
             </fileSet>
           </fileSets>
