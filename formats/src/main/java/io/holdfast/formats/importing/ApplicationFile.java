@@ -58,7 +58,7 @@ public final class ApplicationFile {
     this(
         source,
         FileText.detect(content, Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES),
-        text -> given.or(() -> signs(List.of(text), source.spring())));
+        text -> given.or(() -> DialectSigns.of(List.of(text))));
   }
 
   private ApplicationFile(
@@ -81,10 +81,6 @@ public final class ApplicationFile {
     }
   }
 
-  private static Optional<Dialect> signs(List<String> texts, boolean springName) {
-    return DialectSigns.of(texts).or(() -> Optional.of(Dialect.SPRING).filter(any -> springName));
-  }
-
   /**
    * The files of one application, in the given dialect or else that of all their signs.
    *
@@ -96,11 +92,7 @@ public final class ApplicationFile {
       return files;
     }
     Optional<Dialect> common =
-        given.or(
-            () ->
-                signs(
-                    files.stream().map(ApplicationFile::text).toList(),
-                    files.stream().anyMatch(one -> one.source.spring())));
+        given.or(() -> DialectSigns.of(files.stream().map(ApplicationFile::text).toList()));
     return files.stream().map(one -> one.in(common)).toList();
   }
 

@@ -110,8 +110,11 @@ final class FolderOptions {
     return excluded;
   }
 
+  /**
+   * Without {@code --dialect spring} they only cause a warning, as earlier releases accept them.
+   */
   boolean keepsCiphers() {
-    return keepCiphers;
+    return keepCiphers || !dialect.given().equals(Optional.of(Dialect.SPRING));
   }
 
   /** That of the option, or else that of the application's schema. */

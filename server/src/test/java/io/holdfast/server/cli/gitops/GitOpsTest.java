@@ -541,9 +541,20 @@ class GitOpsTest extends GitOpsFixture {
   }
 
   @Test
+  void theFlatLayoutAloneKeepsValuesAsWritten() throws IOException {
+    file("orders.yml", "version: 1.10\n");
+    apply().exits(0).says("Spring Boot reads this differently");
+    assertEquals("1.10", keys().get("orders/version"));
+  }
+
+  @Test
   void ciphersNeedAnOption() throws IOException {
     file("orders.yml", "a: 1\nb: '{cipher}hunter2'\n");
-    apply().exits(ExitCodes.USAGE).says("orders.yml, line 2", "--keep-ciphers").omits("hunter2");
+    plan().exits(0).says("does not decrypt");
+    apply("--dialect=spring")
+        .exits(ExitCodes.USAGE)
+        .says("orders.yml, line 2", "--keep-ciphers")
+        .omits("hunter2");
     Path saved = work.resolve("plan");
     plan("--keep-ciphers", "--dialect=spring", "--out=" + saved).exits(0);
     applySaved(saved).exits(0);
