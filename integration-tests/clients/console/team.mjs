@@ -192,6 +192,7 @@ await play({
     await link('History').click();
     await button(`Undo revision ${revision}`).click();
     await see('written again unchanged', dialog);
+    await see('2 properties change in test', dialog);
     await confirm('Undo');
     assert.deepEqual([await read('test', 'threads'), await read('test', 'other')], ['2', '1']);
   },
