@@ -107,6 +107,16 @@ class SpringSchemasTest {
   }
 
   @Test
+  void theDefaultLayerDoesNotChangeAllProfiles() {
+    declare("'name':'size','type':'int'");
+    assertEquals(
+        List.of(0, 1),
+        plan("shop,default/size", "3").applications().get(0).profiles().stream()
+            .map(one -> one.changes().size())
+            .toList());
+  }
+
+  @Test
   void aDeletionMayNotLeaveAGap() {
     declare("'name':'pool.ports','type':'int','list':true");
     store.put(root + "shop/pool/ports[0]", "1");

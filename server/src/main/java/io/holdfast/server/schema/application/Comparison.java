@@ -110,7 +110,7 @@ public final class Comparison {
     StoredLayers next = after.only(key -> !independent.all().contains(key));
     Map<List<String>, List<Plan.Change>> found = new LinkedHashMap<>();
     for (List<String> profiles : lists) {
-      List<String> layers = place.layers(ApplicationKeys.profilesInEffect(profiles, dialect));
+      List<String> layers = place.layers(inEffect(profiles));
       List<Plan.Change> changes = new ArrayList<>(everywhere);
       if (layers.stream().anyMatch(changedLayers::contains)) {
         affectedLayers.addAll(layers);
@@ -129,6 +129,19 @@ public final class Comparison {
                     changes.stream().map(change -> marked(change, reveal)).toList())));
     return new Plan.Application(
         place.root(), place.application(), Optional.empty(), profiles, problemTexts());
+  }
+
+  /**
+   * No profile means Spring's {@code default}, unless its layer changes: that has its own entry.
+   */
+  private List<String> inEffect(List<String> profiles) {
+    boolean ownEntry =
+        dialect == Dialect.SPRING
+            && profiles.isEmpty()
+            && changed.stream()
+                .flatMap(key -> after.place().layerOf(key.toString()).stream())
+                .anyMatch(layer -> layer.endsWith(",default/"));
+    return ownEntry ? profiles : ApplicationKeys.profilesInEffect(profiles, dialect);
   }
 
   /** What the changed keys name comes first, in case there are too many. */
@@ -155,8 +168,9 @@ public final class Comparison {
     List<Plan.Change> changes =
         WorkMeter.part(
             () -> {
-              List<String> active = ApplicationKeys.profilesInEffect(profiles, dialect);
-              List<Declarations> declared = schemas.apply(active);
+              List<String> active = inEffect(profiles);
+              List<Declarations> declared =
+                  schemas.apply(ApplicationKeys.profilesInEffect(profiles, dialect));
               return compare(
                   new Side(new Resolution(from, active, declared, dialect)),
                   new Side(new Resolution(to, active, declared, dialect)),
