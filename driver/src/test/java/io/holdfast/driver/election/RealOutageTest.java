@@ -52,6 +52,8 @@ class RealOutageTest {
       assertTrue(first.startsWith("leads "), first);
       CompletableFuture<Term> waiting = Election.of(connection, "jobs").campaignAsync("next");
       paused.pause();
+      // The lease may end sooner than the pause that the process waits for.
+      TimeUnit.NANOSECONDS.sleep(RealPausedLeader.STOOD_STILL_NANOS * 3 / 2);
       Term next = waiting.get(30, TimeUnit.SECONDS);
       assertTrue(next.fencingToken() > Long.parseLong(first.substring("leads ".length())));
       paused.resume();

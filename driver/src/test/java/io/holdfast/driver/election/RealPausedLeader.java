@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A leader in a process of its own, which tells what it believes after the process stood still. */
 final class RealPausedLeader {
-  private static final long STOOD_STILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long STOOD_STILL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private RealPausedLeader() {}
 

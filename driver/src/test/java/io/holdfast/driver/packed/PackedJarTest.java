@@ -152,7 +152,7 @@ class PackedJarTest {
     Path program = copyProgram();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-cp");
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
     command.add(jar + File.pathSeparator + program);
     command.add(OnlyTheDriver.class.getName());
     command.addAll(List.of(arguments));
