@@ -13,7 +13,9 @@ import java.util.Set;
 record Settings(long seed, int mebibytes, int seconds, String jvmOptions, Set<Kind> kinds) {
   private static final int SECONDS_BETWEEN_RESTARTS = 90;
 
-  private static final String JVM_OPTIONS = "-Xmx256m " + Flavor.FULL_JIT;
+  /** Huge pages as in production: the build turns them off, which makes GC pauses longer. */
+  private static final String JVM_OPTIONS =
+      "-Xmx256m -XX:+UseTransparentHugePages " + Flavor.FULL_JIT;
 
   static Settings fromProperties() {
     Set<Kind> kinds = kinds("holdfast.heavy.only");
