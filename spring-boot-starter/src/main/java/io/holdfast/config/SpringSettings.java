@@ -64,11 +64,19 @@ public final class SpringSettings {
   }
 
   private Optional<String> find(String key) {
-    if (isOffInTest(key)) {
+    // The reader also tries each key after a byte order mark, which needs no search for other
+    // spellings.
+    boolean marked = key.charAt(0) > 'z';
+    if (isOffInTest(key)
+        || (marked
+            && environment.getPropertySources().stream()
+                .noneMatch(
+                    source ->
+                        source.getSource() instanceof Map<?, ?> map && map.containsKey(key)))) {
       return Optional.empty();
     }
     try {
-      return Optional.ofNullable(environment.getProperty(Names.dashed(key)));
+      return Optional.ofNullable(environment.getProperty(marked ? key : Names.dashed(key)));
     } catch (IllegalArgumentException unresolved) {
       // Without the cause, which quotes the value.
       throw new IllegalArgumentException(

@@ -231,6 +231,8 @@ class LiveBeansIT extends WithStore {
     change("client.timeout=9s");
     start(Client.class);
     assertEquals(Duration.ofSeconds(1), bean(Client.class).timeout.get());
+    // Some libraries create every bean to look for their annotations.
+    assertTrue(context.getBeansOfType(Object.class).containsValue(bean(Client.class)));
   }
 
   static class Styles implements MeterBinder {

@@ -4,8 +4,10 @@ import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.Declaration;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -34,6 +36,12 @@ final class GroupTarget implements Target {
    * Whether a new object is like the bean before its binding, and binding it affects nothing else.
    */
   private volatile boolean reproducible;
+
+  /** An object, and the uniform names that binding it has read. */
+  private record Bound(Object object, Set<String> read) {}
+
+  /** Of the last change that was applied, which saves binding its values again for the next. */
+  private Optional<Bound> current = Optional.empty();
 
   GroupTarget(BeanTracker beans, ConfigurationPropertiesBean bean, Class<?> type) {
     this.beans = beans;
@@ -112,7 +120,14 @@ final class GroupTarget implements Target {
   public void prepare(Update update) {
     Optional<Object> old = reproducible ? bindOldValues(update) : Optional.empty();
     if (old.isPresent()) {
-      Object next = update.withNewValues(() -> beans.binders.bind(bindable));
+      Set<String> read = new HashSet<>();
+      Object next =
+          beans
+              .updater
+              .source()
+              .with(update.change.after, read, () -> beans.binders.bind(bindable));
+      update.read.addAll(read);
+      update.actions.add(() -> current = Optional.of(new Bound(next, read)));
       if (isUpdated()) {
         instances.all().forEach(bean -> copy(update, uniformPrefix, bean, old.get(), next, true));
         return;
@@ -133,6 +148,10 @@ final class GroupTarget implements Target {
    * Empty if even the values in effect fail on a new object, as when a setter needs another bean.
    */
   private Optional<Object> bindOldValues(Update update) {
+    if (current.isPresent() && update.change.before.equals(beans.updater.source().current())) {
+      update.read.addAll(current.get().read);
+      return Optional.of(current.get().object);
+    }
     try {
       return Optional.of(update.withOldValues(() -> beans.binders.bind(bindable)));
     } catch (RuntimeException failure) {

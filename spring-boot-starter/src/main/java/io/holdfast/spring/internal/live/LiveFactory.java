@@ -10,13 +10,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.InjectionPoint;
-import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.boot.context.properties.bind.BindMethod;
@@ -27,8 +25,7 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.validation.annotation.Validated;
 
 /** Creates a {@link Live} for each injection point, also in test slices and without a store. */
-public final class LiveFactory {
-  private static final String NAME = "holdfastLiveFactory";
+final class LiveFactory implements ObjectFactory<Live<?>> {
   private final BeanTracker beans;
 
   /** The holders of singletons, which may have kept nothing but a listener. */
@@ -38,21 +35,21 @@ public final class LiveFactory {
     this.beans = beans;
   }
 
+  /** Not as a bean, which could not be created by code that asks for all beans. */
   static void register(BeanTracker beans) {
-    beans.factory.registerSingleton(NAME, new LiveFactory(beans));
-    RootBeanDefinition definition = new RootBeanDefinition();
-    definition.setFactoryBeanName(NAME);
-    definition.setUniqueFactoryMethodName("create");
-    definition.setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR);
-    definition.setScope(BeanDefinition.SCOPE_PROTOTYPE);
-    definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-    ((BeanDefinitionRegistry) beans.factory).registerBeanDefinition("holdfastLive", definition);
+    beans.factory.registerResolvableDependency(Live.class, new LiveFactory(beans));
   }
 
-  /** Called by Spring. */
-  @SuppressWarnings(
-      "unchecked") // The value is converted to the type argument of the injection point.
-  public <T> Live<T> create(InjectionPoint point) {
+  /** Spring passes the current injection point only to constructors and factory methods. */
+  record Current(InjectionPoint point) {}
+
+  @Override
+  public Live<?> getObject() {
+    InjectionPoint point =
+        ((Current)
+                beans.factory.autowire(
+                    Current.class, AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false))
+            .point();
     ResolvableType type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0);
     LiveValue annotation = point.getAnnotation(LiveValue.class);
     LiveTarget target =
@@ -69,7 +66,7 @@ public final class LiveFactory {
     if (beans.updater.source().lookups.isStartupCode()) {
       lasting.add(holder);
     }
-    return (Live<T>) holder;
+    return holder;
   }
 
   private record InjectionPointKey(Member member, LiveValue annotation, ResolvableType type) {}

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredProperty;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -77,7 +78,7 @@ record Sources(
                     ? listed.getPropertyNames()
                     : new String[0];
             for (String name : names) {
-              if (source.getProperty(name) instanceof String text && text.contains("${")) {
+              if (written(source, name, values) instanceof String text && text.contains("${")) {
                 Set<String> referenced =
                     references(values, () -> environment.resolvePlaceholders(text));
                 referenced.removeIf(one -> !changed.contains(one));
@@ -108,5 +109,15 @@ record Sources(
           "a placeholder is circular or has no value; whatever reads it reports that");
     }
     return names;
+  }
+
+  /** Skips the name mapping of a lookup, which is slow for all properties together. */
+  private Object written(PropertySource<?> source, String name, Values values) {
+    if (source instanceof SystemEnvironmentPropertySource variables) {
+      return variables.getSource().get(name);
+    }
+    return source.equals(store)
+        ? values.find(name).map(StoredProperty::value).orElse("")
+        : source.getProperty(name);
   }
 }

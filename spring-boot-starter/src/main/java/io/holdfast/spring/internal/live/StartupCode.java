@@ -158,17 +158,26 @@ final class StartupCode {
     created.forEach(
         (bean, values) -> {
           if (examined.add(bean)) {
-            bean.factoryMethod
-                .filter(method -> isOwn(method.getDeclaringClass()))
-                .ifPresent(
-                    method ->
-                        examine(
-                            classes,
-                            method.getDeclaringClass(),
-                            List.of(CallGraph.call(method)),
-                            values));
-            if (isOwn(bean.type)) {
-              examine(classes, bean.type, initializers(classes, bean), values);
+            try {
+              bean.factoryMethod
+                  .filter(method -> isOwn(method.getDeclaringClass()))
+                  .ifPresent(
+                      method ->
+                          examine(
+                              classes,
+                              method.getDeclaringClass(),
+                              List.of(CallGraph.call(method)),
+                              values));
+              if (isOwn(bean.type)) {
+                examine(classes, bean.type, initializers(classes, bean), values);
+              }
+            } catch (LinkageError | TypeNotPresentException missingClass) {
+              System.getLogger(StartupCode.class.getName())
+                  .log(
+                      System.Logger.Level.WARNING,
+                      "cannot tell which values {0} reads at startup: {1}",
+                      bean.type.getName(),
+                      missingClass);
             }
           }
         });

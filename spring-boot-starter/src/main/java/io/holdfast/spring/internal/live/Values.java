@@ -9,7 +9,9 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.springframework.util.function.SingletonSupplier;
 
 /** The properties of a snapshot, as Spring sees them. Immutable. */
 final class Values {
@@ -20,7 +22,7 @@ final class Values {
   final ConfigSnapshot snapshot;
   final String[] names;
   private final Set<String> enumerated = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final Map<String, String> byUniformName = new HashMap<>();
+  private final Supplier<Map<String, String>> byUniformName = SingletonSupplier.of(this::index);
 
   Values(ConfigSnapshot snapshot) {
     this.snapshot = snapshot;
@@ -29,14 +31,20 @@ final class Values {
             .filter(name -> !name.startsWith("%") && !isReserved(name))
             .sorted()
             .toArray(String[]::new);
+    Collections.addAll(enumerated, names);
+  }
+
+  private Map<String, String> index() {
+    Map<String, String> values = new HashMap<>();
     for (String name : names) {
-      enumerated.add(name);
-      byUniformName.put(SpringNames.uniform(name), snapshot.property(name).orElseThrow().value());
+      values.put(SpringNames.uniform(name), snapshot.property(name).orElseThrow().value());
     }
+    return values;
   }
 
   static boolean isReserved(String name) {
-    return RESERVED.matcher(name).matches();
+    return (name.startsWith("spring.") || name.startsWith("holdfast."))
+        && RESERVED.matcher(name).matches();
   }
 
   Optional<StoredProperty> find(String name) {
@@ -59,7 +67,7 @@ final class Values {
   }
 
   Optional<String> valueOf(String name) {
-    return Optional.ofNullable(byUniformName.get(SpringNames.uniform(name)))
+    return Optional.ofNullable(byUniformName.get().get(SpringNames.uniform(name)))
         .or(() -> find(name).map(StoredProperty::value));
   }
 }
