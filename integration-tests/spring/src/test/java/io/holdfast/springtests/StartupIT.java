@@ -169,7 +169,7 @@ class StartupIT extends WithStore {
     start();
     context.close();
     change("title=current");
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       settings.put(
           "holdfast.config.url",
           "etcd://127.0.0.1:" + silent.getLocalPort() + "?requestTimeout=100ms");
