@@ -18,6 +18,7 @@ public final class Network implements AutoCloseable {
   private final String name = "hf" + ProcessHandle.current().pid() % 1_000_000;
   private final String prefix = "198.18." + ProcessHandle.current().pid() % OCTETS + ".";
   private final List<String> namespaces = new ArrayList<>();
+  private final List<String> links = new ArrayList<>();
 
   private Network() {}
 
@@ -61,6 +62,7 @@ public final class Network implements AutoCloseable {
     Needs.run("ip", "netns", "add", namespace);
     namespaces.add(namespace);
     Needs.run("ip", "link", "add", outside, "type", "veth", "peer", "name", inside);
+    links.add(outside);
     Needs.run("ip", "link", "set", inside, "netns", namespace);
     Needs.run("ip", "link", "set", outside, "master", name, "up");
     inNamespace(index, "ip", "addr", "add", address(index) + "/24", "dev", inside);
@@ -102,6 +104,10 @@ public final class Network implements AutoCloseable {
   /** Removes the network; nobody may live in it any more. */
   @Override
   public void close() {
+    // The kernel deletes the links of a namespace later, when the next network may need their
+    // names.
+    links.forEach(link -> Needs.run("ip", "link", "del", link));
+    links.clear();
     for (String namespace : namespaces) {
       Needs.run("ip", "netns", "del", namespace);
     }

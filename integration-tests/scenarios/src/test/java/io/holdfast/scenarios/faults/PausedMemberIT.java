@@ -44,7 +44,9 @@ class PausedMemberIT {
         RecordedClients clients = RecordedClients.ofOneMemberEach(cluster.endpointList())) {
       clients.thinking(THINK_MILLIS).start(2, 1);
       try (SteadyReads reads = new SteadyReads(clients, cluster.endpointList(), READS_PER_SECOND)) {
-        for (int i = 0; i < PAUSES; i++) {
+        // Some seeds begin with only short pauses.
+        int pauses = 0;
+        for (; pauses < PAUSES || (leaderChanges == 0 && pauses < 5 * PAUSES); pauses++) {
           leaderChanges += pause(cluster, clients, random) ? 1 : 0;
         }
         long end = System.nanoTime() + READS_WITHIN.toNanos();
@@ -55,7 +57,7 @@ class PausedMemberIT {
         clients.stop();
         System.out.printf(
             "seed %d: %d pauses of %d to %d ms, %d leader changes; %s%n",
-            SEED, PAUSES, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX, leaderChanges, clients.check());
+            SEED, pauses, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX, leaderChanges, clients.check());
         assertTrue(leaderChanges > 0, "no pause was long enough for another leader");
         assertTrue(clients.reads() >= READS, "only " + clients.reads() + " reads");
       } catch (RuntimeException | AssertionError e) {
