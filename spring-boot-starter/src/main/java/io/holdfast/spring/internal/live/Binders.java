@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.live;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -62,7 +64,12 @@ final class Binders {
       SingletonSupplier.of(this::findPropertySources);
   private final Supplier<List<ConfigurationPropertiesBindHandlerAdvisor>> advisors;
 
-  /** Boot's adapters cache names, so each set of values needs its own adapter for the store. */
+  /**
+   * Boot's adapters parse and cache all names, so that of the store serves only one set of them.
+   */
+  private record StoreAdapter(String[] names, ConfigurationPropertySource adapter) {}
+
+  private final AtomicReference<StoreAdapter> ofStore = new AtomicReference<>();
   private final Map<PropertySource<?>, ConfigurationPropertySource> adapters =
       new ConcurrentHashMap<>();
 
@@ -101,13 +108,7 @@ final class Binders {
     PropertySources sources = propertySources.get();
     List<ConfigurationPropertySource> adapted = new ArrayList<>();
     for (ConfigurationPropertySource fresh : ConfigurationPropertySources.from(sources)) {
-      adapted.add(
-          fresh.getUnderlyingSource() instanceof MapPropertySource source
-              ? adapters.merge(
-                  source,
-                  fresh,
-                  (known, other) -> known.getUnderlyingSource() == source ? known : other)
-              : fresh);
+      adapted.add(reused(fresh));
     }
     return new Binder(
         adapted,
@@ -116,6 +117,22 @@ final class Binders {
         context.getBeanFactory()::copyRegisteredEditorsTo,
         null,
         null);
+  }
+
+  private ConfigurationPropertySource reused(ConfigurationPropertySource fresh) {
+    if (fresh.getUnderlyingSource() instanceof StorePropertySource store) {
+      String[] names = store.getPropertyNames();
+      return ofStore.updateAndGet(
+              known ->
+                  known != null && Arrays.equals(known.names, names)
+                      ? known
+                      : new StoreAdapter(names, fresh))
+          .adapter;
+    }
+    return fresh.getUnderlyingSource() instanceof MapPropertySource source
+        ? adapters.merge(
+            source, fresh, (known, other) -> known.getUnderlyingSource() == source ? known : other)
+        : fresh;
   }
 
   private List<ConversionService> conversionServices() {

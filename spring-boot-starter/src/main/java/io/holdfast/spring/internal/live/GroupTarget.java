@@ -98,7 +98,7 @@ final class GroupTarget implements Target {
   private boolean isUnused() {
     return beans.hasTarget(type)
         && beans.factory.getDependentBeans(beanName).length == 0
-        && !beans.code.isHeldInField(type);
+        && !beans.code.isProvided(type);
   }
 
   @Override

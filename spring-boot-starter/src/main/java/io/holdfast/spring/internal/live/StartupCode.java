@@ -113,16 +113,18 @@ final class StartupCode {
     return written.contains(field);
   }
 
-  /** Whether a bean has a field with a provider of this type, other than a {@code Live}. */
-  boolean isHeldInField(Class<?> type) {
+  /** Whether a bean has a provider of this type, other than a {@code Live}. */
+  boolean isProvided(Class<?> type) {
     return created.keySet().stream()
-        .map(Created::type)
-        .filter(this::isOwn)
-        .flatMap(bean -> Fields.of(bean).stream())
-        .anyMatch(
-            field ->
-                field.getType() != Live.class
-                    && ResolvableType.forField(field).getGeneric(0).toClass() == type);
+        .filter(bean -> isOwn(bean.type))
+        .flatMap(
+            bean ->
+                Stream.concat(
+                    Fields.of(bean.type).stream().map(Field::getGenericType),
+                    bean.factoryMethod.stream()
+                        .flatMap(method -> Stream.of(method.getGenericParameterTypes()))))
+        .map(ResolvableType::forType)
+        .anyMatch(held -> held.toClass() != Live.class && held.getGeneric(0).toClass() == type);
   }
 
   /** The fields that get a setter's argument, including builders. */
