@@ -145,7 +145,7 @@ public final class CallGraph {
   }
 
   /** A bean's class or superclass, or an application class in its domain, as {@code com.acme}. */
-  private boolean isOwn(Class<?> type) {
+  public boolean isOwn(Class<?> type) {
     return type != Object.class
         && ((domain(type).equals(domain(bean)) && !classes.framework.test(type.getName()))
             || classes.beans.stream().anyMatch(type::isAssignableFrom));

@@ -35,6 +35,10 @@ public final class ClassFile {
     TEXT,
     /** Loads a class constant, which is the step's owner. */
     TYPE,
+    /** Loads an object from a parameter or local variable; the descriptor is its type, if known. */
+    READ_LOCAL,
+    /** Concatenates strings. */
+    CONCAT,
     OTHER
   }
 
@@ -47,6 +51,13 @@ public final class ClassFile {
   public record Step(Kind kind, String owner, String name, String descriptor, boolean guarded) {
     public boolean isCall() {
       return kind == Kind.VIRTUAL_CALL || kind == Kind.DIRECT_CALL;
+    }
+
+    /** The descriptor of the value that it reads or returns; empty if unknown. */
+    public String result() {
+      return kind == Kind.LAMBDA || kind == Kind.WRITE_FIELD || kind == Kind.WRITE_STATIC
+          ? ""
+          : descriptor.substring(descriptor.indexOf(')') + 1);
     }
 
     private boolean callsConfig() {

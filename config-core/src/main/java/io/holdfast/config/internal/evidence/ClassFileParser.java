@@ -6,11 +6,16 @@ import io.holdfast.config.internal.evidence.ClassFile.Step;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the methods of one class file. Throws a runtime exception for a malformed one. */
 final class ClassFileParser {
@@ -21,6 +26,10 @@ final class ClassFileParser {
 
   private static final int LDC = 18;
   private static final int LDC_W = 19;
+  private static final int ALOAD = 25;
+  private static final int ALOAD_0 = 42;
+  private static final int ASTORE = 58;
+  private static final int ASTORE_0 = 75;
   private static final int IINC = 132;
   private static final int TABLESWITCH = 170;
   private static final int LOOKUPSWITCH = 171;
@@ -36,6 +45,7 @@ final class ClassFileParser {
   private static final int CHECKCAST = 192;
   private static final int WIDE = 196;
 
+  private static final Pattern PARAMETER = Pattern.compile("\\[*(L[^;]+;|\\w)(?=.*\\))");
   private static final Step OTHER = new Step(Kind.OTHER, "", "", "", false);
 
   private final ByteBuffer bytes;
@@ -100,7 +110,7 @@ final class ClassFileParser {
                     one.name(),
                     one.descriptor(),
                     one.modifiers(),
-                    one.code().map(this::steps).orElse(List.of())))
+                    one.code().map(code -> steps(code, parameters(one))).orElse(List.of())))
         .toList();
   }
 
@@ -128,7 +138,30 @@ final class ClassFileParser {
     return found;
   }
 
-  private List<Step> steps(int attribute) {
+  /** The type of each parameter, by the index of its local variable. */
+  private static Map<Integer, String> parameters(Member method) {
+    Map<Integer, String> types = new HashMap<>();
+    int index = Modifier.isStatic(method.modifiers()) ? 0 : 1;
+    for (Matcher type = PARAMETER.matcher(method.descriptor()); type.find(); ) {
+      types.put(index, type.group());
+      index += type.group().equals("J") || type.group().equals("D") ? 2 : 1;
+    }
+    return types;
+  }
+
+  /**
+   * The index of the local variable, or -1 if the instruction has neither the opcode nor one of its
+   * four short forms.
+   */
+  private int variable(int position, int opcode, int firstShortForm) {
+    int implied = byteAt(position) - firstShortForm;
+    if (byteAt(position) == opcode) {
+      return byteAt(position + 1);
+    }
+    return implied >= 0 && implied < 4 ? implied : -1;
+  }
+
+  private List<Step> steps(int attribute, Map<Integer, String> locals) {
     int start = attribute + 8;
     int length = bytes.getInt(attribute + 4);
     BitSet guarded = new BitSet();
@@ -140,7 +173,14 @@ final class ClassFileParser {
     }
     List<Step> steps = new ArrayList<>();
     for (int offset = 0; offset < length; offset += length(start, offset)) {
-      if (byteAt(start + offset) != CHECKCAST) {
+      int stored = variable(start + offset, ASTORE, ASTORE_0);
+      if (stored >= 0) {
+        locals.put(stored, steps.get(steps.size() - 1).result());
+      }
+      int loaded = variable(start + offset, ALOAD, ALOAD_0);
+      if (loaded >= 0) {
+        steps.add(new Step(Kind.READ_LOCAL, "", "", locals.getOrDefault(loaded, ""), false));
+      } else if (byteAt(start + offset) != CHECKCAST) {
         steps.add(step(start + offset, guarded.get(offset)));
       }
     }
@@ -163,7 +203,7 @@ final class ClassFileParser {
       case PUTFIELD -> member(Kind.WRITE_FIELD, at(position + 1), guarded);
       case INVOKEVIRTUAL, INVOKEINTERFACE -> member(Kind.VIRTUAL_CALL, at(position + 1), guarded);
       case INVOKESPECIAL, INVOKESTATIC -> member(Kind.DIRECT_CALL, at(position + 1), guarded);
-      case INVOKEDYNAMIC -> lambda(bootstraps.get(at(constants[at(position + 1)] + 1)));
+      case INVOKEDYNAMIC -> dynamicCall(bootstraps.get(at(constants[at(position + 1)] + 1)));
       default -> OTHER;
     };
   }
@@ -177,7 +217,11 @@ final class ClassFileParser {
   }
 
   /** The second argument of a lambda's bootstrap method is the method that implements it. */
-  private Step lambda(int bootstrap) {
+  private Step dynamicCall(int bootstrap) {
+    Step factory = member(Kind.CONCAT, at(constants[at(bootstrap)] + 2), false);
+    if (factory.name().startsWith("makeConcat")) {
+      return factory;
+    }
     if (at(bootstrap + 2) < 3 || byteAt(constants[at(bootstrap + 6)]) != METHOD_HANDLE) {
       return OTHER;
     }

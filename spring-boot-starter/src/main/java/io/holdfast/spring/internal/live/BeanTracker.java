@@ -69,6 +69,7 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     factory.addBeanPostProcessor(this);
     target(LogLevels.class, LogLevels.class, () -> new LogLevels(this));
     TypedLookup.observe(this);
+    context.addApplicationListener(code::published);
   }
 
   /** The target with this key, created if there is none. */

@@ -19,8 +19,18 @@ final class FieldAccess {
   private static final Pattern LOGGER =
       Pattern.compile("L?(.*[./$](Log|Logger)|java.io.PrintStream);?");
 
+  private static final Pattern LOOKUP =
+      Pattern.compile(
+          "org\\.springframework\\.core\\.env\\.\\w+#(get|getRequired|contains)Property");
+  private static final Pattern FILLS_CACHE =
+      Pattern.compile(".*#(computeIfAbsent|withInitial)|.*Cache#get|.*Caffeine#build");
+
   final Set<Field> read = new HashSet<>();
   final Set<Field> written = new HashSet<>();
+
+  /** The constant names that it looks up in the Environment, each with the method that does. */
+  final Map<String, String> lookups = new HashMap<>();
+
   private final CallGraph graph;
 
   FieldAccess(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
@@ -29,22 +39,28 @@ final class FieldAccess {
   }
 
   /**
-   * For the part of a method between testing a field and assigning it, as in {@code if (client ==
-   * null) client = ...}.
+   * For the parts of a method whose result is kept: {@code if (client == null) client = ...}, the
+   * loader of a cache, and the static initializers of the classes whose constants it reads.
    */
   static FieldAccess ofLazyInitialization(
-      CallGraph.Classes classes, Class<?> bean, ClassFile.Code method) {
+      CallGraph.Classes classes, Class<?> bean, CallGraph.Target method) {
     FieldAccess access = new FieldAccess(classes, bean, List.of());
-    List<Step> steps = method.steps();
+    List<Step> steps = method.code().steps();
     Map<String, Integer> tests = new HashMap<>();
-    for (int index = 0; index < steps.size(); index++) {
+    for (int index = 0; index + 1 < steps.size(); index++) {
       Step step = steps.get(index);
-      if (step.owner().equals(bean.getName()) && step.descriptor().startsWith("L")) {
-        if (reads(step) && steps.get(index + 1).kind() == Kind.OTHER) {
+      Step next = steps.get(index + 1);
+      if (step.kind() == Kind.READ_STATIC) {
+        access.graph.follow(new Step(Kind.DIRECT_CALL, step.owner(), "<clinit>", "()V", false));
+      } else if (step.kind() == Kind.LAMBDA && calls(next, FILLS_CACHE)) {
+        access.graph.follow(step);
+      }
+      if (step.owner().equals(method.owner().getName())
+          && (step.descriptor().startsWith("L") || step.descriptor().startsWith("["))) {
+        if (reads(step) && next.kind() == Kind.OTHER) {
           tests.put(step.name(), index);
         } else if (writes(step) && tests.containsKey(step.name())) {
-          access.add(
-              new CallGraph.Target(bean, method), steps.subList(tests.get(step.name()) + 1, index));
+          access.add(method, steps.subList(tests.get(step.name()) + 1, index));
         }
       }
     }
@@ -57,9 +73,11 @@ final class FieldAccess {
   }
 
   private void add(CallGraph.Target method, List<Step> steps) {
+    IndirectReads indirect = new IndirectReads(graph, method.owner(), read);
     int index = 0;
     while (index < steps.size()) {
       Step step = steps.get(index);
+      indirect.accept(step);
       List<Step> rest = steps.subList(index, steps.size());
       if (reads(step) || writes(step)) {
         // A constructor sees its own fields before they are injected.
@@ -70,9 +88,9 @@ final class FieldAccess {
                     !(method.code().name().equals("<init>")
                         && field.getDeclaringClass().isAssignableFrom(method.owner())))
             .ifPresent((reads(step) ? read : written)::add);
-      } else if (step.kind() == Kind.LAMBDA
-          ? runsAtOnce(method.code(), rest)
-          : step.isCall() && !step.name().equals("toString")) {
+      } else if (step.kind() == Kind.TEXT && isLookedUp(rest)) {
+        lookups.put(step.name(), ClassFile.title(method.owner().getName(), method.code().name()));
+      } else if (step.kind() == Kind.LAMBDA ? runsAtOnce(method.code(), rest) : step.isCall()) {
         graph.follow(step);
       }
       index += 1 + loggedSteps(rest);
@@ -83,7 +101,7 @@ final class FieldAccess {
    * If a log statement starts here, how many steps follow in it. What is only logged is not kept.
    */
   private static int loggedSteps(List<Step> rest) {
-    if (reads(rest.get(0)) && LOGGER.matcher(rest.get(0).descriptor()).matches()) {
+    if (LOGGER.matcher(rest.get(0).result()).matches()) {
       for (int index = 1; index < rest.size() && !writes(rest.get(index)); index++) {
         Step step = rest.get(index);
         if (step.isCall() && !step.name().matches("(get|is)[A-Z].*|valueOf|toString|size")) {
@@ -117,6 +135,21 @@ final class FieldAccess {
                                     ".*(Builder|Spec|PropertyMapper.*|SingletonSupplier|Suppliers|Lazy)")
                             && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
             .isPresent();
+  }
+
+  /**
+   * Whether the constant at the start of {@code rest} is an argument of a lookup. The JDK may
+   * compute its default.
+   */
+  private static boolean isLookedUp(List<Step> rest) {
+    return rest.stream()
+        .filter(step -> step.isCall() && !step.owner().startsWith("java."))
+        .limit(1)
+        .anyMatch(step -> calls(step, LOOKUP));
+  }
+
+  private static boolean calls(Step step, Pattern methods) {
+    return methods.matcher(step.owner() + "#" + step.name()).matches();
   }
 
   private static boolean reads(Step step) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -93,10 +92,14 @@ final class Lookups {
     }
     unread.remove(uniform);
     if (startup && caller.role != Role.TRACKED) {
-      (caller.binds ? ofPrefixes : ofProperties)
-          .computeIfAbsent(uniform, first -> new CopyOnWriteArraySet<>())
-          .add(new StartupRead(caller.title, values));
+      new StartupRead(caller.title, values)
+          .addTo(caller.binds ? ofPrefixes : ofProperties, uniform);
     }
+  }
+
+  /** Records a lookup whose result is kept, although no starting thread makes it. */
+  void recordKept(String name, StartupRead read) {
+    read.addTo(ofProperties, SpringNames.uniform(name));
   }
 
   private Caller caller(Iterator<StackWalker.StackFrame> frames) {

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.ResolvableType;
@@ -54,14 +55,20 @@ final class StartupCode {
   private final Set<String> packages = ConcurrentHashMap.newKeySet();
   private final Map<Created, Values> created = new ConcurrentHashMap<>();
   private final Map<Field, Set<StartupRead>> readers = new ConcurrentHashMap<>();
+  private final Map<String, Set<StartupRead>> expressions = new ConcurrentHashMap<>();
+  private final Set<Class<?>> events = ConcurrentHashMap.newKeySet();
+  private final Lookups lookups;
   private final Set<Field> written = ConcurrentHashMap.newKeySet();
   private final Map<Method, Set<Field>> assigned = new ConcurrentHashMap<>();
 
-  /** Guarded by this. */
+  // Guarded by this.
   private final Set<Created> examined = new HashSet<>();
+  private final Set<Class<?>> examinedClasses = new HashSet<>();
+  private final Set<Class<?>> examinedEvents = new HashSet<>();
 
   /** Takes the sources of the {@code SpringApplication}. */
-  StartupCode(Set<Object> sources) {
+  StartupCode(Set<Object> sources, Lookups lookups) {
+    this.lookups = lookups;
     for (Object source : sources) {
       String name =
           ClassUtils.getPackageName(
@@ -104,8 +111,21 @@ final class StartupCode {
         values);
   }
 
+  /** The listeners of an event that startup code publishes are startup code too. */
+  void published(ApplicationEvent event) {
+    if (lookups.isStartupCode()) {
+      events.add(
+          event instanceof PayloadApplicationEvent<?> wrapper
+              ? wrapper.getPayload().getClass()
+              : event.getClass());
+    }
+  }
+
   List<StartupRead> readersOf(Field field) {
-    return List.copyOf(readers.getOrDefault(field, Set.of()));
+    return Stream.concat(
+            readers.getOrDefault(field, Set.of()).stream(),
+            expressions.getOrDefault(Names.letters(field.getName()), Set.of()).stream())
+        .toList();
   }
 
   /** Whether startup code assigns the field after injection and binding. */
@@ -153,6 +173,9 @@ final class StartupCode {
   }
 
   synchronized void examineNewBeans() {
+    if (examinedEvents.addAll(events)) {
+      examined.removeIf(bean -> isOwn(bean.type));
+    }
     if (examined.size() == created.size()) {
       return;
     }
@@ -185,7 +208,7 @@ final class StartupCode {
         });
   }
 
-  private static List<Step> initializers(CallGraph.Classes classes, Created bean) {
+  private List<Step> initializers(CallGraph.Classes classes, Created bean) {
     List<Step> calls =
         calls(
             bean.type,
@@ -228,8 +251,10 @@ final class StartupCode {
     return false;
   }
 
-  private static boolean runsOnce(Method method, Class<?> bean) {
+  private boolean runsOnce(Method method, Class<?> bean) {
     return has(method, "PostConstruct")
+        || has(method, "Cacheable")
+        || receivesStartupEvent(method)
         || method.getName().matches("init(FilterBean|ServletBean)?")
         || (isAutowired(method)
             && !has(method, "Value")
@@ -247,34 +272,44 @@ final class StartupCode {
                             != null);
   }
 
+  private boolean receivesStartupEvent(Method method) {
+    return (method.getName().equals("onApplicationEvent")
+            || AnnotatedElementUtils.isAnnotated(method, EventListener.class))
+        && eventsOf(method).anyMatch(type -> events.stream().anyMatch(type::isAssignableFrom));
+  }
+
   private static boolean listensTo(Method method, Class<?> event) {
+    return eventsOf(method).anyMatch(event::isAssignableFrom);
+  }
+
+  private static Stream<Class<?>> eventsOf(Method method) {
     EventListener listener = AnnotatedElementUtils.getMergedAnnotation(method, EventListener.class);
     return Stream.of(
-            listener == null || listener.classes().length == 0
-                ? method.getParameterTypes()
-                : listener.classes())
-        .anyMatch(event::isAssignableFrom);
+        listener == null || listener.classes().length == 0
+            ? method.getParameterTypes()
+            : listener.classes());
   }
 
   /** What the bean reads again when it is notified of a change is not read only once. */
   private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
-    Set<Field> again =
+    FieldAccess again =
         new FieldAccess(
-                classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)))
-            .read;
+            classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)));
     BiConsumer<String, FieldAccess> record =
-        (title, access) ->
-            access.read.stream()
-                .filter(field -> !again.contains(field))
-                .forEach(
-                    field ->
-                        readers
-                            .computeIfAbsent(field, first -> new CopyOnWriteArraySet<>())
-                            .add(new StartupRead(title, values)));
+        (title, access) -> {
+          access.read.removeAll(again.read);
+          access.read.forEach(field -> new StartupRead(title, values).addTo(readers, field));
+          access.lookups.keySet().removeAll(again.lookups.keySet());
+          access.lookups.forEach(
+              (name, method) -> lookups.recordKept(name, new StartupRead(method, values)));
+        };
     for (Step call : calls) {
       FieldAccess access = new FieldAccess(classes, bean, List.of(call));
       written.addAll(access.written);
       record.accept(ClassFile.title(call.owner(), call.name()), access);
+    }
+    if (!examinedClasses.add(bean)) {
+      return;
     }
     for (Step setter : calls(bean, method -> has(method, "Value"))) {
       // It is not called again when another field changes.
@@ -283,10 +318,15 @@ final class StartupCode {
           field -> access.written.contains(field) || field.getType().getName().endsWith("Builder"));
       record.accept(ClassFile.title(setter.owner(), setter.name()), access);
     }
-    for (ClassFile.Code method : classes.file(bean).map(ClassFile::methods).orElse(List.of())) {
-      record.accept(
-          ClassFile.title(bean.getName(), method.name()),
-          FieldAccess.ofLazyInitialization(classes, bean, method));
+    for (Class<?> type = bean; type != null && isOwn(type); type = type.getSuperclass()) {
+      for (ClassFile.Code method : classes.file(type).map(ClassFile::methods).orElse(List.of())) {
+        record.accept(
+            ClassFile.title(type.getName(), method.name()),
+            FieldAccess.ofLazyInitialization(classes, bean, new CallGraph.Target(type, method)));
+      }
+      StartupRead expression =
+          new StartupRead("a SpEL expression in " + type.getSimpleName(), values);
+      BeanReferences.in(type).forEach(name -> expression.addTo(expressions, name));
     }
   }
 }

@@ -78,7 +78,8 @@ public final class Updater {
       ConfigurableApplicationContext context, Set<Object> applicationSources, boolean follows) {
     sources = new Sources(context.getEnvironment(), source);
     BeanTracker tracker =
-        new BeanTracker(context, this, new StartupCode(applicationSources), follows);
+        new BeanTracker(
+            context, this, new StartupCode(applicationSources, source.lookups), follows);
     LiveFactory.register(tracker);
     targets = tracker::targets;
     return tracker;
