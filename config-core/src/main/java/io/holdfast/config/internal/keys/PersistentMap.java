@@ -22,29 +22,35 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
   /** A power of two: with 100,000 entries, a change copies a hundred of them. */
   private static final int PARTS = 1024;
 
-  private final List<Map<String, V>> parts;
+  /** Parts are shared in groups too, so that comparing a copy does not visit each. */
+  private static final int GROUP = 32;
+
+  private final List<List<Map<String, V>>> groups;
   private final int size;
 
-  private PersistentMap(List<Map<String, V>> parts, int size) {
-    this.parts = parts;
+  private PersistentMap(List<List<Map<String, V>>> groups, int size) {
+    this.groups = groups;
     this.size = size;
   }
 
   static <V> PersistentMap<V> empty() {
-    return new PersistentMap<>(Collections.nCopies(PARTS, Map.of()), 0);
+    return new PersistentMap<>(
+        Collections.nCopies(PARTS / GROUP, Collections.nCopies(GROUP, Map.of())), 0);
   }
 
   /** A copy in which these keys have other values, or none. */
   PersistentMap<V> with(Map<String, Optional<V>> changes) {
-    List<Map<String, V>> copy = new ArrayList<>(parts);
+    List<List<Map<String, V>>> copy = new ArrayList<>(groups);
     Set<Integer> owned = new HashSet<>();
     int newSize = size;
     for (Map.Entry<String, Optional<V>> change : changes.entrySet()) {
       int part = partOf(change.getKey());
       if (owned.add(part)) {
-        copy.set(part, new HashMap<>(copy.get(part)));
+        List<Map<String, V>> group = new ArrayList<>(copy.get(part / GROUP));
+        group.set(part % GROUP, new HashMap<>(part(part)));
+        copy.set(part / GROUP, group);
       }
-      Map<String, V> entries = copy.get(part);
+      Map<String, V> entries = copy.get(part / GROUP).get(part % GROUP);
       newSize -= entries.size();
       change
           .getValue()
@@ -58,16 +64,24 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
   /** The keys whose values differ between the two maps; shared parts are skipped. */
   Set<String> differences(PersistentMap<V> other) {
     Set<String> keys = new HashSet<>();
-    for (int part = 0; part < PARTS; part++) {
-      Map<String, V> mine = parts.get(part);
-      Map<String, V> theirs = other.parts.get(part);
-      if (!mine.equals(theirs)) {
-        Stream.concat(mine.keySet().stream(), theirs.keySet().stream())
-            .filter(key -> !Objects.equals(mine.get(key), theirs.get(key)))
-            .forEach(keys::add);
+    for (int group = 0; group < groups.size(); group++) {
+      if (!groups.get(group).equals(other.groups.get(group))) {
+        for (int part = group * GROUP; part < (group + 1) * GROUP; part++) {
+          Map<String, V> mine = part(part);
+          Map<String, V> theirs = other.part(part);
+          if (!mine.equals(theirs)) {
+            Stream.concat(mine.keySet().stream(), theirs.keySet().stream())
+                .filter(key -> !Objects.equals(mine.get(key), theirs.get(key)))
+                .forEach(keys::add);
+          }
+        }
       }
     }
     return keys;
+  }
+
+  private Map<String, V> part(int number) {
+    return groups.get(number / GROUP).get(number % GROUP);
   }
 
   private static int partOf(Object key) {
@@ -78,12 +92,12 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
 
   @Override
   public V get(Object key) {
-    return parts.get(partOf(key)).get(key);
+    return part(partOf(key)).get(key);
   }
 
   @Override
   public boolean containsKey(Object key) {
-    return parts.get(partOf(key)).containsKey(key);
+    return part(partOf(key)).containsKey(key);
   }
 
   @Override
@@ -96,7 +110,11 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
     return new AbstractSet<>() {
       @Override
       public Iterator<Map.Entry<String, V>> iterator() {
-        return parts.stream()
+        if (size == 0) {
+          return Collections.emptyIterator();
+        }
+        return groups.stream()
+            .flatMap(List::stream)
             .flatMap(part -> Collections.unmodifiableMap(part).entrySet().stream())
             .iterator();
       }

@@ -1,13 +1,13 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.ListNames;
-import io.holdfast.formats.keys.StoredProperty;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -73,24 +73,23 @@ record Sources(
         () -> {
           Map<String, Set<String>> found = new HashMap<>();
           for (PropertySource<?> source : environment.getPropertySources()) {
-            String[] names =
-                source instanceof EnumerablePropertySource<?> listed
-                    ? listed.getPropertyNames()
-                    : new String[0];
-            for (String name : names) {
-              if (written(source, name, values) instanceof String text && text.contains("${")) {
-                Set<String> referenced =
-                    references(values, () -> environment.resolvePlaceholders(text));
-                referenced.removeIf(one -> !changed.contains(one));
-                String property =
-                    source instanceof SystemEnvironmentPropertySource
-                        ? ConfigurationPropertyName.adapt(name, '_').toString()
-                        : name;
-                if (!referenced.isEmpty() && overriding(property, source).isEmpty()) {
-                  found.put(property, referenced);
-                }
-              }
-            }
+            forEachCandidate(
+                source,
+                values,
+                (name, value) -> {
+                  if (value instanceof String text && text.contains("${")) {
+                    Set<String> referenced =
+                        references(values, () -> environment.resolvePlaceholders(text));
+                    referenced.removeIf(one -> !changed.contains(one));
+                    String property =
+                        source instanceof SystemEnvironmentPropertySource
+                            ? ConfigurationPropertyName.adapt(name, '_').toString()
+                            : name;
+                    if (!referenced.isEmpty() && overriding(property, source).isEmpty()) {
+                      found.put(property, referenced);
+                    }
+                  }
+                });
           }
           return found;
         });
@@ -111,13 +110,21 @@ record Sources(
     return names;
   }
 
-  /** Skips the name mapping of a lookup, which is slow for all properties together. */
-  private Object written(PropertySource<?> source, String name, Values values) {
-    if (source instanceof SystemEnvironmentPropertySource variables) {
-      return variables.getSource().get(name);
+  /**
+   * Visits the properties that may contain a placeholder. Skips the slow name mapping of a lookup
+   * where it can.
+   */
+  private void forEachCandidate(
+      PropertySource<?> source, Values values, BiConsumer<String, Object> visitor) {
+    if (source.equals(store)) {
+      values.withPlaceholders.forEach(
+          name -> visitor.accept(name, values.find(name).orElseThrow().value()));
+    } else if (source instanceof SystemEnvironmentPropertySource variables) {
+      variables.getSource().forEach(visitor);
+    } else if (source instanceof EnumerablePropertySource<?> listed) {
+      for (String name : listed.getPropertyNames()) {
+        visitor.accept(name, source.getProperty(name));
+      }
     }
-    return source.equals(store)
-        ? values.find(name).map(StoredProperty::value).orElse("")
-        : source.getProperty(name);
   }
 }

@@ -116,7 +116,7 @@ public final class Updater {
     try {
       List<Target> all = targets.get();
       if (applying) {
-        offer(new Values(snapshot), all);
+        offer(offered.changedTo(snapshot), all);
       }
     } finally {
       applying = false;
@@ -175,7 +175,9 @@ public final class Updater {
       Map<String, Optional<StoredProperty>> kept =
           held.stream().collect(Collectors.toMap(name -> name, previous.snapshot::property));
       Values candidate =
-          held.isEmpty() ? next : new Values(next.snapshot.with(next.snapshot.revision(), kept));
+          held.isEmpty()
+              ? next
+              : next.changedTo(next.snapshot.with(next.snapshot.revision(), kept));
       Change change = new Change(sources, source.current(), candidate);
       List<Update> updates = prepare(change, all);
       if (held.equals(heldNames())) {

@@ -6,12 +6,12 @@ import io.holdfast.formats.keys.StoredProperty;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.springframework.util.function.SingletonSupplier;
+import java.util.stream.Stream;
 
 /** The properties of a snapshot, as Spring sees them. Immutable. */
 final class Values {
@@ -21,8 +21,12 @@ final class Values {
 
   final ConfigSnapshot snapshot;
   final String[] names;
-  private final Set<String> enumerated = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final Supplier<Map<String, String>> byUniformName = SingletonSupplier.of(this::index);
+
+  /** The names whose values contain a placeholder. */
+  final List<String> withPlaceholders;
+
+  private final Set<String> enumerated;
+  private final Map<String, String> byUniformName;
 
   Values(ConfigSnapshot snapshot) {
     this.snapshot = snapshot;
@@ -31,15 +35,37 @@ final class Values {
             .filter(name -> !name.startsWith("%") && !isReserved(name))
             .sorted()
             .toArray(String[]::new);
-    Collections.addAll(enumerated, names);
+    this.withPlaceholders =
+        Stream.of(names).filter(name -> hasPlaceholder(snapshot, name)).toList();
+    this.enumerated = Collections.newSetFromMap(new IdentityHashMap<>());
+    this.byUniformName = new HashMap<>();
+    for (String name : names) {
+      enumerated.add(name);
+      byUniformName.put(SpringNames.uniform(name), name);
+    }
   }
 
-  private Map<String, String> index() {
-    Map<String, String> values = new HashMap<>();
-    for (String name : names) {
-      values.put(SpringNames.uniform(name), snapshot.property(name).orElseThrow().value());
+  private Values(ConfigSnapshot snapshot, Values sameNames) {
+    this.snapshot = snapshot;
+    this.names = sameNames.names;
+    this.withPlaceholders = sameNames.withPlaceholders;
+    this.enumerated = sameNames.enumerated;
+    this.byUniformName = sameNames.byUniformName;
+  }
+
+  /** The values of a later snapshot. A change of values alone reuses the indexes of the names. */
+  Values changedTo(ConfigSnapshot next) {
+    for (String name : snapshot.differences(next)) {
+      if (snapshot.isListed(name) != next.isListed(name)
+          || hasPlaceholder(snapshot, name) != hasPlaceholder(next, name)) {
+        return new Values(next);
+      }
     }
-    return values;
+    return new Values(next, this);
+  }
+
+  private static boolean hasPlaceholder(ConfigSnapshot snapshot, String name) {
+    return snapshot.isListed(name) && snapshot.property(name).orElseThrow().value().contains("${");
   }
 
   static boolean isReserved(String name) {
@@ -67,7 +93,7 @@ final class Values {
   }
 
   Optional<String> valueOf(String name) {
-    return Optional.ofNullable(byUniformName.get().get(SpringNames.uniform(name)))
-        .or(() -> find(name).map(StoredProperty::value));
+    return find(byUniformName.getOrDefault(SpringNames.uniform(name), name))
+        .map(StoredProperty::value);
   }
 }
