@@ -1,6 +1,8 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyRange;
+import java.util.List;
 
 /**
  * Manages encryption at rest. On etcd, and on Holdfast releases without this feature, every call
@@ -12,6 +14,13 @@ import io.holdfast.driver.Bytes;
 public interface Encryption {
   /** Returns the encrypted ranges and the IDs of the encryption keys. */
   EncryptionStatus status();
+
+  /**
+   * Returns the parts of the encrypted ranges that the user may read. Needs no admin privileges.
+   */
+  default List<KeyRange> readableRanges() {
+    return status().keys();
+  }
 
   /** Encrypts new values under a prefix; an empty prefix matches every key. Idempotent. */
   void encrypt(Bytes prefix);

@@ -6,9 +6,12 @@ import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.EncryptionStatus;
+import java.util.List;
 import java.util.Set;
 
 /** What the store encrypts. */
@@ -27,11 +30,30 @@ final class StoreEncryption implements Encryption {
             EncryptionGrpc.getStatusMethod(),
             EncryptionStatusRequest.getDefaultInstance());
     return new EncryptionStatus(
-        status.getRangesList().stream()
-            .map(range -> KeyRange.of(bytes(range.getKey()), bytes(range.getRangeEnd())))
-            .toList(),
-        status.getKeyId(),
-        Set.copyOf(status.getKeyIdsList()));
+        ranges(status), status.getKeyId(), Set.copyOf(status.getKeyIdsList()));
+  }
+
+  @Override
+  public List<KeyRange> readableRanges() {
+    try {
+      return ranges(
+          calls.read(
+              "encryption.ranges",
+              EncryptionGrpc.getRangesMethod(),
+              EncryptionStatusRequest.getDefaultInstance()));
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
+        throw failed;
+      }
+      // An earlier release shows the ranges only to administrators.
+      return status().keys();
+    }
+  }
+
+  private static List<KeyRange> ranges(EncryptionStatusResponse status) {
+    return status.getRangesList().stream()
+        .map(range -> KeyRange.of(bytes(range.getKey()), bytes(range.getRangeEnd())))
+        .toList();
   }
 
   private static Bytes bytes(ByteString text) {

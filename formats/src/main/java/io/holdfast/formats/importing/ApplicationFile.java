@@ -202,6 +202,11 @@ public final class ApplicationFile {
     return known.orElse(Dialect.SMALLRYE);
   }
 
+  /** False if neither the caller nor the names in the files give the dialect. */
+  public boolean isDialectKnown() {
+    return known.isPresent();
+  }
+
   /** The properties and lists that it sets, under any profile. */
   public Set<String> units() {
     return sections.stream()

@@ -1,10 +1,12 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.SpringSources;
+import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,6 +67,65 @@ public final class ApplicationFiles {
     inherited.forEach(
         (profile, some) -> add(profile, some, some.values().iterator().next().file()));
     weakestFirst.stream().filter(file -> !file.source().profile().isEmpty()).forEach(this::addFile);
+    if (spring) {
+      noteSectionsOverFiles();
+    }
+    if (!files.stream().allMatch(ApplicationFile::isDialectKnown)) {
+      noteSpellings();
+    }
+  }
+
+  /**
+   * In Spring a profile's file wins over the sections of all profiles, and a layer cannot tell the
+   * two apart.
+   */
+  private void noteSectionsOverFiles() {
+    Map<String, List<Setting>> ofFiles = new HashMap<>();
+    SortedMap<String, NavigableMap<String, Setting>> profiles = new TreeMap<>(layers);
+    profiles.keySet().removeAll(Set.of("", ProfileExpression.DEFAULT));
+    profiles
+        .values()
+        .forEach(
+            layer ->
+                layer.forEach(
+                    (name, setting) -> {
+                      if (!setting.file().profile().isEmpty()) {
+                        ofFiles
+                            .computeIfAbsent(dialect.uniform(name), first -> new ArrayList<>())
+                            .add(setting);
+                      }
+                    }));
+    profiles.forEach(
+        (profile, layer) ->
+            layer.forEach(
+                (name, section) -> {
+                  for (Setting other : ofFiles.getOrDefault(dialect.uniform(name), List.of())) {
+                    if (section.file().profile().isEmpty()
+                        && !other.value().equals(section.value())
+                        && reportedPairs.add(List.of(other.file().path(), section.file().path()))) {
+                      notes.add(
+                          ("%s and the %s section of %s both set %s; if both apply, the last active profile wins,"
+                                  + " while in Spring the profile's file does")
+                              .formatted(
+                                  other.file().path(), profile, section.file().path(), name));
+                    }
+                  }
+                }));
+  }
+
+  private void noteSpellings() {
+    Map<String, String> spellings = new HashMap<>();
+    for (Map<String, Setting> layer : layers.values()) {
+      for (String name : layer.keySet()) {
+        String other = spellings.putIfAbsent(SpringNames.uniform(name), name);
+        if (other != null && !other.equals(name)) {
+          notes.add(
+              "%s and %s are one property in Spring Boot, and two in SmallRye Config; %s"
+                  .formatted(other, name, DialectSigns.REMEDY));
+          return;
+        }
+      }
+    }
   }
 
   private void addFile(ApplicationFile file) {

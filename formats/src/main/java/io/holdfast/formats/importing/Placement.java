@@ -62,6 +62,9 @@ final class Placement {
       }
       warnings.add("the profile in the file's name is ignored for the folder '" + folder + "'");
     }
+    if (options.profile().isEmpty() && layers.isPresent()) {
+      warnOfProfileInName(options.fileName(), layers.get(), warnings);
+    }
     folders.put(folder, own);
     boolean hasSections =
         !options.inlineProfiles() && (file.kind() == Kind.FLAT || file.kind() == Kind.PROPERTIES);
@@ -91,6 +94,24 @@ final class Placement {
             && Syntax.ofName(options.fileName()).isPresent()
         ? StoredDocument.profileOf(options.fileName()).filter(ProfileExpression::isName)
         : Optional.empty();
+  }
+
+  /**
+   * A name such as {@code orders-prod.yml} may also be that of a backup, so it does not choose the
+   * layer.
+   */
+  private static void warnOfProfileInName(
+      String fileName, ProfileLayers layers, Warnings warnings) {
+    String application = layers.application().substring(layers.application().lastIndexOf('/') + 1);
+    Matcher name =
+        Pattern.compile(
+                "(?:.*[/\\\\])?" + Pattern.quote(application) + "-([\\w-]+)\\.(?:ya?ml|properties)")
+            .matcher(fileName);
+    if (name.matches()) {
+      warnings.add(
+          "warning: the file applies to all profiles; if it belongs to one, as in Spring Cloud Config, add --profile "
+              + name.group(1));
+    }
   }
 
   private static List<Profiled> takeProfiled(SortedMap<Octets, StoredValue> keys) {

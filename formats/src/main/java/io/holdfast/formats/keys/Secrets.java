@@ -10,13 +10,13 @@ public final class Secrets {
   private static final Pattern NAME =
       Pattern.compile(
           "password|passwd|passphrase|pwd|secret|token(?![._/-]?(?:uri|url|endpoint)(?![a-z]))"
-              + "|credential|api.?key|private.?key|access.?key"
+              + "|credential|auth[._/-]?user[._/-]?info(?![._/-]?[a-z])|api.?key|private.?key|access.?key"
               + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
               + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])");
 
   /** Each match of {@link #NAME} contains one of these, which are much faster to look for. */
   private static final List<String> STEMS =
-      List.of("pass", "pwd", "secret", "token", "credential", "key", "embedded", "authorization");
+      List.of("pass", "pwd", "secret", "token", "credential", "key", "embedded", "auth");
 
   /** As in {@code "password": "..."} and {@code ?token=...}. */
   private static final Pattern ENTRY =

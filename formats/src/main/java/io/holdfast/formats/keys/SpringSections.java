@@ -37,7 +37,7 @@ final class SpringSections {
     List<Section> sections = new ArrayList<>();
     for (Tree document : documents) {
       Map<String, Entry> entries = new LinkedHashMap<>();
-      flatten("", document, document.position(), entries, limits);
+      flatten("", document, document.position(), entries, limits, warnings);
       sections.add(relaxed(entries.values(), warnings));
     }
     return sections;
@@ -45,21 +45,32 @@ final class SpringSections {
 
   /** Null and an empty list are empty values. An empty mapping gives nothing, as in Boot 3. */
   private static void flatten(
-      String name, Tree tree, Position position, Map<String, Entry> entries, Limits limits) {
+      String name,
+      Tree tree,
+      Position position,
+      Map<String, Entry> entries,
+      Limits limits,
+      Warnings warnings) {
     limits.count(name.length(), position);
     if (tree instanceof Tree.Mapping mapping) {
       for (Tree.Member member : mapping.members()) {
+        if (member.name().equals("0") || member.name().equals("[0]")) {
+          warnings.add(
+              member.position(),
+              "a map with the key 0 replaces that of a weaker layer as a whole, like a list");
+        }
         flatten(
             SpringNames.child(name, member.name()),
             member.value(),
             member.position(),
             entries,
-            limits);
+            limits,
+            warnings);
       }
     } else if (tree instanceof Tree.Sequence list && !list.elements().isEmpty()) {
       for (int index = 0; index < list.elements().size(); index++) {
         Tree element = list.elements().get(index);
-        flatten(name + "[" + index + "]", element, element.position(), entries, limits);
+        flatten(name + "[" + index + "]", element, element.position(), entries, limits, warnings);
       }
     } else if (!name.isEmpty()) {
       Octets value = tree instanceof Tree.Scalar scalar ? scalar.value() : Octets.EMPTY;

@@ -26,7 +26,8 @@ public final class YamlErrors {
           "could not find expected ':'", "expected ':'" + INDENTATION,
           "mapping values are not allowed", "unexpected ':'" + INDENTATION,
           "sequence entries are not allowed", "unexpected '-'; check the indentation",
-          "expected <block end>", "unexpected content; check the indentation");
+          "expected <block end>",
+              "unexpected content; check the indentation, and quote a value that starts with { or [");
 
   private YamlErrors() {}
 

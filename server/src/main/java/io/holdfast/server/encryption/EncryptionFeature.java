@@ -20,6 +20,7 @@ public final class EncryptionFeature implements GrpcFeature {
   public List<Rpc> rpcs() {
     return List.of(
         Rpc.forRoot("encryption/status", EncryptionGrpc.getStatusMethod()),
+        Rpc.forUsers("encryption/ranges", EncryptionGrpc.getRangesMethod()),
         Rpc.forRoot("encryption/change", EncryptionGrpc.getChangeMethod()));
   }
 }

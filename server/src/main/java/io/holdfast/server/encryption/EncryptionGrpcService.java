@@ -13,6 +13,7 @@ import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Bytes;
 import io.holdfast.server.grpc.Credential;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
 
 /** {@code holdfastpb.Encryption}. */
@@ -34,22 +35,32 @@ final class EncryptionGrpcService extends EncryptionGrpc.EncryptionImplBase {
     Answers.send(
         observer,
         () -> encryption.status(caller()),
-        (header, status) -> {
-          EncryptionStatusResponse.Builder response =
-              EncryptionStatusResponse.newBuilder()
-                  .setHeader(header)
-                  .setKeyId(status.keyId())
-                  .addAllKeyIds(status.keyIds());
-          status
-              .ranges()
-              .forEach(
-                  range ->
-                      response.addRanges(
-                          EncryptedRange.newBuilder()
-                              .setKey(ByteString.copyFrom(range.start()))
-                              .setRangeEnd(ByteString.copyFrom(range.rangeEnd()))));
-          return response.build();
-        });
+        (header, status) ->
+            response(status.ranges())
+                .setHeader(header)
+                .setKeyId(status.keyId())
+                .addAllKeyIds(status.keyIds())
+                .build());
+  }
+
+  @Override
+  public void ranges(
+      EncryptionStatusRequest request, StreamObserver<EncryptionStatusResponse> observer) {
+    Answers.send(
+        observer,
+        () -> encryption.readableRanges(caller()),
+        (header, ranges) -> response(ranges).setHeader(header).build());
+  }
+
+  private static EncryptionStatusResponse.Builder response(List<KeyRange> ranges) {
+    EncryptionStatusResponse.Builder response = EncryptionStatusResponse.newBuilder();
+    for (KeyRange range : ranges) {
+      response.addRanges(
+          EncryptedRange.newBuilder()
+              .setKey(ByteString.copyFrom(range.start()))
+              .setRangeEnd(ByteString.copyFrom(range.rangeEnd())));
+    }
+    return response;
   }
 
   @Override

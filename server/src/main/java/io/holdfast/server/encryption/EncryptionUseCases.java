@@ -2,6 +2,7 @@ package io.holdfast.server.encryption;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
+import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.crypto.EncryptionRules;
 import io.holdfast.server.crypto.KeyRing;
@@ -15,6 +16,7 @@ import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.member.usecase.AuthChanges;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +57,28 @@ public final class EncryptionUseCases {
           member.applier().auth().checkRoot(caller);
           EncryptionRules rules = member.config().encryption().rules();
           return new Response<>(member.header(store.currentRevision()), rules);
+        });
+  }
+
+  /**
+   * The encrypted keys that the caller may read, so that its tools can avoid copying one in plain
+   * text.
+   */
+  public CompletionStage<Response<List<KeyRange>>> readableRanges(Caller caller) {
+    return reads.read(
+        true,
+        false,
+        store -> {
+          AuthState auth = member.applier().auth();
+          auth.checkUser(caller);
+          List<KeyRange> all = member.config().encryption().rules().ranges();
+          return new Response<>(
+              member.header(store.currentRevision()),
+              auth.isUnrestricted(caller) || auth.isRoot(caller)
+                  ? all
+                  : all.stream()
+                      .flatMap(range -> auth.readableParts(caller, range).stream())
+                      .toList());
         });
   }
 

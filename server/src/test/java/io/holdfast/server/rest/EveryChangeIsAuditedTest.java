@@ -53,7 +53,7 @@ class EveryChangeIsAuditedTest {
       Pattern.compile(
           "KV/Range(Stream)?|Watch/Watch|Lease/Lease(KeepAlive|TimeToLive|Leases)"
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
-              + "|Roles/Get|Tenants/List|Encryption/Status|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers)"
+              + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
               + "|Alerts/List|History/(List|PlanRollback)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");

@@ -238,7 +238,7 @@ final class SampleRequests {
     add("holdfastpb.Tenants", tenant, "Set");
     add("holdfastpb.Tenants", "{\"name\":\"none\"}", "Delete");
     add("holdfastpb.Tenants", "{}", "List");
-    add("holdfastpb.Encryption", "{}", "Status", "Change");
+    add("holdfastpb.Encryption", "{}", "Status", "Ranges", "Change");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
     add("holdfastpb.Schemas", "{}", "Check", "Plan", "Layers");

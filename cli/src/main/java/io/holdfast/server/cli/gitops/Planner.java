@@ -90,10 +90,10 @@ final class Planner {
     spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
   }
 
-  /** Empty if the user may not know. */
+  /** Empty if a member of an earlier release does not show them to this user. */
   private static Optional<List<KeyRange>> encryptedRanges(Connection store) {
     try {
-      return Optional.of(Administration.of(store).encryption().status().keys());
+      return Optional.of(Administration.of(store).encryption().readableRanges());
     } catch (HoldfastException failed) {
       return switch (failed.errorState()) {
         case PERMISSION_DENIED -> Optional.empty();
@@ -190,6 +190,7 @@ final class Planner {
     shared.ifPresent(
         one -> {
           List<String> notes = notes(one, Optional.empty());
+          notes.addAll(bounded(spring.outdatedCopies(one.changes(), options, published)));
           count(checkSchemas(withShared, List.of(), notes), notes);
           Set<String> shown = new HashSet<>(changed.keySet());
           shown.remove(SHARED);
@@ -287,6 +288,7 @@ final class Planner {
                   : " has no files, so its keys are deleted"));
     }
     notes.addAll(bounded(spring.copies(one, options.root(), this::isEncrypted)));
+    spring.dialectNote(one).ifPresent(notes::add);
     notes.addAll(bounded(one.update().notes()));
     notes.addAll(
         bounded(

@@ -5,13 +5,17 @@ import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.content.Changes;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,24 +51,10 @@ final class SpringPrecedence {
 
   /** Merges an application's files with the shared values that win over them. */
   ApplicationFiles merge(String application, List<ApplicationFile> files) {
-    if (application.equals(LayerNames.SHARED)
-        || shared.layers().isEmpty()
-        || files.stream()
-            .noneMatch(file -> file.source().spring() || file.dialect() == Dialect.SPRING)) {
+    if (application.equals(LayerNames.SHARED) || shared.layers().isEmpty() || !isSpring(files)) {
       return ConfigurationFolder.merge(files, Map.of());
     }
-    Dialect dialect = files.get(0).dialect();
-    // The files of other profiles count too, as several profiles can be active.
-    List<Source> unselected = new ArrayList<>(folder.allFiles(application));
-    unselected.removeAll(folder.files(application));
-    List<ApplicationFile> all = new ArrayList<>(files);
-    all.addAll(folder.read(unselected, Optional.of(dialect)));
-    Set<String> hiding = new HashSet<>();
-    all.stream()
-        .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
-        .forEach(file -> file.units().stream().map(dialect::root).forEach(hiding::add));
-    Predicate<String> hidden =
-        name -> hiding.contains(dialect.root(name.substring(SpringNames.profilesLength(name))));
+    Predicate<String> hidden = hiddenBy(application, files);
     shared.documents().values().forEach(document -> check(application, document, hidden));
     Map<String, Map<String, Setting>> inherited = new TreeMap<>();
     shared
@@ -80,6 +70,96 @@ final class SpringPrecedence {
                       }
                     }));
     return ConfigurationFolder.merge(files, inherited);
+  }
+
+  private static boolean isSpring(List<ApplicationFile> files) {
+    return files.stream()
+        .anyMatch(file -> file.source().spring() || file.dialect() == Dialect.SPRING);
+  }
+
+  /** Whether the application's layers would hide a property of a shared profile. */
+  private Predicate<String> hiddenBy(String application, List<ApplicationFile> files) {
+    Dialect dialect = files.get(0).dialect();
+    // The files of other profiles count too, as several profiles can be active.
+    List<Source> unselected = new ArrayList<>(folder.allFiles(application));
+    unselected.removeAll(folder.files(application));
+    List<ApplicationFile> all = new ArrayList<>(files);
+    all.addAll(folder.read(unselected, Optional.of(dialect)));
+    Set<String> hiding = new HashSet<>();
+    all.stream()
+        .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
+        .forEach(file -> file.units().stream().map(dialect::root).forEach(hiding::add));
+    return name -> hiding.contains(dialect.root(name.substring(SpringNames.profilesLength(name))));
+  }
+
+  /** Present if values would be copied for a Spring application, and the dialect is not known. */
+  Optional<String> dialectNote(Comparison own) {
+    if (own.name().equals(LayerNames.SHARED)
+        || shared.layers().isEmpty()
+        || isSpring(own.files())
+        || own.files().stream().allMatch(ApplicationFile::isDialectKnown)) {
+      return Optional.empty();
+    }
+    Set<String> units = new HashSet<>();
+    own.files().stream()
+        .filter(file -> file.source().profile().isEmpty())
+        .forEach(file -> units.addAll(file.units()));
+    return shared.layers().values().stream()
+        .flatMap(layer -> layer.entrySet().stream())
+        .filter(one -> Dialect.SMALLRYE.isIn(units, one.getKey()))
+        .findFirst()
+        .map(
+            one ->
+                "%s of %s wins over %s, unlike in Spring Cloud Config; %s"
+                    .formatted(
+                        one.getKey(),
+                        own.name(),
+                        one.getValue().file().path(),
+                        DialectSigns.REMEDY));
+  }
+
+  /**
+   * Warns of the applications that are not selected, and have copies of what changes in the shared
+   * layer.
+   */
+  List<String> outdatedCopies(
+      Changes ofShared, FolderOptions options, PublishedDialects published) {
+    List<String> changed =
+        ofShared.all().stream()
+            .map(change -> change.key().asUtf8().substring(options.root().length()))
+            .filter(key -> key.startsWith(LayerNames.SHARED + ","))
+            .flatMap(key -> PropertyName.of(key.substring(key.indexOf('/') + 1)).stream())
+            .toList();
+    if (changed.isEmpty()
+        || folder.allFiles(LayerNames.SHARED).stream().noneMatch(SpringPrecedence::isFlat)) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    for (String other : folder.applications()) {
+      try {
+        List<ApplicationFile> files =
+            options.hasApplication(other)
+                ? List.of()
+                : folder.read(folder.files(other), options.dialectOf(other, published));
+        if (isSpring(files)) {
+          changed.stream()
+              .filter(hiddenBy(other, files))
+              .findFirst()
+              .ifPresent(
+                  name ->
+                      warnings.add(
+                          "warning: the change of %s does not reach %s, whose files set it too, until apply runs with --application %2$s"
+                              .formatted(name, other)));
+        }
+      } catch (CommandFailure invalid) {
+        warnings.add(
+            "cannot tell whether "
+                + other
+                + " has copies of shared values: "
+                + invalid.getMessage());
+      }
+    }
+    return warnings;
   }
 
   private static boolean isFlat(Source file) {

@@ -116,7 +116,7 @@ final class StoredApplication {
         denied.exitCode(),
         denied.getMessage(),
         profiles.isEmpty()
-            ? "Select the layers with --profile. " + denied.remedy()
+            ? "Select the layers with --profile or --application. " + denied.remedy()
             : TerminalText.line(
                 "Select the layers that this user may read: --profile "
                     + String.join(",", profiles)));

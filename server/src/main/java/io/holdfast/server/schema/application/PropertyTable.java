@@ -148,7 +148,14 @@ public record PropertyTable(
         if (strongestOfRank == null || !claim.hasRankOf(strongestOfRank)) {
           strongestOfRank = claim;
         }
-        if (!winner.equals(Optional.of(claim))) {
+        // A key with slashes can give a property under two spellings.
+        if (winner
+            .filter(
+                one ->
+                    one.equals(claim)
+                        || (!claim.rank().inDocument()
+                            && one.property().key().equals(claim.property().key())))
+            .isEmpty()) {
           hidden.add(source(claim, competes(strongestOfRank.property(), claim)));
         }
       }

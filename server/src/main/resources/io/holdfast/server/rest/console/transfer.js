@@ -4,9 +4,9 @@ import {codeEditor} from './code.js';
 import {address, bar, button, checkbox, download, element, field, form, input, note, select, submit} from './dom.js';
 import {folderHeading} from './heading.js';
 import {livePart, within} from './live.js';
-import {addressOf, layerOf, storedPlaces} from './places.js';
+import {addressOf, folderOf, layerOf, storedPlaces} from './places.js';
 import {APPLIED, changesBetween, review, sparingLeases} from './review.js';
-import {mayRead} from './rights.js';
+import {mayCreateIn, mayRead} from './rights.js';
 import {MASK, concealed, isSecretKey, masked} from './secrets.js';
 
 const FORMATS = {yaml: 'YAML', json: 'JSON', properties: 'Properties'};
@@ -29,7 +29,10 @@ const asFolder = name => (name === '' || name.endsWith('/') ? name : `${name}/`)
 export const importPage = async (prefix, signal) =>
   [folderHeading(prefix, 'import'), await importForm(prefix, signal, ([folder]) => address('folder', folder))];
 
-export const importTab = (place, signal) => importForm(layerOf(place), signal, () => addressOf('properties', place), place.prefix);
+/** A Spring application without a profile opens under `default`, but its file is for all profiles. */
+const targetOf = place => (place.profile === 'default' && mayCreateIn(folderOf(place)) ? folderOf(place) : layerOf(place));
+
+export const importTab = (place, signal) => importForm(targetOf(place), signal, () => addressOf('properties', place), place.prefix);
 
 /**
  * @param {function(string[])} nextPage is given the folders that were written to
