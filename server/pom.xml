@@ -156,6 +156,11 @@
       <artifactId>re2j</artifactId>
       <version>${re2j.version}</version>
     </dependency>
+    <!-- For ClientJar. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
     <!-- Signed tokens (JSON Web Tokens). -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>

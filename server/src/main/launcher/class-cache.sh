@@ -89,8 +89,11 @@ make_archives() {
   else
     set -- "$(recording_to "$trial/server")"
   fi
+  certs=$trial/for-tls
+  (trial_java $briefly "$main" cert --directory="$certs" --member=member --client=trial) >"$trial/cert.log" 2>&1 || true
   # The commands get a member that is at rest, and stays until they are done.
-  trial_java $briefly "$@" "$main" server --data-dir="$trial/for-commands" --listen-client-urls=http://127.0.0.1:0 \
+  trial_java $briefly "$@" "$main" server --data-dir="$trial/for-commands" --listen-client-urls=http://127.0.0.1:0,https://127.0.0.1:0 \
+    --cert-file="$certs/member.pem" --key-file="$certs/member.key" --trusted-ca-file="$certs/ca.pem" --client-cert-auth \
     --advertise-client-urls=http://127.0.0.1:1 --listen-peer-urls=http://127.0.0.1:0 >"$trial/log" 2>&1 &
   trial_pid=$!
   make_client_jar >"$target/holdfast-client-jar.log" 2>&1 || {
@@ -103,11 +106,12 @@ make_archives() {
     sleep 1
     tries=$((tries + 1))
   done
-  endpoint=$(sed -n 's/.*ready to serve client requests on \([0-9.:]*\).*/\1/p' "$trial/log")
+  endpoint=$(sed -n 's/.*ready to serve client requests on \([0-9.:, ]*[0-9]\).*/\1/p' "$trial/log")
   if [ -n "$endpoint" ]; then
     # shellcheck disable=SC2046,SC2086
     (class_path=$client_jar; trial_java $client_options $client_jar_options $(if_learns "$without_profiles" '') \
-      "$(recording_to "$trial/client")" io.holdfast.server.app.CommonCommands "$endpoint") >/dev/null 2>&1 || true
+      "$(recording_to "$trial/client")" io.holdfast.server.app.CommonCommands \
+      "${endpoint%%,*}" "${endpoint##*[, ]}" "$certs") >/dev/null 2>&1 || true
   fi
   kill "$trial_pid" 2>/dev/null || true
   wait "$trial_pid" 2>/dev/null || true

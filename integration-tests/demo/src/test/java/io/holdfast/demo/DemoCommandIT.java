@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +76,10 @@ class DemoCommandIT {
     greeting.await("/ways", "application/json", "\"mapping\":\"Hello, harbour 4\"");
     List<ProcessHandle> children = demo.children().toList();
     assertEquals(2, children.size(), "a store and an application");
+    assertEquals(
+        mapsAClassCache(demo.toHandle()),
+        children.stream().anyMatch(DemoCommandIT::mapsAClassCache),
+        "the store's class cache");
     end(-demo.pid());
     assertEndsQuietly(children);
   }
@@ -99,6 +104,19 @@ class DemoCommandIT {
     assertTrue(refused.output().contains("harbour.depth must be a whole number"), refused::output);
     assertEquals(0, shell(put.replace(" deep", " 9")).exitCode());
     new GreetingPage(httpPort, this::output).await("/ways", "application/json", "\"holder\":9");
+  }
+
+  /**
+   * A JVM ignores a cache that does not fit its options, and then takes several times as long to
+   * start.
+   */
+  private static boolean mapsAClassCache(ProcessHandle process) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + process.pid() + "/maps")).stream()
+          .anyMatch(line -> line.matches(".*/server-[^/]*[.](aot|jsa)"));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   private record Ended(int exitCode, String output) {}

@@ -20,6 +20,10 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
 
 /**
  * Merges the jars that client commands need into one (ADR 57). Every lookup of a service or of an
@@ -35,7 +39,7 @@ public final class ClientJar {
       Pattern.compile(
           "(generated|transformed)-bytecode|io\\.(quarkus|smallrye|micrometer|prometheus)|jakarta"
               + "|io\\.netty\\.netty-tcnative"
-              + "|io\\.vertx\\.vertx-(?!core)|org\\.(eclipse|jboss|slf4j|wildfly|bitbucket)"
+              + "|io\\.vertx\\.vertx-(?!core)|org\\.(eclipse|jboss|slf4j|wildfly|bitbucket|ow2)"
               + "|com\\.(aayushatharva|networknt|ethlo|google\\.re2j)");
 
   private static final String SERVICES = "META-INF/services/";
@@ -89,11 +93,39 @@ public final class ClientJar {
             providers.write('\n');
           } else if (!UNUSED_ENTRY.matcher(name).matches() && written.add(name)) {
             begin(merged, name);
-            content.transferTo(merged);
+            byte[] bytes = content.readAllBytes();
+            merged.write(
+                name.startsWith("picocli/") && name.endsWith(".class")
+                    ? withStackMaps(bytes)
+                    : bytes);
           }
         }
       }
     }
+  }
+
+  /**
+   * picocli is compiled for Java 5, and the JVM caches only classes that have the stack maps of
+   * Java 6.
+   */
+  private static byte[] withStackMaps(byte[] classFile) {
+    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_FRAMES);
+    ClassVisitor upgrade =
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public void visit(
+              int version,
+              int access,
+              String name,
+              String signature,
+              String parent,
+              String[] interfaces) {
+            super.visit(
+                Math.max(version, Opcodes.V1_6), access, name, signature, parent, interfaces);
+          }
+        };
+    new ClassReader(classFile).accept(upgrade, ClassReader.SKIP_FRAMES);
+    return writer.toByteArray();
   }
 
   private static void begin(ZipOutputStream merged, String name) throws IOException {

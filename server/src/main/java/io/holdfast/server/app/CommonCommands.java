@@ -21,6 +21,10 @@ public final class CommonCommands {
           "del trial/key",
           "put trial/trial/pool/size 0",
           "plan DIR --prefix trial/",
+          "config show trial --prefix trial/",
+          "import trial/trial DIR/trial.yaml",
+          "export trial/",
+          "user list",
           "del trial/trial/pool/size",
           "member list",
           "endpoint status",
@@ -29,7 +33,10 @@ public final class CommonCommands {
 
   private CommonCommands() {}
 
-  /** The one argument is the trial member's address for clients. */
+  /**
+   * The arguments are the trial member's addresses without and with TLS, and the folder of its
+   * certificates.
+   */
   public static void main(String... arguments) throws Exception {
     Path folder = Files.createTempDirectory("holdfast-trial");
     Path yaml = Files.writeString(folder.resolve("trial.yaml"), "pool:\n  size: 1\n");
@@ -38,9 +45,18 @@ public final class CommonCommands {
     try {
       for (String line : LINES) {
         String[] words = (line + " --endpoints " + arguments[0]).split(" ", -1);
-        Arrays.asList(words).replaceAll(word -> word.equals("DIR") ? folder.toString() : word);
+        Arrays.asList(words).replaceAll(word -> word.replace("DIR", folder.toString()));
         exitCode = exitCode == 0 ? Main.ask(words) : exitCode;
       }
+      String[] overTls = {
+        "get",
+        "trial/key",
+        "--endpoints=https://" + arguments[1],
+        "--cacert=" + Path.of(arguments[2], "ca.pem"),
+        "--cert=" + Path.of(arguments[2], "trial.pem"),
+        "--key=" + Path.of(arguments[2], "trial.key")
+      };
+      exitCode = exitCode == 0 ? Main.ask(overTls) : exitCode;
     } finally {
       for (Path file : List.of(yaml, properties, folder)) {
         Files.delete(file);

@@ -29,6 +29,15 @@ class QuickStartIT {
     assertTrue(hasArchive(), "the launcher has left no archive");
     String second = run("second");
     assertFalse(second.contains("creating the class cache"), second);
+
+    Path classes = folder.resolve("classes.log");
+    ProcessBuilder help = new ProcessBuilder("../holdfast", "user", "--help");
+    help.environment().put("HOLDFAST_BUILD", "never");
+    help.environment().put("HOLDFAST_OPTS", "-Xlog:class+load");
+    assertEquals(0, help.redirectOutput(classes.toFile()).start().waitFor());
+    assertTrue(
+        Files.readString(classes).contains(" picocli.CommandLine source: shared objects file"),
+        "picocli is not in the client's class cache");
   }
 
   /** Starts a member and ends it. */

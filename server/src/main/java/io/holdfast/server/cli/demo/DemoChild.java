@@ -29,7 +29,8 @@ final class DemoChild implements AutoCloseable {
 
   /** The launcher's JVM options that select the class cache, and those that suppress warnings. */
   private static final String CLASS_CACHE_OPTIONS =
-      "--.*|-Xlog:.*=off|-XX:(AOTCache=|SharedArchiveFile=|-AOT|[+]Unlock|[+]IgnoreUnrecognized).*";
+      "--.*|-Xlog:.*=off|-XX:(AOTCache=|SharedArchiveFile=|-AOT|[+]Unlock|[+]IgnoreUnrecognized"
+          + "|.UseCompactObjectHeaders).*";
 
   private static final int LINES_KEPT = 20;
   private static final long READY_SECONDS_MAX = 120;
