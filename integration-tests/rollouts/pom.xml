@@ -14,7 +14,7 @@
   <name>Holdfast rollouts with real applications</name>
 
   <properties>
-    <tests.slow.forks>1</tests.slow.forks>
+    <tests.slow.forks>3</tests.slow.forks>
   </properties>
 
   <dependencies>
