@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
+import reactor.core.publisher.Mono;
 
 /** A copy of a value does not follow a change, however the application has made it. */
 @Tag("process")
@@ -153,6 +155,38 @@ class CopiedValuesIT extends WithStore {
     }
   }
 
+  static class BehindAFlag extends Reader {
+    boolean done;
+
+    Object size() {
+      if (!done) {
+        done = true;
+        copy = pool.getSize();
+      }
+      return copy;
+    }
+  }
+
+  /** As with Lombok's lazy getters. */
+  static class InReference extends Reader {
+    final AtomicReference<Integer> size = new AtomicReference<>();
+
+    int size() {
+      if (size.get() == null) {
+        size.set(pool.getSize());
+      }
+      return size.get();
+    }
+  }
+
+  static class InMono extends Reader {
+    final Mono<Integer> size = Mono.defer(this::fetch).cache();
+
+    Mono<Integer> fetch() {
+      return Mono.fromSupplier(() -> pool.getSize());
+    }
+  }
+
   static class InheritedCache extends CachedLookup {}
 
   static class InMap extends Reader {
@@ -184,6 +218,9 @@ class CopiedValuesIT extends WithStore {
         OnEventOfARunner.class,
         CachedLookup.class,
         InheritedCache.class,
+        BehindAFlag.class,
+        InReference.class,
+        InMono.class,
         InMap.class,
         InCache.class
       })
@@ -195,6 +232,8 @@ class CopiedValuesIT extends WithStore {
 
   static class WithoutCopy extends OnEvent {
     final Supplier<Integer> size;
+    final Mono<Integer> deferred = Mono.fromSupplier(() -> pool.getSize());
+    boolean running;
 
     @Value("#{'${pool.size:1}'.split(',')}")
     String[] sizes;
@@ -204,6 +243,14 @@ class CopiedValuesIT extends WithStore {
       size = () -> pool.getSize() + 1;
       copy = "the " + pool.name();
       LoggerFactory.getLogger("pool").info("{} of " + pool, pool.getSize());
+    }
+
+    void work() {
+      if (!running) {
+        running = true;
+        copy = pool.getSize();
+        running = false;
+      }
     }
   }
 

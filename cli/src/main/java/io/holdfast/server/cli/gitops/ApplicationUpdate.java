@@ -342,7 +342,9 @@ final class ApplicationUpdate {
                         + stored.prefix("")
                         + ", and would not be in "
                         + whole),
-                TerminalText.line("First run: holdfast encryption add " + stored.prefix(profile)));
+                TerminalText.line(
+                    "First run, as an administrator: holdfast encryption add "
+                        + stored.prefix(profile)));
           }
         });
   }

@@ -143,9 +143,9 @@ final class SpringPrecedence {
                 : folder.read(folder.files(other), options.dialectOf(other, published));
         if (isSpring(files)) {
           changed.stream()
+              .distinct()
               .filter(hiddenBy(other, files))
-              .findFirst()
-              .ifPresent(
+              .forEach(
                   name ->
                       warnings.add(
                           "warning: the change of %s does not reach %s, whose files set it too, until apply runs with --application %2$s"
@@ -216,7 +216,8 @@ final class SpringPrecedence {
                       TerminalText.line(
                           "%s is encrypted at rest in %s, and its copy in %s would not be"
                               .formatted(name, from, to)),
-                      TerminalText.line("First run: holdfast encryption add " + to));
+                      TerminalText.line(
+                          "First run, as an administrator: holdfast encryption add " + to));
                 }
                 notes.add(
                     "%s of %s is copied to %s, so that it wins as in Spring Cloud Config"

@@ -53,9 +53,22 @@ public final class ClassFile {
       return kind == Kind.VIRTUAL_CALL || kind == Kind.DIRECT_CALL;
     }
 
+    /** Whether it calls a method that matches as {@code owner#name}. */
+    public boolean calls(Pattern methods) {
+      return isCall() && methods.matcher(owner + "#" + name).matches();
+    }
+
+    public boolean reads() {
+      return kind == Kind.READ_FIELD || kind == Kind.READ_STATIC;
+    }
+
+    public boolean writes() {
+      return kind == Kind.WRITE_FIELD || kind == Kind.WRITE_STATIC;
+    }
+
     /** The descriptor of the value that it reads or returns; empty if unknown. */
     public String result() {
-      return kind == Kind.LAMBDA || kind == Kind.WRITE_FIELD || kind == Kind.WRITE_STATIC
+      return kind == Kind.LAMBDA || writes()
           ? ""
           : descriptor.substring(descriptor.indexOf(')') + 1);
     }

@@ -22,8 +22,8 @@ final class FieldAccess {
   private static final Pattern LOOKUP =
       Pattern.compile(
           "org\\.springframework\\.core\\.env\\.\\w+#(get|getRequired|contains)Property");
-  private static final Pattern FILLS_CACHE =
-      Pattern.compile(".*#(computeIfAbsent|withInitial)|.*Cache#get|.*Caffeine#build");
+  private static final Pattern KEEPS_RESULT =
+      Pattern.compile("reactor\\..*#(cache|replay|block)\\w*");
 
   final Set<Field> read = new HashSet<>();
   final Set<Field> written = new HashSet<>();
@@ -33,37 +33,19 @@ final class FieldAccess {
 
   private final CallGraph graph;
 
+  /** Whether the code keeps the result of a Mono or Flux, whose operators then run only once. */
+  private boolean keepsResult;
+
   FieldAccess(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
     graph = new CallGraph(classes, bean);
     visit(calls);
   }
 
-  /**
-   * For the parts of a method whose result is kept: {@code if (client == null) client = ...}, the
-   * loader of a cache, and the static initializers of the classes whose constants it reads.
-   */
+  /** For the {@link LazyCode} of a method. */
   static FieldAccess ofLazyInitialization(
       CallGraph.Classes classes, Class<?> bean, CallGraph.Target method) {
     FieldAccess access = new FieldAccess(classes, bean, List.of());
-    List<Step> steps = method.code().steps();
-    Map<String, Integer> tests = new HashMap<>();
-    for (int index = 0; index + 1 < steps.size(); index++) {
-      Step step = steps.get(index);
-      Step next = steps.get(index + 1);
-      if (step.kind() == Kind.READ_STATIC) {
-        access.graph.follow(new Step(Kind.DIRECT_CALL, step.owner(), "<clinit>", "()V", false));
-      } else if (step.kind() == Kind.LAMBDA && calls(next, FILLS_CACHE)) {
-        access.graph.follow(step);
-      }
-      if (step.owner().equals(method.owner().getName())
-          && (step.descriptor().startsWith("L") || step.descriptor().startsWith("["))) {
-        if (reads(step) && next.kind() == Kind.OTHER) {
-          tests.put(step.name(), index);
-        } else if (writes(step) && tests.containsKey(step.name())) {
-          access.add(method, steps.subList(tests.get(step.name()) + 1, index));
-        }
-      }
-    }
+    LazyCode.in(method).forEach(part -> access.add(method, part));
     access.visit(List.of());
     return access;
   }
@@ -73,13 +55,14 @@ final class FieldAccess {
   }
 
   private void add(CallGraph.Target method, List<Step> steps) {
+    keepsResult |= steps.stream().anyMatch(step -> step.calls(KEEPS_RESULT));
     IndirectReads indirect = new IndirectReads(graph, method.owner(), read);
     int index = 0;
     while (index < steps.size()) {
       Step step = steps.get(index);
       indirect.accept(step);
       List<Step> rest = steps.subList(index, steps.size());
-      if (reads(step) || writes(step)) {
+      if (step.reads() || step.writes()) {
         // A constructor sees its own fields before they are injected.
         graph
             .field(step)
@@ -87,7 +70,7 @@ final class FieldAccess {
                 field ->
                     !(method.code().name().equals("<init>")
                         && field.getDeclaringClass().isAssignableFrom(method.owner())))
-            .ifPresent((reads(step) ? read : written)::add);
+            .ifPresent((step.reads() ? read : written)::add);
       } else if (step.kind() == Kind.TEXT && isLookedUp(rest)) {
         lookups.put(step.name(), ClassFile.title(method.owner().getName(), method.code().name()));
       } else if (step.kind() == Kind.LAMBDA ? runsAtOnce(method.code(), rest) : step.isCall()) {
@@ -102,7 +85,7 @@ final class FieldAccess {
    */
   private static int loggedSteps(List<Step> rest) {
     if (LOGGER.matcher(rest.get(0).result()).matches()) {
-      for (int index = 1; index < rest.size() && !writes(rest.get(index)); index++) {
+      for (int index = 1; index < rest.size() && !rest.get(index).writes(); index++) {
         Step step = rest.get(index);
         if (step.isCall() && !step.name().matches("(get|is)[A-Z].*|valueOf|toString|size")) {
           return LOGGER.matcher(step.owner()).matches() ? index : 0;
@@ -128,11 +111,13 @@ final class FieldAccess {
             .filter(
                 taker ->
                     graph.runsLambda(taker)
+                        || (keepsResult && taker.owner().startsWith("reactor."))
                         || StartupCode.CALLBACK.matcher(taker.descriptor()).matches()
                         || taker
                                 .owner()
                                 .matches(
                                     ".*(Builder|Spec|PropertyMapper.*|SingletonSupplier|Suppliers|Lazy)")
+                            && !taker.name().equals("defaultRequest")
                             && !taker.descriptor().matches(".*(Handler|Filter|Interceptor).*"))
             .isPresent();
   }
@@ -145,18 +130,6 @@ final class FieldAccess {
     return rest.stream()
         .filter(step -> step.isCall() && !step.owner().startsWith("java."))
         .limit(1)
-        .anyMatch(step -> calls(step, LOOKUP));
-  }
-
-  private static boolean calls(Step step, Pattern methods) {
-    return methods.matcher(step.owner() + "#" + step.name()).matches();
-  }
-
-  private static boolean reads(Step step) {
-    return step.kind() == Kind.READ_FIELD || step.kind() == Kind.READ_STATIC;
-  }
-
-  private static boolean writes(Step step) {
-    return step.kind() == Kind.WRITE_FIELD || step.kind() == Kind.WRITE_STATIC;
+        .anyMatch(step -> step.calls(LOOKUP));
   }
 }

@@ -63,9 +63,7 @@ final class IndirectReads {
     String result = step.result();
     if (step.name().equals("<init>")) {
       used.add(step.owner());
-    } else if (result.equals("V")
-        || step.kind() == Kind.WRITE_FIELD
-        || step.kind() == Kind.WRITE_STATIC) {
+    } else if (result.equals("V") || step.writes()) {
       arguments.clear();
     }
     lastResult =
