@@ -40,7 +40,6 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.DefaultConversionService;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
 import org.springframework.format.support.FormattingConversionService;
@@ -69,6 +68,13 @@ final class Binders {
    */
   private record StoreAdapter(String[] names, ConfigurationPropertySource adapter) {}
 
+  /**
+   * A binder caches converters and the properties of classes. Boot shares its own between threads
+   * too.
+   */
+  private record SharedBinder(List<ConfigurationPropertySource> sources, Binder binder) {}
+
+  private final AtomicReference<SharedBinder> shared = new AtomicReference<>();
   private final AtomicReference<StoreAdapter> ofStore = new AtomicReference<>();
   private final Map<PropertySource<?>, ConfigurationPropertySource> adapters =
       new ConcurrentHashMap<>();
@@ -110,6 +116,15 @@ final class Binders {
     for (ConfigurationPropertySource fresh : ConfigurationPropertySources.from(sources)) {
       adapted.add(reused(fresh));
     }
+    return shared.updateAndGet(
+            known ->
+                known != null && known.sources.equals(adapted)
+                    ? known
+                    : new SharedBinder(adapted, newBinder(sources, adapted)))
+        .binder;
+  }
+
+  private Binder newBinder(PropertySources sources, List<ConfigurationPropertySource> adapted) {
     return new Binder(
         adapted,
         new PropertySourcesPlaceholdersResolver(sources),
@@ -129,7 +144,7 @@ final class Binders {
                       : new StoreAdapter(names, fresh))
           .adapter;
     }
-    return fresh.getUnderlyingSource() instanceof MapPropertySource source
+    return fresh.getUnderlyingSource() instanceof PropertySource<?> source
         ? adapters.merge(
             source, fresh, (known, other) -> known.getUnderlyingSource() == source ? known : other)
         : fresh;
@@ -170,7 +185,10 @@ final class Binders {
     if (!annotation.ignoreUnknownFields()) {
       handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
     }
-    handler = new ValidationBindHandler(handler, validators(type).toArray(Validator[]::new));
+    List<Validator> validators = validators(type);
+    if (!validators.isEmpty()) {
+      handler = new ValidationBindHandler(handler, validators.toArray(Validator[]::new));
+    }
     for (ConfigurationPropertiesBindHandlerAdvisor advisor : advisors.get()) {
       handler = advisor.apply(handler);
     }

@@ -36,7 +36,7 @@ record Sources(
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
     ConfigurationPropertyName whole =
         ConfigurationPropertyName.adapt(list.contains("[") ? list : Names.dashed(list), '.');
-    ConfigurationPropertyName first = whole.append("[0]");
+
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source.equals(below)) {
         break;
@@ -51,15 +51,18 @@ record Sources(
                         : ConfigurationPropertySource.from(source));
         if (source.containsProperty(name)
             || adapter.getConfigurationProperty(whole) != null
-            || (!list.equals(name)
-                && (adapter.getConfigurationProperty(first) != null
-                    || adapter.containsDescendantOf(first)
-                        == ConfigurationPropertyState.PRESENT))) {
+            || (!list.equals(name) && hasElement(adapter, whole.append("[0]")))) {
           return Optional.of(source.getName());
         }
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean hasElement(
+      ConfigurationPropertySource source, ConfigurationPropertyName element) {
+    return source.getConfigurationProperty(element) != null
+        || source.containsDescendantOf(element) == ConfigurationPropertyState.PRESENT;
   }
 
   /**
