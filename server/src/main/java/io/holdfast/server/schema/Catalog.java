@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +40,14 @@ public final class Catalog {
   private final Map<SchemaKey, Integer> instances = new HashMap<>();
   private final List<StoredSchema> versions;
   private final Map<List<String>, StoredSchema> previous = new HashMap<>();
+  private final LongSummaryStatistics keyRevisions;
   private long heapBytes = SCHEMA_BYTES;
 
   /** Reads the names; {@code describe} is given each schema's name and revision. */
   Catalog(StoreView store, String target, BiFunction<SchemaKey, Long, StoredSchema> describe) {
     this.target = target;
     this.mode = modeOf(store, target);
+    this.keyRevisions = keyRevisions(store, target);
     Map<SchemaKey, Long> revisions = new HashMap<>();
     Map<SchemaKey, Integer> running = new HashMap<>();
     forEachName(
@@ -85,6 +88,21 @@ public final class Catalog {
             .toList();
     successions.forEach(
         (profiles, all) -> all.previous().ifPresent(one -> previous.put(profiles, one)));
+  }
+
+  private static LongSummaryStatistics keyRevisions(StoreView store, String target) {
+    LongSummaryStatistics revisions = new LongSummaryStatistics();
+    store.forEach(keysOf(target), false, pair -> revisions.accept(pair.modRevision()));
+    return revisions;
+  }
+
+  /**
+   * Whether it describes the store at this revision too. A key that was put in between raises the
+   * highest revision, and deletes alone lower the count.
+   */
+  boolean matches(StoreView store) {
+    LongSummaryStatistics now = keyRevisions(store, target);
+    return now.getCount() == keyRevisions.getCount() && now.getMax() == keyRevisions.getMax();
   }
 
   /** A target that ends with a slash is a prefix; any other is one key. */

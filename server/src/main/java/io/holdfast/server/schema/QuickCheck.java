@@ -82,6 +82,10 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
     if (catalog.place().isEmpty()) {
       return true;
     }
+    // An expression depends on other keys.
+    if (value.flatMap(StoredValue::plainText).filter(text -> text.contains("${")).isPresent()) {
+      return false;
+    }
     ApplicationKeys place = catalog.place().get();
     List<String> further =
         place.profileOf(key).filter(any -> value.isPresent()).map(List::of).orElse(List.of());

@@ -71,19 +71,25 @@ public final class SchemaCache {
     secrets.invalidateAll();
   }
 
-  /** Reads the names from the store, and parses only the schemas that have changed. */
+  /** Compares the keys with the store, and parses only the schemas that have changed. */
   Catalog catalog(StoreView store, String target) {
     Optional<Catalog> previous =
         Optional.ofNullable(catalogs.getIfPresent(target)).map(Cached::value);
-    Catalog catalog =
-        new Catalog(
-            store,
-            target,
-            (name, revision) ->
-                previous
-                    .flatMap(one -> one.find(name))
-                    .filter(known -> known.modRevision() == revision)
-                    .orElseGet(() -> parsed(store, name, revision).stored()));
+    Catalog catalog;
+    if (previous.isPresent() && previous.get().matches(store)) {
+      catalog = previous.get();
+      WorkMeter.hold(catalog.heapBytes());
+    } else {
+      catalog =
+          new Catalog(
+              store,
+              target,
+              (name, revision) ->
+                  previous
+                      .flatMap(one -> one.find(name))
+                      .filter(known -> known.modRevision() == revision)
+                      .orElseGet(() -> parsed(store, name, revision).stored()));
+    }
     catalogs.put(target, new Cached<>(catalog, store.revision(), catalog.heapBytes()));
     return catalog;
   }

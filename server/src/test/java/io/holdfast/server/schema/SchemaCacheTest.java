@@ -1,6 +1,7 @@
 package io.holdfast.server.schema;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.schema.SchemaKey;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +36,34 @@ class SchemaCacheTest {
     assertTrue(bytes <= 1 << 20, () -> bytes + " bytes are cached");
   }
 
+  @Test
+  void aCatalogIsReusedUntilOneOfItsKeysChanges() {
+    KeyValue instance =
+        pair(new SchemaKey("config/shop/", SchemaKey.Kind.RUNNING, "v1").key() + "a", 3, "");
+    String mode = new SchemaKey("config/shop/", SchemaKey.Kind.MODE, "").key();
+    KeyValue warn = pair(mode, 2, "warn");
+    Catalog first = catalogOf(warn, instance);
+    assertSame(first, catalogOf(warn, instance));
+    assertEquals(Mode.OFF, catalogOf(pair(mode, 4, "off"), instance).mode(), "after a put");
+    assertEquals(Mode.WARN, catalogOf(warn, instance).mode(), "at an older revision");
+    assertEquals(Mode.ENFORCE, catalogOf(instance).mode(), "after a delete");
+  }
+
+  private Catalog catalogOf(KeyValue... pairs) {
+    return WorkMeter.run(
+        Long.MAX_VALUE, (bytes, steps) -> {}, () -> cache.catalog(storeOf(pairs), "config/shop/"));
+  }
+
+  private static KeyValue pair(String key, long revision, String value) {
+    return new KeyValue(
+        key.getBytes(StandardCharsets.UTF_8),
+        revision,
+        revision,
+        1,
+        value.getBytes(StandardCharsets.UTF_8),
+        0);
+  }
+
   private long cachedOf(IntFunction<String> tree) {
     for (int number = 0; number < SCHEMAS; number++) {
       String schema =
@@ -42,7 +72,9 @@ class SchemaCacheTest {
       StoredSchema stored =
           new StoredSchema(name(number), 1, 0, Optional.empty(), Optional.empty(), true);
       WorkMeter.run(
-          Long.MAX_VALUE, (bytes, steps) -> {}, () -> cache.parsed(storeOf(schema), stored));
+          Long.MAX_VALUE,
+          (bytes, steps) -> {},
+          () -> cache.parsed(storeOf(pair(stored.name().key(), 1, schema)), stored));
     }
     return IntStream.range(0, SCHEMAS)
         .filter(number -> cache.ifParsed(name(number), 1).isPresent())
@@ -53,7 +85,7 @@ class SchemaCacheTest {
     return new SchemaKey("config/shop/", SchemaKey.Kind.APPLICATION, "v" + number);
   }
 
-  private static StoreView storeOf(String value) {
+  private static StoreView storeOf(KeyValue... pairs) {
     return new StoreView() {
       @Override
       public long revision() {
@@ -62,8 +94,7 @@ class SchemaCacheTest {
 
       @Override
       public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {
-        visitor.accept(
-            new KeyValue(range.start(), 1, 1, 1, value.getBytes(StandardCharsets.UTF_8), 0));
+        Stream.of(pairs).filter(pair -> range.contains(pair.key())).forEach(visitor);
       }
     };
   }

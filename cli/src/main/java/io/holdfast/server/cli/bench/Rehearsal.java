@@ -163,11 +163,16 @@ public final class Rehearsal {
       one.light().run(cluster, grpc, LIGHT_RATE, LIGHT_SECONDS);
     }
     try (Target first = new Target("token", first(user).as(TOKEN_USER, password), List.of(), 1)) {
-      Loads checked = new Loads(APPLICATION + "limit/", 1, 0, ByteString.copyFromUtf8("42"), 4);
+      load(first, property("${base:42}").put(), REQUESTS_TO_FIRST);
+      Loads checked = property("42");
       load(first, checked.put(), REQUESTS_TO_FIRST);
       load(first, checked.get(false), REQUESTS_TO_FIRST);
     }
     new MemberHttpClient(user, new Action("check", "the member's health", "")).text("/health");
+  }
+
+  private static Loads property(String value) {
+    return new Loads(APPLICATION + "limit/", 1, 0, ByteString.copyFromUtf8(value), 4);
   }
 
   private static void load(Target target, Workload workload, int requests) {

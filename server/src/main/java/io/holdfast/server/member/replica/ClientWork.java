@@ -10,6 +10,7 @@ import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.ResultMeter;
+import io.holdfast.server.node.port.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -57,11 +58,14 @@ public final class ClientWork {
   private final MemoryBudget budget;
   private final Worker shortWork;
   private final Worker longWork;
+  private final CheckBatches batches;
 
   /** By user, the size of the requests that wait or run. */
   private final Map<String, Long> pendingBytes = new HashMap<>();
 
-  ClientWork(ReadPath reads, MemoryBudget budget, Executor shortThread, Executor longThread) {
+  ClientWork(
+      ReadPath reads, MemoryBudget budget, Executor shortThread, Executor longThread, Clock clock) {
+    this.batches = new CheckBatches(shortThread, clock);
     this.budget = budget;
     this.shortWork = new Worker(new ReadPath(reads, shortThread), new UserQueues(), true);
     this.longWork = new Worker(new ReadPath(reads, longThread), new UserQueues(), false);
@@ -107,6 +111,11 @@ public final class ClientWork {
       return CompletableFuture.failedStage(EtcdError.TOO_MANY_REQUESTS.asException());
     }
     return work.get().whenComplete((result, failure) -> count(user, -requestBytes));
+  }
+
+  /** For a write whose check has just passed: completes when it is to be proposed. */
+  public CompletionStage<Void> joinBatch() {
+    return batches.join();
   }
 
   /** Returns what was pending before. */

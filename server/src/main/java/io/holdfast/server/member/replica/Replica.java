@@ -126,7 +126,11 @@ public final class Replica {
     reads = new ReadPath(context, heap.budget(), shortReads, workers, damage);
     clientWork =
         new ClientWork(
-            reads, heap.budget(), thread("-check", resources), thread("-long-check", resources));
+            reads,
+            heap.budget(),
+            thread("-check", resources),
+            thread("-long-check", resources),
+            context.environment().clock());
     window = writeWindow(context, shortReads);
     follower = new PeerFollower(context, peers, this::wasRemoved);
   }

@@ -111,7 +111,8 @@ public final class SchemaCheck implements WriteCheck {
                   .ifPresent(
                       text ->
                           rollbacks.say(() -> "a write by " + author.describe() + " was " + text));
-              return next.proceed(request.by(author))
+              return work.joinBatch()
+                  .thenCompose(released -> next.proceed(request.by(author)))
                   .thenApply(
                       result -> {
                         written(who.caller(), writes, checked.deletedTargets);
