@@ -251,7 +251,8 @@
                 <groups>simulation</groups>
                 <excludedGroups>soak,once</excludedGroups>
                 <forkCount>1</forkCount>
-                <argLine>@{argLine} -XX:+UseParallelGC</argLine>
+                <!-- With its default inlining, the C2 compiler takes as much CPU time as the first simulations. -->
+                <argLine>@{argLine} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=100</argLine>
                 <systemPropertyVariables>
                   <holdfast.seeds>rest</holdfast.seeds>
                 </systemPropertyVariables>
@@ -297,7 +298,7 @@
             <forkCount>${tests.slow.forks}</forkCount>
             <!-- Here each test has a limit of its own. -->
             <forkedProcessTimeoutInSeconds>0</forkedProcessTimeoutInSeconds>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${tests.slow.timeout}</junit.jupiter.execution.timeout.default>
               <!-- In a thread of its own, for what reads from a process or a socket heeds no interruption. -->

@@ -22,6 +22,7 @@
     <java classname="proguard.ProGuard" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
       <jvmarg value="-XX:+UseSerialGC"/>
       <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <jvmarg line="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages"/>
       <arg value="@${here}/shrink.pro"/>
       <arg value="-injars"/>
       <arg value="${jar}(!META-INF/native-image/**)"/>

@@ -86,7 +86,16 @@ class RollingRestartIT {
     commands.put(Client.GO.titleWithVersion(), go);
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String path = System.getProperty("java.class.path");
-    commands.put("Java jetcd", List.of(java, "-Xmx128m", "-cp", path, Staying.class.getName()));
+    commands.put(
+        "Java jetcd",
+        List.of(
+            java,
+            "-Xmx128m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            path,
+            Staying.class.getName()));
     for (Client client : List.of(Client.PYTHON_ETCD3, Client.NODE, Client.RUST)) {
       if (client.isAvailable()) {
         client.prepared().ifPresent(command -> commands.put(client.titleWithVersion(), command));
