@@ -87,14 +87,6 @@
       <dependencies>
         <dependency>
           <groupId>io.holdfast</groupId>
-          <artifactId>holdfast-quarkus-application</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.holdfast</groupId>
           <artifactId>holdfast-compatibility</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
