@@ -66,6 +66,9 @@
     <tests.slow>process,client</tests.slow>
     <!-- Quarkus adds what it needs. -->
     <argLine/>
+    <!-- No test JVM runs long enough to gain from the C2 compiler. Without it the code cache is small by default, and
+         methods are flushed and compiled again. Huge pages (Linux only) save page faults. -->
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:SweeperThreshold=50 -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
     <!-- Each fork has to warm up, so only modules whose tests often wait for timeouts have more. -->
     <tests.quick.forks>2</tests.quick.forks>
     <tests.slow.forks>4</tests.slow.forks>
@@ -224,10 +227,9 @@
               <jqwik.database>target/jqwik-database</jqwik.database>
               <holdfast.seeds>few</holdfast.seeds>
             </systemPropertyVariables>
-            <!-- Nothing here runs long enough to gain from the C2 compiler. Huge pages (Linux only) save page
-                 faults, and javac's output needs no verification. -->
             <forkCount>${tests.quick.forks}</forkCount>
-            <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote @{argLine}</argLine>
+            <!-- javac's output needs no verification. -->
+            <argLine>${tests.jvm} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote @{argLine}</argLine>
             <!-- The same order everywhere, with the classes that wait longest (transport, token) early. -->
             <runOrder>reversealphabetical</runOrder>
           </configuration>
@@ -252,7 +254,7 @@
                 <excludedGroups>soak,once</excludedGroups>
                 <forkCount>1</forkCount>
                 <!-- With its default inlining, the C2 compiler takes as much CPU time as the first simulations. -->
-                <argLine>@{argLine} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=100</argLine>
+                <argLine>@{argLine} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 -Xmn256m</argLine>
                 <systemPropertyVariables>
                   <holdfast.seeds>rest</holdfast.seeds>
                 </systemPropertyVariables>
@@ -298,7 +300,7 @@
             <forkCount>${tests.slow.forks}</forkCount>
             <!-- Here each test has a limit of its own. -->
             <forkedProcessTimeoutInSeconds>0</forkedProcessTimeoutInSeconds>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+            <argLine>@{argLine} ${tests.jvm}</argLine>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${tests.slow.timeout}</junit.jupiter.execution.timeout.default>
               <!-- In a thread of its own, for what reads from a process or a socket heeds no interruption. -->
@@ -306,9 +308,9 @@
               <jqwik.database>target/jqwik-database</jqwik.database>
             </systemPropertyVariables>
             <environmentVariables>
-              <!-- For the members that tests start, hundreds of them: huge pages are zeroed as a whole, and
-                   compiling the methods of the training run early would take a third of their CPU time. -->
-              <JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:-UseTransparentHugePages -XX:+UnlockExperimentalVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTCompileEagerly -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=7</JAVA_OPTS>
+              <!-- For the members that tests start, hundreds of them: compiling the methods of the training run early
+                   would take a third of their CPU time. -->
+              <JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTCompileEagerly -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=7</JAVA_OPTS>
             </environmentVariables>
           </configuration>
         </plugin>

@@ -22,7 +22,15 @@
     <holdfast.server.package.skip>false</holdfast.server.package.skip>
     <!-- The tests that need a JVM of their own belong to the long suites; "check" sets it to test. -->
     <tests.separate.phase>integration-test</tests.separate.phase>
-    <tests.quick.forks>4</tests.quick.forks>
+    <!-- Four test classes at a time share one JVM, so that the server's code is loaded and compiled once. -->
+    <tests.quick.forks>1</tests.quick.forks>
+    <tests.parallel>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
+    </tests.parallel>
   </properties>
 
   <dependencies>
@@ -348,6 +356,9 @@
             <id>default-test</id>
             <configuration>
               <excludedGroups>${excludedGroups},quarkus</excludedGroups>
+              <properties>
+                <configurationParameters>${tests.parallel}</configurationParameters>
+              </properties>
             </configuration>
           </execution>
           <!-- The @QuarkusTests, in one fork so that the application is built once. -->
@@ -365,7 +376,6 @@
               </includes>
               <includeJUnit5Engines>junit-jupiter</includeJUnit5Engines>
               <classpathDependencyExcludes combine.self="override"/>
-              <forkCount>1</forkCount>
               <systemPropertyVariables>
                 <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
                 <!-- As in ServerProcess. -->
@@ -384,7 +394,6 @@
               <groups>alone</groups>
               <includeJUnit5Engines>junit-jupiter</includeJUnit5Engines>
               <excludedGroups>soak</excludedGroups>
-              <forkCount>1</forkCount>
             </configuration>
           </execution>
           <execution>
@@ -392,6 +401,11 @@
             <goals>
               <goal>test</goal>
             </goals>
+            <configuration>
+              <properties>
+                <configurationParameters>${tests.parallel}</configurationParameters>
+              </properties>
+            </configuration>
           </execution>
           <execution>
             <id>every-seed</id>

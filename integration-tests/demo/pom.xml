@@ -107,4 +107,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -T, waits for the extension's tests: Quarkus sets system properties in Maven's JVM. -->
+    <profile>
+      <id>parallel-build</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-quarkus-application</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -50,7 +50,7 @@ service_names() {
   local one two cluster
   one=$(free_port) two=$(free_port)
   printf '127.0.0.1 localhost store_1 2.store.svc.1a\n' >hosts
-  export JAVA_OPTS="-Djdk.net.hosts.file=$PWD/hosts"
+  export JAVA_OPTS="$JAVA_OPTS -Djdk.net.hosts.file=$PWD/hosts"
   cluster=store_1=http://store_1:$one,store_2=http://2.store.svc.1a:$two
   launch store_1 --initial-cluster "$cluster" \
     --listen-peer-urls "http://127.0.0.1:$one" --initial-advertise-peer-urls "http://store_1:$one"

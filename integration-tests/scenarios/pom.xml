@@ -92,4 +92,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -T, runs last and alone: @Isolated tests need an idle machine. -->
+    <profile>
+      <id>parallel-build</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-clients</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

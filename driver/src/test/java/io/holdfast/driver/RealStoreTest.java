@@ -17,6 +17,7 @@ import io.holdfast.driver.election.Term;
 import io.holdfast.driver.lock.Hold;
 import io.holdfast.driver.lock.Locks;
 import io.holdfast.driver.testing.RecordingListener;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,13 +48,13 @@ class RealStoreTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.testing.RecordingListener;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +28,7 @@ class RealWatchTest {
 
   @BeforeEach
   void start() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
     connection = Drivers.connect(store.url() + "/ns?pageSize=2");
   }
 
@@ -35,7 +36,7 @@ class RealWatchTest {
   void stop() {
     if (store != null) {
       connection.close();
-      store.close();
+      StorePool.release(store);
     }
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.util.List;
@@ -32,13 +33,13 @@ class RealLeasesTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

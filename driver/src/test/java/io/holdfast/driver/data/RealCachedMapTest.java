@@ -14,6 +14,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.driver.testing.data.Threads;
 import java.time.Duration;
@@ -44,13 +45,13 @@ class RealCachedMapTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

@@ -20,6 +20,7 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.testing.RecordingListener;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.driver.testing.data.CountingConnection;
 import io.holdfast.driver.testing.data.RuledSubscriber;
@@ -49,7 +50,7 @@ class RealPublishersTest {
   @BeforeEach
   void connect() {
     if (store == null) {
-      store = StoreProcess.start();
+      store = StorePool.borrow();
     }
     connection = Drivers.connect(store.url());
     connection.delete(DeleteRequest.of(KeyRange.all()));
@@ -63,7 +64,7 @@ class RealPublishersTest {
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
       store = null;
     }
   }

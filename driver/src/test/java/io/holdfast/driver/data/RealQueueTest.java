@@ -13,6 +13,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.driver.testing.data.CountingConnection;
 import io.holdfast.driver.testing.data.LossyConnection;
@@ -49,13 +50,13 @@ class RealQueueTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

@@ -16,6 +16,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.testing.Callbacks;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.util.List;
@@ -45,13 +46,13 @@ class RealElectionTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stopStore() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

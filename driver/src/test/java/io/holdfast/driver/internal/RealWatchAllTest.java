@@ -19,6 +19,7 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.testing.RecordingListener;
 import io.holdfast.driver.testing.Relay;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -55,13 +56,13 @@ class RealWatchAllTest {
 
   @BeforeAll
   static void start() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
   }
 
   @AfterAll
   static void stop() {
     if (store != null) {
-      store.close();
+      StorePool.release(store);
     }
   }
 

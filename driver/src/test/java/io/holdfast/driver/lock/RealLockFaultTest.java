@@ -9,6 +9,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.driver.testing.TalkingProcess;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class RealLockFaultTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
     line = new RealLine(store);
   }
 
@@ -51,7 +52,7 @@ class RealLockFaultTest {
   static void stopStore() {
     if (store != null) {
       line.close();
-      store.close();
+      StorePool.release(store);
     }
   }
 

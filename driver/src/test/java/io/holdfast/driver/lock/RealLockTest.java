@@ -16,6 +16,7 @@ import io.holdfast.driver.Lease;
 import io.holdfast.driver.LeaseListener;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class RealLockTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
     line = new RealLine(store);
   }
 
@@ -57,7 +58,7 @@ class RealLockTest {
   static void stopStore() {
     if (store != null) {
       line.close();
-      store.close();
+      StorePool.release(store);
     }
   }
 

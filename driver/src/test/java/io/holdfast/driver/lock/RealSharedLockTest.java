@@ -12,6 +12,7 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ class RealSharedLockTest {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = StorePool.borrow();
     line = new RealLine(store);
   }
 
@@ -46,7 +47,7 @@ class RealSharedLockTest {
   static void stopStore() {
     if (store != null) {
       line.close();
-      store.close();
+      StorePool.release(store);
     }
   }
 

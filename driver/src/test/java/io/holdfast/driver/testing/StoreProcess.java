@@ -193,6 +193,10 @@ public final class StoreProcess implements AutoCloseable {
     return "etcd://" + endpoint();
   }
 
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
   /** Ends the process without a word to it. */
   public void kill() {
     process.destroyForcibly();

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,20 +39,20 @@ class ClientTlsIT {
   private static final String HOSTS = "DNS:localhost,IP:127.0.0.1";
 
   @TempDir Path directory;
-  private Authority authority;
-  private Authority.Identity client;
-  private Authority.Identity foreign;
+  private static Authority authority;
+  private static Authority.Identity client;
+  private static Authority.Identity foreign;
 
-  @BeforeEach
-  void issue() {
+  @BeforeAll
+  static void issue(@TempDir Path keys) {
     assumeTrue(
         Programs.available("etcd")
             && Programs.available("etcdctl")
             && Programs.available("curl")
             && Programs.available("openssl"));
-    authority = new Authority(directory.resolve("authority"));
+    authority = new Authority(keys.resolve("authority"));
     client = authority.issue("client", HOSTS);
-    foreign = new Authority(directory.resolve("foreign")).issue("client", HOSTS);
+    foreign = new Authority(keys.resolve("foreign")).issue("client", HOSTS);
   }
 
   @Test

@@ -22,10 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,17 +37,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Order(2)
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PeerTlsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String HOSTS = "DNS:localhost,IP:127.0.0.1";
 
-  @TempDir Path directory;
-  private Authority authority;
+  @TempDir static Path directory;
+  private static Authority authority;
 
-  @BeforeEach
-  void issue() {
+  /** Shared by the tests, which leave its three members running and remove any other. */
+  @AutoClose private static Cluster three;
+
+  @BeforeAll
+  static void start() {
     assumeTrue(Programs.available("etcdctl") && Programs.available("openssl"));
     authority = new Authority(directory.resolve("authority"));
+    three =
+        new Cluster.Plan(Flavor.HOLDFAST, 3, directory.resolve("three"))
+            .peerScheme("https")
+            .ownFlags(index -> flags(authority.issue("m" + index, HOSTS), authority))
+            .flags("--snapshot-count=50", "--snapshot-catchup-entries=10")
+            .start();
   }
 
   private static List<String> flags(Authority.Identity own, Authority trusted) {
@@ -54,72 +68,71 @@ class PeerTlsIT {
         "--peer-client-cert-auth");
   }
 
-  private Cluster.Plan three() {
-    return new Cluster.Plan(Flavor.HOLDFAST, 3, directory.resolve("three"))
-        .peerScheme("https")
-        .ownFlags(index -> flags(authority.issue("m" + index, HOSTS), authority));
+  @AfterEach
+  void removeLearners() {
+    List<MemberProcess> learners = three.members().subList(3, three.members().size());
+    learners.forEach(MemberProcess::close);
+    learners.clear();
+    Etcdctl etcdctl = new Etcdctl(three.endpoints());
+    succeed(etcdctl.run("member", "list"))
+        .lines()
+        .filter(line -> line.endsWith(", true"))
+        .forEach(
+            line -> succeed(etcdctl.run("member", "remove", line.substring(0, line.indexOf(',')))));
   }
 
   @Test
   void membersElectReplicateAndSurviveTheLossOfTheirLeader() {
-    try (Cluster cluster = three().flags("--snapshot-count=100").start()) {
-      Etcdctl etcdctl = new Etcdctl(cluster.endpoints());
-      Filling.put(cluster.endpoints(), 300, i -> "key" + i % 7, i -> "value" + i);
-      MemberProcess leader = cluster.awaitLeader(PATIENCE);
-      leader.kill();
-      cluster.awaitLeader(PATIENCE);
-      succeed(etcdctl.run("--command-timeout=20s", "put", "after", "the loss"));
-      leader.start().awaitReady(PATIENCE);
-      Etcdctl again = new Etcdctl(leader.endpoint());
-      assertEquals("after\nthe loss\n", succeed(again.run("get", "after")));
-    }
+    Etcdctl etcdctl = new Etcdctl(three.endpoints());
+    Filling.put(three.endpoints(), 300, i -> "key" + i % 7, i -> "value" + i);
+    MemberProcess leader = three.awaitLeader(PATIENCE);
+    leader.kill();
+    three.awaitLeader(PATIENCE);
+    succeed(etcdctl.run("--command-timeout=20s", "put", "after", "the loss"));
+    leader.start().awaitReady(PATIENCE);
+    Etcdctl again = new Etcdctl(leader.endpoint());
+    assertEquals("after\nthe loss\n", succeed(again.run("get", "after")));
   }
 
   @Test
   void aLearnerJoinsByTls() {
-    try (Cluster cluster =
-        three().flags("--snapshot-count=50", "--snapshot-catchup-entries=10").start()) {
-      Etcdctl etcdctl = new Etcdctl(cluster.endpoints());
-      Filling.put(cluster.endpoints(), 200, i -> "key" + i, i -> "value");
-      int port = Ports.free(1).get(0);
-      String url = "https://127.0.0.1:" + port;
-      // Connections count once they have stood for a while.
-      await(
-          () ->
-              etcdctl.run("member", "add", "m3", "--learner", "--peer-urls=" + url).exitCode() == 0,
-          () -> "the member cannot be added");
-      String members = cluster.member(0).flag("initial-cluster").orElseThrow() + ",m3=" + url;
-      String[] own = flags(authority.issue("m3", HOSTS), authority).toArray(String[]::new);
-      MemberProcess learner = cluster.joining("m3", port, members, own).start();
-      learner.awaitReady(PATIENCE);
-      Etcdctl asked = new Etcdctl(learner.endpoint());
-      await(
-          () -> asked.run("get", "key199", "--consistency=s").out().equals("key199\nvalue\n"),
-          () -> "the learner has not caught up: " + learner.log());
-    }
+    Etcdctl etcdctl = new Etcdctl(three.endpoints());
+    Filling.put(three.endpoints(), 200, i -> "key" + i, i -> "value");
+    int port = Ports.free(1).get(0);
+    String url = "https://127.0.0.1:" + port;
+    // Connections count once they have stood for a while.
+    await(
+        () -> etcdctl.run("member", "add", "m3", "--learner", "--peer-urls=" + url).exitCode() == 0,
+        () -> "the member cannot be added");
+    String members = three.member(0).flag("initial-cluster").orElseThrow() + ",m3=" + url;
+    String[] own = flags(authority.issue("m3", HOSTS), authority).toArray(String[]::new);
+    MemberProcess learner = three.joining("m3", port, members, own).start();
+    learner.awaitReady(PATIENCE);
+    Etcdctl asked = new Etcdctl(learner.endpoint());
+    await(
+        () -> asked.run("get", "key199", "--consistency=s").out().equals("key199\nvalue\n"),
+        () -> "the learner has not caught up: " + learner.log());
   }
 
   @Test
   void certificatesAreReplacedMemberByMemberWithoutARestart() {
-    try (Cluster cluster = three().start()) {
-      Etcdctl etcdctl = new Etcdctl(cluster.endpoints());
-      Authority.Identity asking = authority.issue("asks", HOSTS);
-      for (int i = 0; i < 3; i++) {
-        MemberProcess member = cluster.member(i);
-        String first = shownBy(member, asking);
-        authority.issue("m" + i, HOSTS);
-        await(() -> !shownBy(member, asking).equals(first), () -> "still the first certificate");
-        succeed(etcdctl.run("put", "replaced", "m" + i));
+    Etcdctl etcdctl = new Etcdctl(three.endpoints());
+    Authority.Identity asking = authority.issue("asks", HOSTS);
+    for (int i = 0; i < 3; i++) {
+      MemberProcess member = three.member(i);
+      String first = shownBy(member, asking);
+      authority.issue("m" + i, HOSTS);
+      await(() -> !shownBy(member, asking).equals(first), () -> "still the first certificate");
+      succeed(etcdctl.run("put", "replaced", "m" + i));
+    }
+    // Whoever comes back makes all its connections anew.
+    three.awaitLeader(PATIENCE).kill();
+    three.awaitLeader(PATIENCE);
+    for (MemberProcess member : three.members()) {
+      if (!member.isAlive()) {
+        member.start().awaitReady(PATIENCE);
       }
-      // Whoever comes back makes all its connections anew.
-      cluster.awaitLeader(PATIENCE).kill();
-      cluster.awaitLeader(PATIENCE);
-      for (MemberProcess member : cluster.members()) {
-        if (!member.isAlive()) {
-          member.start().awaitReady(PATIENCE);
-        }
-        succeed(new Etcdctl(member.endpoint()).run("--command-timeout=20s", "put", "a", "1"));
-      }
+      succeed(new Etcdctl(member.endpoint()).run("--command-timeout=20s", "put", "a", "1"));
     }
   }
 
@@ -143,36 +156,37 @@ class PeerTlsIT {
     return told.substring(begin, told.indexOf("-----END CERTIFICATE-----"));
   }
 
+  /** First, so that no other test has caused the refusal in the log. */
   @Test
+  @Order(1)
   void aStrangerWithACertificateOfItsOwnIsRefusedAndDisturbsNobody() throws Exception {
     Authority elsewhere = new Authority(directory.resolve("elsewhere"));
-    try (Cluster cluster = three().start()) {
-      Etcdctl etcdctl = new Etcdctl(cluster.endpoints());
-      long term = cluster.awaitLeader(PATIENCE).term().orElseThrow();
-      int port = Ports.free(1).get(0);
-      String url = "https://127.0.0.1:" + port;
-      // Connections count once they have stood for a while.
-      await(
-          () ->
-              etcdctl.run("member", "add", "m3", "--learner", "--peer-urls=" + url).exitCode() == 0,
-          () -> "the member cannot be added");
-      String members = cluster.member(0).flag("initial-cluster").orElseThrow() + ",m3=" + url;
-      String[] own = flags(elsewhere.issue("m3", HOSTS), elsewhere).toArray(String[]::new);
-      MemberProcess stranger = cluster.joining("m3", port, members, own).start();
-      assertFalse(stranger.becomesReady(PATIENCE), "it has joined");
-      assertTrue(stranger.log().contains("Path does not chain"), stranger.log());
-      try (Socket plaintext =
-          new Socket(InetAddress.getLoopbackAddress(), peerPort(cluster.member(0)))) {
-        plaintext.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
-        plaintext.setSoTimeout((int) PATIENCE.toMillis());
-        assertEquals(-1, plaintext.getInputStream().read());
-      }
-      await(
-          () -> cluster.member(0).log().contains("TLS: refused the peer at 127.0.0.1: "),
-          () -> "nothing is said of the refusal: " + cluster.member(0).log());
-      succeed(etcdctl.run("put", "undisturbed", "1"));
-      assertEquals(term, cluster.awaitLeader(PATIENCE).term().orElseThrow());
+    Etcdctl etcdctl = new Etcdctl(three.endpoints());
+    long term = three.awaitLeader(PATIENCE).term().orElseThrow();
+    int port = Ports.free(1).get(0);
+    String url = "https://127.0.0.1:" + port;
+    // Connections count once they have stood for a while.
+    await(
+        () ->
+            etcdctl.run("member", "add", "stranger", "--learner", "--peer-urls=" + url).exitCode()
+                == 0,
+        () -> "the member cannot be added");
+    String members = three.member(0).flag("initial-cluster").orElseThrow() + ",stranger=" + url;
+    String[] own = flags(elsewhere.issue("stranger", HOSTS), elsewhere).toArray(String[]::new);
+    MemberProcess stranger = three.joining("stranger", port, members, own).start();
+    assertFalse(stranger.becomesReady(PATIENCE), "it has joined");
+    assertTrue(stranger.log().contains("Path does not chain"), stranger.log());
+    try (Socket plaintext =
+        new Socket(InetAddress.getLoopbackAddress(), peerPort(three.member(0)))) {
+      plaintext.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
+      plaintext.setSoTimeout((int) PATIENCE.toMillis());
+      assertEquals(-1, plaintext.getInputStream().read());
     }
+    await(
+        () -> three.member(0).log().contains("TLS: refused the peer at 127.0.0.1: "),
+        () -> "nothing is said of the refusal: " + three.member(0).log());
+    succeed(etcdctl.run("put", "undisturbed", "1"));
+    assertEquals(term, three.awaitLeader(PATIENCE).term().orElseThrow());
   }
 
   private static int peerPort(MemberProcess member) {

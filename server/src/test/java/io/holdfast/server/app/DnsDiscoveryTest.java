@@ -18,12 +18,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Targets are loopback addresses, so that only the test's DNS server is asked. */
 @Tag("unit")
+@Isolated("it sets a system property")
 class DnsDiscoveryTest {
   private final Map<String, String> flags =
       new HashMap<>(

@@ -7,8 +7,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("unit")
+@Isolated("it changes log levels")
 class MainTest {
   @Test
   void aCommandLogsNoFramesOfItsCalls() throws Exception {

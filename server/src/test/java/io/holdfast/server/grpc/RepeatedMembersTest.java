@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Members with client ports, opened and closed one after the other in one process: what one of them
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("unit")
 @Timeout(180)
+@Isolated("it looks at all threads")
 class RepeatedMembersTest {
   private static final int ROUNDS = 10;
 

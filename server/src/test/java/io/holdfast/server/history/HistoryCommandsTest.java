@@ -53,12 +53,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** Runs config history and config rollback against one secured member; each test has a prefix. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
+@Isolated("it replaces System.out")
 class HistoryCommandsTest {
   private static final String ROOT = "--user=root:pw";
 

@@ -21,10 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The server log shows member ids in hexadecimal, as the command-line tools do. */
 @Tag("unit")
 @Timeout(120)
+@Isolated("it changes log levels")
 class MemberIdsInLogTest {
   private final Logger logger = Logger.getLogger("io.holdfast.server");
   private final Level levelBefore = logger.getLevel();

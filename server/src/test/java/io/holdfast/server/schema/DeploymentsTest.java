@@ -40,11 +40,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** Version 2 of an application is deployed without an override, and version 1 can still start. */
 @Tag("unit")
 @Timeout(120)
+@Isolated("it replaces System.out")
 class DeploymentsTest {
   private static final String SHOP = "config/shop/";
   private static final String LEVEL = SHOP + "cache/level";

@@ -28,11 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The schemas of one team neither reveal another's values nor stop its writes. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(300)
+@Isolated("it captures the log")
 class TeamSchemasTest {
   private static final String SHOP = "config/shop/";
   private static final String SHARED = "config/application/";

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.seed.Seeds;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Whole clusters under virtual time, in one storm: some seeds, or one that is asked for ({@code
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 @Tag("slow")
+@Isolated("it changes log levels")
 class ServerSimulationTest {
   private static final List<String> DEEDS_OF_DISKS =
       List.of(
@@ -28,6 +31,11 @@ class ServerSimulationTest {
           "read answered for all the alarm NOSPACE",
           "alarm NOSPACE disarmed",
           "repaired itself");
+
+  @AfterAll
+  static void restoreLog() {
+    SimulationRun.restoreLog();
+  }
 
   @Test
   void holdsOnEverySeed() {

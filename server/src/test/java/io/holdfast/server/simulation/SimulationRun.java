@@ -39,6 +39,11 @@ public final class SimulationRun {
     SERVER_LOG.setLevel(Boolean.getBoolean("holdfast.simulation.log") ? Level.INFO : Level.OFF);
   }
 
+  /** Undoes {@link #quiet}, for tests in the same JVM that read the log. */
+  static void restoreLog() {
+    SERVER_LOG.setLevel(null);
+  }
+
   /**
    * Runs seeds.
    *

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -57,20 +58,22 @@ public final class SimulatedDisk implements Disk {
 
   /** The content of a file as it reads now. */
   public synchronized byte[] content(Path file) throws IOException {
-    return node(file).live.clone();
+    Node node = node(file);
+    return Arrays.copyOf(node.live, node.length);
   }
 
   /** Replaces the content of a file, durably. */
   public synchronized void overwrite(Path file, byte[] content) throws IOException {
     Node node = node(file);
     node.live = content.clone();
+    node.length = content.length;
     node.settle();
   }
 
   /** Turns one bit of a file around where it lies, as a medium does that forgets. */
   public synchronized void flipBit(Path file, long bit) throws IOException {
     Node node = node(file);
-    int at = Math.toIntExact(bit / Byte.SIZE);
+    int at = Objects.checkIndex(Math.toIntExact(bit / Byte.SIZE), node.length);
     node.live[at] ^= (byte) (1 << bit % Byte.SIZE);
     if (at < node.durable.length) {
       node.durable[at] ^= (byte) (1 << bit % Byte.SIZE);
@@ -81,7 +84,7 @@ public final class SimulatedDisk implements Disk {
   public synchronized long usedBytes() {
     return directories.values().stream()
         .flatMap(in -> in.live.values().stream())
-        .mapToLong(node -> node.live.length)
+        .mapToLong(node -> node.length)
         .sum();
   }
 
@@ -265,47 +268,52 @@ public final class SimulatedDisk implements Disk {
   }
 
   private static final class Node {
+    /** Zero from {@link #length} on, so that an append rarely copies the file. */
     private byte[] live = new byte[0];
+
+    private int length;
     private byte[] durable = new byte[0];
     private final BitSet dirty = new BitSet();
 
     void settle() {
-      durable = live.clone();
+      durable = Arrays.copyOf(live, length);
       dirty.clear();
     }
 
     void sync() {
-      if (durable.length != live.length) {
-        durable = Arrays.copyOf(durable, live.length);
+      if (durable.length != length) {
+        durable = Arrays.copyOf(durable, length);
       }
       dirty.stream()
-          .filter(sector -> sector * SECTOR_BYTES < live.length)
-          .forEach(sector -> copySector(live, durable, sector));
+          .filter(sector -> sector * SECTOR_BYTES < length)
+          .forEach(sector -> copySector(durable, sector));
       dirty.clear();
     }
 
     Node copied(RandomGenerator random, boolean losing) {
       Node copy = new Node();
       if (!losing) {
-        copy.live = live.clone();
+        copy.live = Arrays.copyOf(live, length);
+        copy.length = length;
         copy.durable = durable.clone();
         copy.dirty.or(dirty);
         return copy;
       }
-      byte[] left = Arrays.copyOf(durable, random.nextBoolean() ? live.length : durable.length);
+      byte[] left = Arrays.copyOf(durable, random.nextBoolean() ? length : durable.length);
       dirty.stream()
-          .filter(sector -> sector * SECTOR_BYTES < Math.min(left.length, live.length))
+          .filter(sector -> sector * SECTOR_BYTES < Math.min(left.length, length))
           .filter(sector -> random.nextBoolean())
-          .forEach(sector -> copySector(live, left, sector));
+          .forEach(sector -> copySector(left, sector));
       copy.live = left;
+      copy.length = left.length;
       copy.settle();
       return copy;
     }
 
-    private static void copySector(byte[] from, byte[] to, int sector) {
+    private void copySector(byte[] to, int sector) {
       int start = sector * SECTOR_BYTES;
-      int bytes = Math.min(SECTOR_BYTES, Math.min(from.length, to.length) - start);
-      System.arraycopy(from, start, to, start, bytes);
+      int bytes = Math.min(SECTOR_BYTES, Math.min(length, to.length) - start);
+      System.arraycopy(live, start, to, start, bytes);
     }
   }
 
@@ -323,7 +331,7 @@ public final class SimulatedDisk implements Disk {
     public int read(ByteBuffer target, long position) throws IOException {
       synchronized (SimulatedDisk.this) {
         ensureOpen(false);
-        int bytes = (int) Math.max(0, Math.min(target.remaining(), node.live.length - position));
+        int bytes = (int) Math.max(0, Math.min(target.remaining(), node.length - position));
         target.put(node.live, bytes == 0 ? 0 : (int) position, bytes);
         return bytes;
       }
@@ -336,10 +344,13 @@ public final class SimulatedDisk implements Disk {
         int start = (int) position;
         int bytes = source.remaining();
         int changed = start;
-        if (start + bytes > node.live.length) {
+        if (start + bytes > node.length) {
           // A gap reads as zeros from now on, whatever stood there before the file was cut.
-          changed = Math.min(start, node.live.length);
-          node.live = Arrays.copyOf(node.live, start + bytes);
+          changed = Math.min(start, node.length);
+          node.length = start + bytes;
+          if (node.length > node.live.length) {
+            node.live = Arrays.copyOf(node.live, node.length + node.length / 2);
+          }
         }
         source.get(node.live, start, bytes);
         if (bytes > 0) {
@@ -360,7 +371,7 @@ public final class SimulatedDisk implements Disk {
     public long size() throws IOException {
       synchronized (SimulatedDisk.this) {
         ensureOpen(false);
-        return node.live.length;
+        return node.length;
       }
     }
 
@@ -368,8 +379,9 @@ public final class SimulatedDisk implements Disk {
     public void truncate(long sizeBytes) throws IOException {
       synchronized (SimulatedDisk.this) {
         ensureOpen(true);
-        if (sizeBytes < node.live.length) {
-          node.live = Arrays.copyOf(node.live, (int) sizeBytes);
+        if (sizeBytes < node.length) {
+          Arrays.fill(node.live, (int) sizeBytes, node.length, (byte) 0);
+          node.length = (int) sizeBytes;
         }
       }
     }

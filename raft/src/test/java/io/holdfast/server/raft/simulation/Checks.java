@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class Checks implements Cluster {
   private final List<SimulatedNode> nodes;
-  private final List<Invariant> invariants;
+  private final Invariant[] invariants;
   private final List<Entry> committed = new ArrayList<>();
   private final List<AppliedCommand> applied = new ArrayList<>();
   private final TreeMap<Long, ConfState> memberships = new TreeMap<>();
@@ -28,7 +28,7 @@ final class Checks implements Cluster {
 
   Checks(List<SimulatedNode> nodes, List<Invariant> invariants) {
     this.nodes = nodes;
-    this.invariants = invariants;
+    this.invariants = invariants.toArray(Invariant[]::new);
   }
 
   @Override

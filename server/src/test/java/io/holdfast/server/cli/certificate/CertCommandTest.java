@@ -21,11 +21,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 @Tag("unit")
+@Isolated("it replaces System.out")
 class CertCommandTest {
   private final PrintStream originalOut = System.out;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

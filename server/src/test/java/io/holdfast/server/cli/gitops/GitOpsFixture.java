@@ -40,9 +40,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** One secured member, and a prefix and a folder for each test. */
+@Isolated("it replaces System.out")
 abstract class GitOpsFixture {
   static final String ROOT = "--user=root:pw";
 

@@ -5,6 +5,8 @@ import io.holdfast.server.raft.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.simulation.SimulatedNode;
 import io.holdfast.server.raft.simulation.SimulationFailure;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Raft thesis, 4.1: "a server always uses the latest configuration in its log, regardless of
@@ -12,6 +14,12 @@ import io.holdfast.server.raft.simulation.SimulationFailure;
  * section 7).
  */
 final class MembershipFollowsTheLog implements Invariant {
+
+  private record Pair(ConfState used, ConfState logged) {}
+
+  /** By member ID. Memberships are immutable, and comparing them at every step is slow. */
+  private final Map<Long, Pair> foundEqual = new HashMap<>();
+
   @Override
   public void started(Cluster cluster, SimulatedNode node) {
     compare(node, node.status().confState());
@@ -31,12 +39,17 @@ final class MembershipFollowsTheLog implements Invariant {
     }
   }
 
-  private static void compare(SimulatedNode node, ConfState used) {
+  private void compare(SimulatedNode node, ConfState used) {
     ConfState logged = node.mirror().membership();
-    if (used != logged && !used.equals(logged)) {
+    Pair last = foundEqual.get(node.id());
+    if (last != null && last.used() == used && last.logged() == logged) {
+      return;
+    }
+    if (!used.equals(logged)) {
       throw new SimulationFailure(
           "membership follows the log",
           "member " + node.id() + " uses " + used + ", its log says " + logged);
     }
+    foundEqual.put(node.id(), new Pair(used, logged));
   }
 }
