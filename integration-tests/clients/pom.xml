@@ -81,7 +81,7 @@
   </build>
 
   <profiles>
-    <!-- With -T, waits for all other modules but the scenarios: @Isolated tests need an idle machine. -->
+    <!-- With -T, only the shorter tests of the runtimes run beside these: the last test is @Isolated. -->
     <profile>
       <id>parallel-build</id>
       <dependencies>
@@ -95,7 +95,7 @@
         </dependency>
         <dependency>
           <groupId>io.holdfast</groupId>
-          <artifactId>holdfast-runtimes</artifactId>
+          <artifactId>holdfast-runtimes-quarkus</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
