@@ -26,11 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The server log has the reason for every kind of rejected token, however quickly they follow. */
 @Tag("unit")
 @Tag("alone")
 @Timeout(120)
+@Isolated("it captures the log")
 class RejectedTokensTest {
   @TempDir Path directory;
   private final Logger log = Logger.getLogger(OpenIdTokens.class.getName());

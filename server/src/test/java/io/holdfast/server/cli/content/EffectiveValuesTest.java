@@ -32,12 +32,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /** The commands leave an application with the properties that they promise, or refuse. */
 @Tag("unit")
 @Tag("alone")
 @Timeout(120)
+@Isolated("it replaces System.out")
 class EffectiveValuesTest {
   @TempDir static Path directory;
   private static LiveMember member;
