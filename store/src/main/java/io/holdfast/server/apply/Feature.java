@@ -17,7 +17,9 @@ public enum Feature {
   /** Members below the level would record nothing, and cannot read the command. */
   HISTORY(FeatureLevel.HISTORY, FeatureLevel.HISTORY.features()),
   /** A leader below the level could not continue such a rollout. */
-  ROLLOUT_OPTIONS(FeatureLevel.ROLLOUT_OPTIONS, FeatureLevel.ROLLOUT_OPTIONS.features());
+  ROLLOUT_OPTIONS(FeatureLevel.ROLLOUT_OPTIONS, FeatureLevel.ROLLOUT_OPTIONS.features()),
+  /** Members below the level cannot read the commands. */
+  SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features());
 
   private final FeatureLevel level;
   private final String title;

@@ -26,10 +26,12 @@ public enum FeatureLevel {
   /** The undo log of applications, and the time and message of a write in its log entry. */
   HISTORY(5, "+5+seal+roles+companions", "the history of applications"),
   /** Rollouts to starting instances, and rollouts that require every property to be tried. */
-  ROLLOUT_OPTIONS(6, "+6+seal+roles+companions", "rollouts with --restart or --require-tried");
+  ROLLOUT_OPTIONS(6, "+6+seal+roles+companions", "rollouts with --restart or --require-tried"),
+  /** Encrypted applications, purges that reach drafts, and an undo log that evicts by owner. */
+  SECRETS(7, "+7+seal+roles+companions", "encrypted applications and complete purges");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = ROLLOUT_OPTIONS;
+  public static final FeatureLevel LATEST = SECRETS;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");
