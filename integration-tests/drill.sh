@@ -5,9 +5,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 case ${1:-} in
   alerts) test=AlertDrillsIT ;;
+  erase) test=ErasureIT; set -- "$1" -Dholdfast.erase.megabytes=1000 "${@:2}" ;;
   upgrade) test=RollingUpgradeSoak ;;
   kubernetes) test=StatefulSetSoak ;;
-  *) echo "usage: $0 alerts | kubernetes | upgrade [-Dholdfast.upgrade.from=COMMIT,...]" >&2; exit 2 ;;
+  *) echo "usage: $0 alerts | erase | kubernetes | upgrade [-Dholdfast.upgrade.from=COMMIT,...]" >&2; exit 2 ;;
 esac
 shift
 

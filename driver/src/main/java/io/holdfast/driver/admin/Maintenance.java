@@ -37,6 +37,21 @@ public interface Maintenance {
   void defragment(String endpoint);
 
   /**
+   * Erases removed values, and the plaintext of encrypted ones, from one member's files while it
+   * serves requests. If earlier versions of encrypted keys are unencrypted, the cluster's history
+   * is first compacted past them. Requires root.
+   *
+   * <p>Waits without a timeout, like {@link #defragment}. Idempotent.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver or the member does not support
+   *     this
+   */
+  default Erasure erase(String endpoint) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support erasing");
+  }
+
+  /**
    * Writes a snapshot of one member's entire store to {@code target}, which stays open. The
    * snapshot contains every key and all password hashes.
    *

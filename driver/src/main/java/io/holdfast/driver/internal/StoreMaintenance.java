@@ -13,8 +13,12 @@ import io.holdfast.api.etcdserverpb.SnapshotRequest;
 import io.holdfast.api.etcdserverpb.SnapshotResponse;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.StatusResponse;
+import io.holdfast.api.holdfastpb.EraseRequest;
+import io.holdfast.api.holdfastpb.EraseResponse;
+import io.holdfast.api.holdfastpb.ErasureGrpc;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Alarm;
+import io.holdfast.driver.admin.Erasure;
 import io.holdfast.driver.admin.HistoryHash;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.MemberStatus;
@@ -115,6 +119,25 @@ final class StoreMaintenance implements Maintenance {
           return member.askPatiently(
               MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         });
+  }
+
+  @Override
+  public Erasure erase(String endpoint) {
+    EraseResponse done =
+        at(
+            endpoint,
+            "maintenance.erase",
+            member -> {
+              status(member);
+              return member.askPatiently(
+                  ErasureGrpc.getEraseMethod(), EraseRequest.getDefaultInstance());
+            });
+    return new Erasure(
+        done.getHeader().getMemberId(),
+        done.getCompactedRevision(),
+        done.getRemainingList().stream()
+            .map(file -> new Erasure.Remaining(file.getPath(), file.getReason()))
+            .toList());
   }
 
   @Override

@@ -148,6 +148,14 @@ public final class RaftNode implements TransportListener {
     driver.putTask(driver.recoveryPoints()::request);
   }
 
+  /**
+   * Drops the entries up to an index from memory at the next recovery point, so that no peer
+   * receives them afterwards.
+   */
+  public void forgetEntriesUpTo(long index) {
+    driver.putTask(() -> driver.recoveryPoints().forgetUpTo(index));
+  }
+
   /** Ends the node through the {@link FatalHandler}: somebody found that going on is unsafe. */
   @Override
   public void fail(Throwable cause) {

@@ -65,6 +65,9 @@ final class RecoveryPoints {
   private Optional<SnapshotMetadata> previousPoint = Optional.empty();
   private long installedIndex;
 
+  /** Entries up to this index are not kept for peers. */
+  private long forgottenIndex;
+
   /** What is kept for receivers of snapshots, by peer. */
   private final Map<Long, Hold> holds = new HashMap<>();
 
@@ -166,12 +169,17 @@ final class RecoveryPoints {
     }
   }
 
+  /** From the next point on, a peer that lacks an entry up to this index gets a snapshot. */
+  void forgetUpTo(long index) {
+    forgottenIndex = Math.max(forgottenIndex, index);
+  }
+
   /** The first index that stays in memory behind a point. */
   long keepFromIndex(SnapshotMetadata point, long nowNanos) {
     holds.values().removeIf(hold -> nowNanos - hold.untilNanos() >= 0);
     long byCount = Math.min(point.index() - options.snapshotCatchupEntries() + 1, oldestHeld());
     long byBytes = recent.isEmpty() ? point.index() + 1 : recent.peekFirst().firstIndex();
-    return Math.min(point.index() + 1, Math.max(1, Math.max(byCount, byBytes)));
+    return Math.min(point.index() + 1, Math.max(forgottenIndex + 1, Math.max(byCount, byBytes)));
   }
 
   private long oldestHeld() {

@@ -38,8 +38,8 @@ public record Rpc(
     return new Rpc(path, method, AuthRules.Rule.USER, Optional.empty(), Set.of(traits));
   }
 
-  public static Rpc forRoot(String path, MethodDescriptor<?, ?> method) {
-    return new Rpc(path, method, AuthRules.Rule.ROOT, Optional.empty(), Set.of());
+  public static Rpc forRoot(String path, MethodDescriptor<?, ?> method, Trait... traits) {
+    return new Rpc(path, method, AuthRules.Rule.ROOT, Optional.empty(), Set.of(traits));
   }
 
   public static Rpc forPrivilege(Privilege privilege, String path, MethodDescriptor<?, ?> method) {

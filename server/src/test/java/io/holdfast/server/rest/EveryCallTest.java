@@ -13,6 +13,7 @@ import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
+import io.holdfast.api.holdfastpb.ErasureGrpc;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
@@ -74,6 +75,7 @@ class EveryCallTest {
           RolloutsGrpc.getServiceDescriptor(),
           AlertsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
+          ErasureGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());
 
   @TempDir static Path directory;

@@ -237,6 +237,7 @@ final class SampleRequests {
     String tenant = "{\"tenant\":{\"name\":\"t\",\"prefix\":\"" + base64("t/") + "\"}}";
     add("holdfastpb.Tenants", tenant, "Set");
     add("holdfastpb.Tenants", "{\"name\":\"none\"}", "Delete");
+    add("holdfastpb.Erasure", "{}", "Erase");
     add("holdfastpb.Tenants", "{}", "List");
     add("holdfastpb.Encryption", "{}", "Status", "Ranges", "Change");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");

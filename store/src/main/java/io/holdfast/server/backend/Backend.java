@@ -476,6 +476,17 @@ public final class Backend implements AutoCloseable {
     }
   }
 
+  /**
+   * Begins to erase what has been removed up to the last commit. Writing thread only, with nothing
+   * written since that commit.
+   */
+  public StoreErasure beginErasure() {
+    if (dirty) {
+      throw new IllegalStateException("an erasure needs a commit first: there are writes since");
+    }
+    return new StoreErasure(file, fileStore, () -> commitCount, () -> syncedCommitCount);
+  }
+
   /** Whether the file is too short for putting it in order to be worth its writes. Any thread. */
   public boolean isSmall() {
     return sizeBytes() < smallBytes;

@@ -7,16 +7,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.ZipOutputStream;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.RandomAccessStore;
 import org.h2.mvstore.SFChunk;
+import org.h2.mvstore.WriteBuffer;
 
 /**
  * Where MVStore keeps its file: on a {@link Disk}, like the log and the snapshots, so that every
@@ -38,10 +41,10 @@ final class DiskFileStore extends RandomAccessStore {
    * What lives in a chunk is moved in one piece, through the heap. Earlier releases wrote larger
    * ones.
    */
-  private static final long MOVED_BYTES_MAX = MemoryPlan.ofProcess().heapBytes() / 8;
+  static final long MOVED_BYTES_MAX = MemoryPlan.ofProcess().heapBytes() / 8;
 
   /** The unit of places and lengths in MVStore's file. */
-  private static final int BLOCK_BYTES = 4096;
+  static final int BLOCK_BYTES = 4096;
 
   /** MVStore's name for the time that its times count from. */
   private static final String CREATED = "created";
@@ -69,6 +72,9 @@ final class DiskFileStore extends RandomAccessStore {
 
   /** What the next rewriting may touch; writing thread only. */
   private Collection<SFChunk> candidates;
+
+  /** How much of MVStore's write buffer the last commit has filled; writing thread only. */
+  private int bufferedBytes;
 
   private DiskFileStore(
       Path path,
@@ -175,6 +181,21 @@ final class DiskFileStore extends RandomAccessStore {
     }
     writeCount.incrementAndGet();
     writeBytes.addAndGet(bytes);
+  }
+
+  /** MVStore pads a chunk with what its reused buffer holds, which can be a removed value. */
+  @Override
+  public WriteBuffer getWriteBuffer() {
+    WriteBuffer buffer = super.getWriteBuffer();
+    byte[] bytes = buffer.getBuffer().array();
+    Arrays.fill(bytes, 0, Math.min(bufferedBytes, bytes.length), (byte) 0);
+    return buffer;
+  }
+
+  @Override
+  public void releaseWriteBuffer(WriteBuffer buffer) {
+    bufferedBytes = buffer.limit();
+    super.releaseWriteBuffer(buffer);
   }
 
   @Override
@@ -375,6 +396,43 @@ final class DiskFileStore extends RandomAccessStore {
     return rewriteTogether(tail);
   }
 
+  /** The chunks up to a version that still have a place, oldest first. */
+  List<SFChunk> chunksUpTo(long version) {
+    List<SFChunk> chunks = chunksByBlock();
+    chunks.removeIf(chunk -> chunk.version > version);
+    chunks.sort(Comparator.comparingLong(chunk -> chunk.version));
+    return chunks;
+  }
+
+  /**
+   * Overwrites the next free stretch of the file with zeros. No version needs a free block, so this
+   * is as safe as writing a chunk there. Writing thread only.
+   *
+   * @return the block to continue from; empty at the end of the file
+   */
+  OptionalLong zeroFreeSpace(long fromBlock, int bytesMax) {
+    saveChunkLock.lock();
+    try {
+      long start = Math.max(fromBlock, 2);
+      long endBytes = size();
+      for (SFChunk chunk : chunksByBlock()) {
+        if (chunk.block > start) {
+          endBytes = chunk.block * BLOCK_BYTES;
+          break;
+        }
+        start = Math.max(start, chunk.block + chunk.len);
+      }
+      int bytes = (int) Math.max(0, Math.min(bytesMax, endBytes - start * BLOCK_BYTES));
+      if (bytes == 0) {
+        return OptionalLong.empty();
+      }
+      writeFully(null, start * BLOCK_BYTES, ByteBuffer.allocate(bytes));
+      return OptionalLong.of(start + (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES);
+    } finally {
+      saveChunkLock.unlock();
+    }
+  }
+
   /** All that have a place, in the order of their places. */
   private List<SFChunk> chunksByBlock() {
     List<SFChunk> chunks = new ArrayList<>();
@@ -408,7 +466,7 @@ final class DiskFileStore extends RandomAccessStore {
     return candidates;
   }
 
-  private boolean rewriteTogether(List<SFChunk> chosen) {
+  boolean rewriteTogether(List<SFChunk> chosen) {
     if (chosen.isEmpty()) {
       return false;
     }
@@ -429,7 +487,7 @@ final class DiskFileStore extends RandomAccessStore {
    * The first chunks that live bytes of about {@code bytesMax} are in, at least one, and not more
    * than {@code fitting} in all.
    */
-  private static List<SFChunk> first(List<SFChunk> chunks, long bytesMax, long fitting) {
+  static List<SFChunk> first(List<SFChunk> chunks, long bytesMax, long fitting) {
     long bytes = 0;
     int count = 0;
     while (count < chunks.size()

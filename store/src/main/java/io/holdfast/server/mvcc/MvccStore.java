@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
@@ -222,6 +223,16 @@ public final class MvccStore {
   /** What encrypts this store's values. Any thread. */
   public ValueSeal seal() {
     return seal;
+  }
+
+  /**
+   * Finds the unencrypted values of keys that are encrypted now. Reads the whole history if there
+   * are such keys. Any thread.
+   *
+   * @param abandoned ends the search early, with an incomplete result
+   */
+  public UnencryptedValues unencryptedValues(BooleanSupplier abandoned) {
+    return UnencryptedValues.find(tree, revisions, seal, abandoned);
   }
 
   /** How often the store was used. Any thread. */

@@ -134,6 +134,11 @@ final class RecordCodec {
     return version == 0;
   }
 
+  /** Whether the record holds a value that is neither encrypted nor empty. */
+  boolean hasPlaintext() {
+    return !sealed && valueLength() > 0;
+  }
+
   long createRevision() {
     return createRevision;
   }

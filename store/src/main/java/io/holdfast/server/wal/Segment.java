@@ -52,6 +52,11 @@ final class Segment {
     return entryIndexMax;
   }
 
+  /** Its entries above this index have been replaced. */
+  void endsAt(long index) {
+    entryIndexMax = Math.min(entryIndexMax, index);
+  }
+
   void holds(long index) {
     entryIndexMax = Math.max(entryIndexMax, index);
   }

@@ -7,6 +7,7 @@ import io.holdfast.server.disk.SpacePlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -87,6 +88,18 @@ final class SpareSegment {
             fill(old, targetBytes);
           } else {
             deleteInBackground(old);
+          }
+        });
+  }
+
+  /** Completes the future when the files given up so far are deleted or hold only zeros. */
+  void completeWhenRecycled(CompletableFuture<Void> recycled) {
+    executor.execute(
+        () -> {
+          if (failure == null) {
+            recycled.complete(null);
+          } else {
+            recycled.completeExceptionally(failure);
           }
         });
   }

@@ -18,6 +18,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +57,9 @@ public final class Wal implements LogStore {
   private final BatchBuffer pending = new BatchBuffer(BUFFER_BYTES_INITIAL, 2 * PENDING_BYTES_MAX);
   private final Deque<Segment> segments = new ArrayDeque<>();
 
+  private final Queue<CompletableFuture<Void>> erasuresRequested = new ConcurrentLinkedQueue<>();
+  private final Deque<Erasure> erasures = new ArrayDeque<>();
+
   private DiskFile file;
   private long position;
   private int chain;
@@ -71,6 +77,9 @@ public final class Wal implements LogStore {
    * @param recovered what it held
    */
   public record Opened(Wal wal, Recovered recovered) {}
+
+  /** Is done when the segments before {@code firstKeptSequence} are gone. */
+  private record Erasure(long firstKeptSequence, CompletableFuture<Void> done) {}
 
   private Wal(Path directory, WalOptions options, WalIdentity identity, AutoCloseable lock) {
     this.directory = directory;
@@ -200,10 +209,40 @@ public final class Wal implements LogStore {
   @Override
   public void truncatePrefix(long index) {
     sync();
+    if (!erasuresRequested.isEmpty()) {
+      beginErasure(erasuresRequested.remove());
+    }
     long bound = Math.min(index, syncedMark.index() + 1);
     while (segments.size() > 1 && segments.peekFirst().entryIndexMax() < bound) {
       spare.recycle(segments.pollFirst().path(), nextSegmentBytes());
     }
+    while (!erasures.isEmpty()
+        && erasures.peekFirst().firstKeptSequence() <= segments.peekFirst().sequence()) {
+      spare.completeWhenRecycled(erasures.pollFirst().done());
+    }
+  }
+
+  /**
+   * Removes every entry written so far from the files. The next {@link #truncatePrefix} starts a
+   * new segment, and a later one, whose mark covers those entries, gives up the others. Any thread.
+   *
+   * @return completes when their files are deleted or overwritten with zeros
+   */
+  public CompletableFuture<Void> erase() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    erasuresRequested.add(done);
+    return done;
+  }
+
+  private void beginErasure(CompletableFuture<Void> done) {
+    // Replaced entries must not keep a segment until the log has grown past them again.
+    segments.forEach(segment -> segment.endsAt(lastIndex));
+    try {
+      startSegment(Format.BATCH_BYTES_MIN);
+    } catch (IOException | RuntimeException e) {
+      throw fail("starting a segment in " + directory, e);
+    }
+    erasures.addLast(new Erasure(segments.peekLast().sequence(), done));
   }
 
   @Override

@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  holdfast defrag --endpoints n1:2379",
+      "  holdfast defrag --erase               # after removing or encrypting a secret",
       "",
-      "Holdfast releases space automatically, so only etcd members need this. An"
+      "Holdfast releases space automatically, so only etcd members need that. An"
           + " etcd member serves no requests while it is defragmented; do the leader"
           + " last."
     })
@@ -29,8 +30,19 @@ public final class DefragCommand implements Callable<Integer> {
   @Option(names = "--cluster", description = "Defragment every member of the cluster.")
   private boolean cluster;
 
+  @Option(
+      names = "--erase",
+      description =
+          "Erase removed values, and the plaintext of encrypted ones, from the files of every"
+              + " member while it serves requests. Compacts the history past unencrypted versions"
+              + " of encrypted keys. Exits with 1 and names the member and file if any may remain.")
+  private boolean erase;
+
   @Override
   public Integer call() {
+    if (erase) {
+      return ClusterErasure.run(store);
+    }
     return store.askEach(
         Action.ofRoot("defragment", "the members"),
         cluster,

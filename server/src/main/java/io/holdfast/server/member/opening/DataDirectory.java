@@ -67,7 +67,7 @@ public final class DataDirectory implements AutoCloseable {
     return wal;
   }
 
-  Path snap() {
+  public Path snap() {
     return snap;
   }
 

@@ -1,0 +1,90 @@
+package io.holdfast.server.backend;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.h2.mvstore.SFChunk;
+
+/**
+ * Erases removed records from the store file, in place and in short steps.
+ *
+ * <p>A removed record stays in the chunk that it was written to, and later in free space. So the
+ * live pages of all existing chunks move to new ones, and once the old chunks are free, all free
+ * space is overwritten with zeros. Both are ordinary writes, which leave the synced version intact.
+ *
+ * <p>Writing thread only. The caller commits after each step, and has the store synced regularly.
+ */
+public final class StoreErasure {
+  /** What a step has done. */
+  public enum Step {
+    /** It wrote up to about {@link #STEP_BYTES}. */
+    WORKED,
+    /** It needs a sync, the retention time to pass, or a reader of an old version to finish. */
+    WAITING,
+    /** A chunk of an earlier release is too large to be moved with this heap. */
+    NEEDS_MEMORY,
+    /** The file durably holds nothing that was removed before the erasure began. */
+    DONE
+  }
+
+  public static final int STEP_BYTES = 1 << 20;
+
+  private final Path file;
+  private final DiskFileStore fileStore;
+  private final LongSupplier commits;
+  private final LongSupplier syncedCommits;
+  private final long oldVersion;
+
+  /** Empty when all free space has been overwritten. */
+  private OptionalLong nextBlock = OptionalLong.of(0);
+
+  private long awaitedCommit;
+
+  StoreErasure(
+      Path file, DiskFileStore fileStore, LongSupplier commits, LongSupplier syncedCommits) {
+    this.file = file;
+    this.fileStore = fileStore;
+    this.commits = commits;
+    this.syncedCommits = syncedCommits;
+    this.oldVersion = fileStore.newestPoint().version();
+  }
+
+  /**
+   * Does the next part of the work.
+   *
+   * @param growthBytesMax how much of the old chunks may wait to become free
+   * @throws BackendFailure when the file cannot be read or written: the process must end
+   */
+  public Step step(long growthBytesMax) {
+    try {
+      List<SFChunk> old = fileStore.chunksUpTo(oldVersion);
+      return old.isEmpty() ? overwriteFreeSpace() : move(old, growthBytesMax);
+    } catch (RuntimeException e) {
+      throw new BackendFailure("cannot erase store file " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private Step move(List<SFChunk> old, long growthBytesMax) {
+    long deadBlocks =
+        old.stream().filter(chunk -> chunk.maxLenLive == 0).mapToLong(chunk -> chunk.len).sum();
+    List<SFChunk> live = old.stream().filter(chunk -> chunk.maxLenLive > 0).toList();
+    if (live.isEmpty() || deadBlocks * DiskFileStore.BLOCK_BYTES > growthBytesMax) {
+      return Step.WAITING;
+    }
+    List<SFChunk> next = DiskFileStore.first(live, STEP_BYTES, DiskFileStore.MOVED_BYTES_MAX);
+    if (next.isEmpty()) {
+      return Step.NEEDS_MEMORY;
+    }
+    return fileStore.rewriteTogether(next) ? Step.WORKED : Step.WAITING;
+  }
+
+  private Step overwriteFreeSpace() {
+    if (nextBlock.isEmpty()) {
+      return syncedCommits.getAsLong() >= awaitedCommit ? Step.DONE : Step.WAITING;
+    }
+    nextBlock = fileStore.zeroFreeSpace(nextBlock.getAsLong(), STEP_BYTES);
+    awaitedCommit = commits.getAsLong() + 1;
+    return Step.WORKED;
+  }
+}
