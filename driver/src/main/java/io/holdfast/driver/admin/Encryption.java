@@ -1,6 +1,8 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import java.util.List;
 
@@ -33,4 +35,15 @@ public interface Encryption {
 
   /** Switches to the contacted member's first encryption key for new values. Idempotent. */
   void changeKey();
+
+  /**
+   * Writes the schemas that an application has published again, with the current encryption
+   * settings. Unlike a put for each, this does not change which version is in effect. Idempotent.
+   *
+   * @param target the application's prefix, such as {@code config/shop/}
+   */
+  default void rewriteSchemas(String target) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation cannot rewrite schemas");
+  }
 }

@@ -3,6 +3,7 @@ package io.holdfast.driver.internal;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.EncryptionChangeRequest;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
+import io.holdfast.api.holdfastpb.EncryptionRewriteSchemasRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.driver.Bytes;
@@ -73,6 +74,14 @@ final class StoreEncryption implements Encryption {
   @Override
   public void changeKey() {
     change("encryption.changeKey", EncryptionChangeRequest.newBuilder());
+  }
+
+  @Override
+  public void rewriteSchemas(String target) {
+    calls.change(
+        "encryption.rewriteSchemas",
+        EncryptionGrpc.getRewriteSchemasMethod(),
+        EncryptionRewriteSchemasRequest.newBuilder().setTarget(target).build());
   }
 
   private void change(String name, EncryptionChangeRequest.Builder request) {

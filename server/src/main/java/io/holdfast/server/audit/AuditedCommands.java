@@ -187,6 +187,8 @@ final class AuditedCommands implements AppliedTrail {
       change.marked().forEach(prefix -> names.add(prefix.toString()));
       change.unmarked().forEach(prefix -> names.add(prefix.toString()));
       names.add(change.keyId());
+    } else if (command instanceof Command.OrderedRewrite rewrite) {
+      names.add(rewrite.prefix().toString());
     } else if (command instanceof Command.HistoryChange change) {
       names.add(change.action().name());
       names.add(change.prefix().toString());

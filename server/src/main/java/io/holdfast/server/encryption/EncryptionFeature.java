@@ -21,6 +21,7 @@ public final class EncryptionFeature implements GrpcFeature {
     return List.of(
         Rpc.forRoot("encryption/status", EncryptionGrpc.getStatusMethod()),
         Rpc.forUsers("encryption/ranges", EncryptionGrpc.getRangesMethod()),
-        Rpc.forRoot("encryption/change", EncryptionGrpc.getChangeMethod()));
+        Rpc.forRoot("encryption/change", EncryptionGrpc.getChangeMethod()),
+        Rpc.forRoot("encryption/rewrite-schemas", EncryptionGrpc.getRewriteSchemasMethod()));
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.api.holdfastpb.EncryptedRange;
 import io.holdfast.api.holdfastpb.EncryptionChangeRequest;
 import io.holdfast.api.holdfastpb.EncryptionChangeResponse;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
+import io.holdfast.api.holdfastpb.EncryptionRewriteSchemasRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.server.auth.Caller;
@@ -71,6 +72,15 @@ final class EncryptionGrpcService extends EncryptionGrpc.EncryptionImplBase {
         () ->
             encryption.change(
                 caller(), keys(request.getMarkedList()), keys(request.getUnmarkedList())),
+        (header, nothing) -> EncryptionChangeResponse.newBuilder().setHeader(header).build());
+  }
+
+  @Override
+  public void rewriteSchemas(
+      EncryptionRewriteSchemasRequest request, StreamObserver<EncryptionChangeResponse> observer) {
+    Answers.send(
+        observer,
+        () -> encryption.rewriteSchemas(caller(), request.getTarget()),
         (header, nothing) -> EncryptionChangeResponse.newBuilder().setHeader(header).build());
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.encryption;
 
+import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AuthState;
@@ -92,6 +93,15 @@ public final class EncryptionUseCases {
   public CompletionStage<Response<Void>> change(
       Caller caller, List<Key> marked, List<Key> unmarked) {
     return changes.commands().gate().pass(() -> checkAndChange(caller, marked, unmarked));
+  }
+
+  /**
+   * Writes the schemas of an application's versions again. Their revisions decide which is in
+   * effect, so one log entry rewrites them all. Requires root.
+   */
+  CompletionStage<Response<Void>> rewriteSchemas(Caller caller, String target) {
+    Key versions = Key.of(new SchemaKey(target, SchemaKey.Kind.APPLICATION, "").key());
+    return changes.make(caller, new Command.OrderedRewrite(versions));
   }
 
   private CompletionStage<Response<Void>> checkAndChange(

@@ -239,7 +239,7 @@ final class SampleRequests {
     add("holdfastpb.Tenants", "{\"name\":\"none\"}", "Delete");
     add("holdfastpb.Erasure", "{}", "Erase");
     add("holdfastpb.Tenants", "{}", "List");
-    add("holdfastpb.Encryption", "{}", "Status", "Ranges", "Change");
+    add("holdfastpb.Encryption", "{}", "Status", "Ranges", "Change", "RewriteSchemas");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
     add("holdfastpb.Schemas", "{}", "Check", "Plan", "Layers");

@@ -28,6 +28,7 @@ final class AlarmGate {
     return command instanceof Command.Put
         || command instanceof Command.DeleteRange
         || command instanceof Command.Txn
+        || command instanceof Command.OrderedRewrite
         || command instanceof Command.Compact
         || command instanceof Command.LeaseGrant
         || command instanceof Command.LeaseRevoke;

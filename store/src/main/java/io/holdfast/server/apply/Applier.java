@@ -425,9 +425,10 @@ public final class Applier implements StateMachine {
     }
     if (command instanceof Command.EncryptionChange
         || command instanceof Command.HistoryChange
+        || command instanceof Command.OrderedRewrite
         || command instanceof Command.TenantSet
         || command instanceof Command.TenantDelete) {
-      // These may go through the whole undo log.
+      // These may go through the whole undo log, or through many values.
       return false;
     }
     return !(command instanceof Command.LeaseRevoke revoke)
@@ -558,8 +559,11 @@ public final class Applier implements StateMachine {
       return new CommandResult.MemberAttributes(store.currentRevision());
     } else if (command instanceof Command.EncryptionChange change) {
       encryption.change(change.marked(), change.unmarked(), change.keyId());
+      encryptRecordsIfSupported();
       undo.reseal();
       return new CommandResult.EncryptionChange(store.currentRevision());
+    } else if (command instanceof Command.OrderedRewrite rewrite) {
+      return keySpace.rewrite(rewrite);
     } else if (command instanceof Command.HistoryChange change) {
       switch (change.action()) {
         case PURGE -> undo.purgeApplication(change.prefix());
@@ -577,7 +581,14 @@ public final class Applier implements StateMachine {
       undo.begin(store.currentRevision());
     }
     members.apply(change);
+    encryptRecordsIfSupported();
     membershipApplied();
+  }
+
+  private void encryptRecordsIfSupported() {
+    if (members.featureLevel().includes(FeatureLevel.SECRETS)) {
+      encryption.coverAllRecords();
+    }
   }
 
   /** Keys that change hands must not show their earlier values to the next owner. */

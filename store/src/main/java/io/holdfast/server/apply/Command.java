@@ -279,6 +279,12 @@ public sealed interface Command {
   record TenantDelete(String name) implements ExtendedAuthChange {}
 
   /**
+   * Writes the values under a prefix again, with one new revision for each that they had, so that
+   * they keep their order. Members below feature level 7 cannot read it.
+   */
+  record OrderedRewrite(Key prefix) implements Command {}
+
+  /**
    * Changes whose values are encrypted on disks, and with which key. Members of an earlier release
    * cannot read it.
    *

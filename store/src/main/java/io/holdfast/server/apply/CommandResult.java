@@ -55,6 +55,8 @@ public sealed interface CommandResult {
 
   record AuthChange(long revision) implements CommandResult {}
 
+  record OrderedRewrite(long revision) implements CommandResult {}
+
   record EncryptionChange(long revision) implements CommandResult {}
 
   record HistoryChange(long revision) implements CommandResult {}

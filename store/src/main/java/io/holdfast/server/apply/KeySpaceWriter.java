@@ -14,6 +14,8 @@ import io.holdfast.server.undo.UndoLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -116,6 +118,27 @@ final class KeySpaceWriter {
     }
     List<CommandResult.OperationResult> results = execute(txn, plan, reads);
     return new CommandResult.Txn(end(txn), plan.succeeded(), results);
+  }
+
+  /** Keys that shared a revision do so again, so a content type stays with its value. */
+  CommandResult.OrderedRewrite rewrite(Command.OrderedRewrite rewrite) {
+    RangeQuery keys =
+        RangeQuery.builder(KeyRange.prefix(rewrite.prefix().bytes())).keysOnly(true).build();
+    SortedMap<Long, List<Key>> byRevision = new TreeMap<>();
+    for (KeyValue pair : store.inspect(keys, bytes -> {}).keyValues()) {
+      byRevision
+          .computeIfAbsent(pair.modRevision(), first -> new ArrayList<>())
+          .add(Key.of(pair.key()));
+    }
+    for (List<Key> together : byRevision.values()) {
+      WriteTxn txn = store.beginWrite();
+      for (Key key : together) {
+        write(txn, new Command.Put(key, new byte[0], 0, false, true, true), txn.get(key));
+      }
+      end(txn);
+      store.progressed();
+    }
+    return new CommandResult.OrderedRewrite(store.currentRevision());
   }
 
   /**

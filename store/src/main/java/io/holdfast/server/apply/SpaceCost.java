@@ -21,6 +21,8 @@ public final class SpaceCost {
       return bytes(txn);
     } else if (command instanceof Command.LeaseGrant) {
       return LEASE_OVERHEAD_BYTES;
+    } else if (command instanceof Command.OrderedRewrite) {
+      return PAIR_OVERHEAD_BYTES;
     }
     return 0;
   }

@@ -22,6 +22,7 @@ public final class EncryptionBook {
   private static final byte PREFIX = 'p';
   private static final byte KEY_ID = 'k';
   private static final byte[] CURRENT = {'c'};
+  private static final byte[] ALL_RECORDS = {'r'};
   private static final byte[] NOTHING = {};
 
   private final Consumer<EncryptionRules> follower;
@@ -29,6 +30,7 @@ public final class EncryptionBook {
   private final SortedSet<String> keyIds = new TreeSet<>();
   private Bucket bucket;
   private String keyId = "";
+  private boolean allRecords;
 
   /**
    * Reads what the bucket holds.
@@ -46,6 +48,7 @@ public final class EncryptionBook {
     prefixes.clear();
     keyIds.clear();
     keyId = from.get(CURRENT).map(EncryptionBook::text).orElse("");
+    allRecords = from.get(ALL_RECORDS).isPresent();
     from.forEach(
         (key, value) -> {
           byte[] rest = Arrays.copyOfRange(key, 1, key.length);
@@ -88,8 +91,20 @@ public final class EncryptionBook {
     publish();
   }
 
+  /**
+   * From now on, all records are encrypted while any prefix is. Does nothing in a store that has
+   * never used encryption.
+   */
+  public void coverAllRecords() {
+    if (!keyIds.isEmpty() && !allRecords) {
+      allRecords = true;
+      bucket.put(ALL_RECORDS, NOTHING);
+      publish();
+    }
+  }
+
   private void publish() {
-    follower.accept(EncryptionRules.of(prefixes, keyId, new TreeSet<>(keyIds)));
+    follower.accept(EncryptionRules.of(prefixes, allRecords, keyId, new TreeSet<>(keyIds)));
   }
 
   private static byte[] record(byte kind, byte[] name) {

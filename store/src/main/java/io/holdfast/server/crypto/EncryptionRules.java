@@ -2,29 +2,45 @@ package io.holdfast.server.crypto;
 
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.reserved.RecordKeys;
 import java.util.List;
 import java.util.SortedSet;
 
 /**
  * What all members agree on. Immutable.
  *
- * @param ranges the keys whose new values are encrypted
+ * @param ranges the prefixes that were selected for encryption
+ * @param allRecords whether all {@link RecordKeys} are encrypted while any prefix is; otherwise
+ *     only the values in drafts are
  * @param keyId the key for new values; empty before there was the first one
  * @param keyIds every key that was ever for new values: some value may need it still
  */
-public record EncryptionRules(List<KeyRange> ranges, String keyId, SortedSet<String> keyIds) {
-  static EncryptionRules of(SortedSet<Key> prefixes, String keyId, SortedSet<String> keyIds) {
+public record EncryptionRules(
+    List<KeyRange> ranges, boolean allRecords, String keyId, SortedSet<String> keyIds) {
+  private static final KeyRange DRAFTS = KeyRange.prefix(RecordKeys.FOLDER + "rollouts/data/");
+  private static final KeyRange RECORDS = KeyRange.prefix(RecordKeys.FOLDER);
+
+  static EncryptionRules of(
+      SortedSet<Key> prefixes, boolean allRecords, String keyId, SortedSet<String> keyIds) {
     return new EncryptionRules(
-        prefixes.stream().map(prefix -> KeyRange.prefix(prefix.bytes())).toList(), keyId, keyIds);
+        prefixes.stream().map(prefix -> KeyRange.prefix(prefix.bytes())).toList(),
+        allRecords,
+        keyId,
+        keyIds);
   }
 
-  /** Whether the value of any of these keys is to be encrypted. */
+  /** Whether a new value of any of these keys is stored encrypted. */
   public boolean cover(KeyRange keys) {
+    if (ranges.isEmpty()) {
+      return false;
+    }
     for (int i = 0; i < ranges.size(); i++) {
       if (ranges.get(i).overlaps(keys)) {
         return true;
       }
     }
-    return false;
+    return allRecords
+        ? RECORDS.overlaps(keys) || RecordKeys.contains(keys.start())
+        : DRAFTS.overlaps(keys);
   }
 }

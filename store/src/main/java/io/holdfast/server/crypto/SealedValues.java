@@ -10,10 +10,8 @@ import java.util.TreeSet;
 public final class SealedValues implements ValueSeal {
   private final KeyRing keys;
 
-  /** Drafts hold copies of values, so they are encrypted as soon as any prefix is. */
-  private static final KeyRange DRAFTS = KeyRange.prefix("holdfast/rollouts/data/");
-
-  private volatile EncryptionRules rules = EncryptionRules.of(new TreeSet<>(), "", new TreeSet<>());
+  private volatile EncryptionRules rules =
+      EncryptionRules.of(new TreeSet<>(), false, "", new TreeSet<>());
 
   public SealedValues(KeyRing keys) {
     this.keys = keys;
@@ -46,8 +44,7 @@ public final class SealedValues implements ValueSeal {
 
   @Override
   public boolean covers(KeyRange range) {
-    EncryptionRules current = rules;
-    return current.cover(range) || (!current.ranges().isEmpty() && DRAFTS.overlaps(range));
+    return rules.cover(range);
   }
 
   @Override

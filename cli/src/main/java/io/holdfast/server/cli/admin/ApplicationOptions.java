@@ -19,12 +19,16 @@ final class ApplicationOptions {
       description = "What the layers start with (default: ${DEFAULT-VALUE}).")
   private String prefix;
 
-  /** Empty if no application is given. */
-  String target() {
+  static void checkName(String application) {
     if (application.contains("/") || application.contains(",")) {
       throw CommandFailure.usage(
           "--application expects a name without slashes or commas", "See --prefix and --profile.");
     }
+  }
+
+  /** Empty if no application is given. */
+  String target() {
+    checkName(application);
     return application.isEmpty() ? "" : ProfileLayers.asFolder(prefix) + application + "/";
   }
 

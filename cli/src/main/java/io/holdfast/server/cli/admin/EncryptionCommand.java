@@ -1,25 +1,28 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.EncryptionStatus;
-import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.Plans;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code holdfast encryption}: which values lie encrypted on disks. */
 @Command(
@@ -31,14 +34,13 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  holdfast encryption new-key > key             # for --encryption-key-file"
           + " on every member",
+      "  holdfast encryption add --application shop    # every profile, with existing values",
       "  holdfast encryption add secrets/",
       "  holdfast encryption rewrite secrets/          # also encrypt the existing values",
       "  holdfast encryption status"
     })
 public final class EncryptionCommand extends Group {
   private static final int KEY_BYTES = 32;
-  private static final String PREFIX = "PREFIX";
-  private static final String PREFIX_HELP = "The key prefix; \"\" selects every key.";
 
   @Command(
       name = "new-key",
@@ -62,35 +64,125 @@ public final class EncryptionCommand extends Group {
 
   @Command(
       name = "add",
-      description = "Encrypt new values under a prefix.",
+      description = "Encrypt an application, or new values under a prefix.",
       footer = {
         "",
         "Examples:",
+        "  holdfast encryption add --application shop",
         "  holdfast encryption add secrets/",
         "",
-        "Every member must have the key first (--encryption-key-file). Existing"
+        "Every member must have the key first (--encryption-key-file). --application covers"
+            + " every profile, present and future, and rewrites the existing values and records;"
+            + " it is safe to run again. Under a prefix, existing"
             + " values stay unencrypted until they are rewritten; see `encryption rewrite`."
       })
-  int add(
-      @Mixin StoreOptions store,
-      @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix) {
-    return part(store, prefix)
-        .change(
-            "encrypt", Encryption::encrypt, "New values of " + named(prefix) + " are encrypted");
+  int add(@Mixin StoreOptions store, @Mixin EncryptionScope scope) {
+    Optional<EncryptedApplication> application = scope.application();
+    return store
+        .access()
+        .use(
+            Action.ofRoot("encrypt", "values of " + named(scope)),
+            connection ->
+                application.isPresent()
+                    ? addApplication(store, connection, application.get())
+                    : addPrefix(store, connection, scope));
+  }
+
+  private static int addPrefix(StoreOptions store, Connection connection, EncryptionScope scope) {
+    String prefix = scope.prefix();
+    Encryption encryption = Administration.of(connection).encryption();
+    Optional<EncryptedApplication> around =
+        EncryptedApplication.around(prefix, scope.layers(), connection);
+    encryption.encrypt(Bytes.utf8(prefix));
+    store.print(
+        CommandOutput.line(
+            "New values of " + named(prefix) + " are encrypted", Map.of("prefix", prefix)));
+    around
+        .flatMap(application -> application.warning(prefixes(encryption.status())))
+        .map(TerminalText::line)
+        .ifPresent(store::complain);
+    return 0;
+  }
+
+  private static int addApplication(
+      StoreOptions store, Connection connection, EncryptedApplication application) {
+    Encryption encryption = Administration.of(connection).encryption();
+    try {
+      // Members that can do this also encrypt the application's records.
+      encryption.rewriteSchemas(application.base());
+    } catch (HoldfastException failed) {
+      if (!ValueRewrite.needsUpgrade(failed)) {
+        throw failed;
+      }
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "cannot encrypt an application: " + failed.getMessage(),
+          "Upgrade all members to a Holdfast release that supports this, and run it again.");
+    }
+    application.prefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
+    Plans.misspelling(connection, application.root(), application.name())
+        .ifPresent(store::complain);
+    ValueRewrite.Result done = rewrite(connection, application);
+    int exit =
+        report(
+            store,
+            done,
+            "New values of application " + application.name() + " are encrypted; ",
+            Map.of("application", application.base()));
+    store.explain(
+        "Earlier unencrypted copies stay in the members' files until you run: holdfast defrag --erase\n");
+    return exit;
   }
 
   @Command(
       name = "remove",
-      description = "Stop encrypting new values under a prefix.",
-      footer = {"", "Examples:", "  holdfast encryption remove secrets/"})
-  int remove(
-      @Mixin StoreOptions store,
-      @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix) {
-    return part(store, prefix)
-        .change(
-            "stop encrypting",
-            Encryption::stop,
-            "New values of " + named(prefix) + " are not encrypted");
+      description = "Stop encrypting new values of an application or under a prefix.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast encryption remove --application shop",
+        "  holdfast encryption remove secrets/"
+      })
+  int remove(@Mixin StoreOptions store, @Mixin EncryptionScope scope) {
+    Optional<EncryptedApplication> application = scope.application();
+    return store.ask(
+        "stop encrypting",
+        "values of " + named(scope),
+        administration -> {
+          if (application.isPresent()) {
+            return removeApplication(store, administration.encryption(), application.get());
+          }
+          administration.encryption().stop(Bytes.utf8(scope.prefix()));
+          return CommandOutput.line(
+              "New values of " + named(scope) + " are not encrypted",
+              Map.of("prefix", scope.prefix()));
+        });
+  }
+
+  private static CommandOutput removeApplication(
+      StoreOptions store, Encryption encryption, EncryptedApplication application) {
+    List<String> others = new ArrayList<>(application.overlapping(prefixes(encryption.status())));
+    List<String> own = application.prefixes().stream().filter(others::contains).toList();
+    others.removeAll(own);
+    String rest = String.join(", ", others.stream().map(EncryptionCommand::named).toList());
+    if (own.isEmpty()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              "application "
+                  + application.name()
+                  + (others.isEmpty()
+                      ? " is not encrypted"
+                      : " is encrypted only through " + rest)),
+          "`holdfast encryption status` lists the prefixes that you can remove.");
+    }
+    own.forEach(prefix -> encryption.stop(Bytes.utf8(prefix)));
+    if (!others.isEmpty()) {
+      store.complain(TerminalText.line("warning: these prefixes stay encrypted: " + rest));
+    }
+    return CommandOutput.line(
+        "Application " + application.name() + " is no longer selected for encryption",
+        Map.of("application", application.base()));
   }
 
   @Command(
@@ -124,20 +216,52 @@ public final class EncryptionCommand extends Group {
 
   @Command(
       name = "status",
-      description = "Show the encrypted prefixes and the current key ID.",
+      description = "Show the encrypted prefixes and applications, and the current key ID.",
       footer = {"", "Examples:", "  holdfast encryption status"})
   int status(@Mixin StoreOptions store) {
-    return store.ask("read", "the encryption status", all -> answer(all.encryption().status()));
+    return store.use(
+        "read",
+        "the encryption status",
+        connection -> {
+          EncryptionStatus status = Administration.of(connection).encryption().status();
+          List<String> prefixes = prefixes(status);
+          List<String> whole = new ArrayList<>();
+          for (EncryptedApplication one : applications(prefixes, connection)) {
+            Optional<String> warning = one.warning(prefixes);
+            if (warning.isEmpty()) {
+              whole.add(one.base());
+            }
+            String line =
+                warning.orElse(
+                    "Application " + one.base() + " is encrypted with all its profiles.");
+            store.explain(TerminalText.line(line) + "\n");
+          }
+          return answer(status, whole);
+        });
   }
 
-  private static CommandOutput answer(EncryptionStatus status) {
-    List<String> prefixes = status.keys().stream().map(range -> range.key().asUtf8()).toList();
+  /** Those that have an encrypted prefix of their own. */
+  private static List<EncryptedApplication> applications(List<String> prefixes, Connection store) {
+    return prefixes.stream()
+        .flatMap(prefix -> EncryptedApplication.around(prefix, Layers.DEFAULT, store).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static List<String> prefixes(EncryptionStatus status) {
+    return status.keys().stream().map(range -> range.key().asUtf8()).toList();
+  }
+
+  private static CommandOutput answer(EncryptionStatus status, List<String> applications) {
+    List<String> prefixes = prefixes(status);
     return CommandOutput.rows(
         List.of("ENCRYPTED", "KEY"),
         prefixes.stream().map(prefix -> List.of(named(prefix), status.keyId())).toList(),
         Map.of(
             "prefixes",
             prefixes,
+            "applications",
+            applications,
             "key_id",
             status.keyId(),
             "key_ids",
@@ -146,58 +270,63 @@ public final class EncryptionCommand extends Group {
 
   @Command(
       name = "rewrite",
-      description = "Rewrite the values under a prefix with the current encryption settings.",
+      description = "Rewrite an application or a prefix with the current encryption settings.",
       footer = {
         "",
         "Examples:",
+        "  holdfast encryption rewrite --application shop",
         "  holdfast encryption rewrite secrets/",
         "",
         "Each key gets a new revision, which watchers see, and keeps its lease. The"
-            + " previous values remain on disk until the history is compacted and their WAL"
-            + " segments are recycled. No property of an application changes: a key whose rewrite would change one is skipped and named, and the exit code is 1."
+            + " previous values remain on disk until you run `holdfast defrag --erase`."
+            + " No property of an application changes: a key whose rewrite would change one is skipped and named, and the exit code is 1."
       })
-  int rewrite(
-      @Mixin StoreOptions store,
-      @Parameters(paramLabel = PREFIX, description = PREFIX_HELP) String prefix,
-      @Option(
-              names = "--prefix",
-              paramLabel = "prefix",
-              description = "What the layers of applications start with, if not with config/.")
-          String root) {
+  int rewrite(@Mixin StoreOptions store, @Mixin EncryptionScope scope) {
+    Optional<EncryptedApplication> application = scope.application();
     return store
         .access()
         .use(
-            Action.ofRoot("write", "the values of " + named(prefix)),
+            Action.ofRoot("write", "the values of " + named(scope)),
             connection -> {
               ValueRewrite.Result done =
-                  ValueRewrite.all(
-                      connection, KeyRange.prefix(prefix), Layers.of(Optional.ofNullable(root)));
-              store.print(
-                  CommandOutput.line(
-                      done.written() + " values written again",
-                      JsonText.object(
-                          "written",
-                          done.written(),
-                          "skipped",
-                          List.copyOf(done.left().keySet()))));
-              done.left()
-                  .forEach(
-                      (key, reason) ->
-                          store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
-              return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
+                  application.isPresent()
+                      ? rewrite(connection, application.get())
+                      : ValueRewrite.all(
+                          connection, KeyRange.prefix(scope.prefix()), scope.layers());
+              return report(store, done, "", Map.of());
             });
+  }
+
+  private static ValueRewrite.Result rewrite(Connection store, EncryptedApplication application) {
+    Layers layers = Layers.of(Optional.of(application.root()));
+    return application.prefixesWithRecords().stream()
+        .map(prefix -> ValueRewrite.all(store, KeyRange.prefix(prefix), layers))
+        .reduce(ValueRewrite.Result::and)
+        .orElseThrow();
+  }
+
+  /** Prints the result after the given text or fields, and returns the exit code. */
+  private static int report(
+      StoreOptions store, ValueRewrite.Result done, String text, Map<String, String> fields) {
+    Map<String, Object> json = new LinkedHashMap<>(fields);
+    json.put("written", done.written());
+    json.put("skipped", List.copyOf(done.left().keySet()));
+    store.print(CommandOutput.line(text + done.written() + " values written again", json));
+    done.left()
+        .forEach(
+            (key, reason) ->
+                store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
+    return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
+  }
+
+  private static String named(EncryptionScope scope) {
+    return scope
+        .application()
+        .map(application -> "application " + application.name())
+        .orElseGet(() -> named(scope.prefix()));
   }
 
   private static String named(String prefix) {
     return prefix.isEmpty() ? "every key" : prefix;
-  }
-
-  private static Subject<Encryption, Bytes> part(StoreOptions store, String prefix) {
-    return new Subject<>(
-        store,
-        "values of " + named(prefix),
-        Administration::encryption,
-        Bytes.utf8(prefix),
-        Map.of("prefix", prefix));
   }
 }

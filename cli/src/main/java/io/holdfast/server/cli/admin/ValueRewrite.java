@@ -3,6 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -10,10 +11,16 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +33,9 @@ import java.util.stream.Stream;
  * one is written in one transaction with its value, and an outdated one never is. A key that
  * somebody has written since the listing is skipped: it needs no rewrite, and its type may have
  * changed.
+ *
+ * <p>The revisions of {@link RecordKeys} say which rollout, report or schema is the newest, so they
+ * are written in that order.
  */
 final class ValueRewrite {
   private static final int AT_ONCE = 100;
@@ -41,6 +51,10 @@ final class ValueRewrite {
   private final List<List<KeyValue>> values = new ArrayList<>();
 
   private final List<List<KeyValue>> outdatedTypes = new ArrayList<>();
+
+  /** The same for records, by their revision. */
+  private final SortedMap<Long, List<List<KeyValue>>> records = new TreeMap<>();
+
   private int batchKeys = 1;
   private long quickestNanos = Long.MAX_VALUE;
   private long written;
@@ -54,7 +68,13 @@ final class ValueRewrite {
    *
    * @param left the keys that it skipped, each with the reason
    */
-  record Result(long written, SortedMap<String, String> left) {}
+  record Result(long written, SortedMap<String, String> left) {
+    Result and(Result other) {
+      SortedMap<String, String> both = new TreeMap<>(left);
+      both.putAll(other.left);
+      return new Result(written + other.written, both);
+    }
+  }
 
   /** Rewrites a range without changing a property of any layer. */
   static Result all(Connection store, KeyRange range, Layers layers) {
@@ -71,6 +91,7 @@ final class ValueRewrite {
     rewrite.addWithoutType(rewrite.awaitingType);
     rewrite.write(rewrite.values);
     rewrite.write(rewrite.outdatedTypes);
+    rewrite.writeRecords();
     return new Result(rewrite.written + contested.written(), contested.left());
   }
 
@@ -94,6 +115,11 @@ final class ValueRewrite {
 
   /** Other writes wait for each batch, so batches grow only as long as they are quick. */
   private void add(List<List<KeyValue>> batch, List<KeyValue> together) {
+    KeyValue first = together.get(0);
+    if (RecordKeys.contains(first.key().toByteArray())) {
+      records.computeIfAbsent(first.modRevision(), one -> new ArrayList<>()).add(together);
+      return;
+    }
     batch.add(together);
     if (batch.stream().mapToInt(List::size).sum() < batchKeys) {
       return;
@@ -106,6 +132,47 @@ final class ValueRewrite {
     boolean quick = nanos - quickestNanos < QUICK_BATCH_NANOS;
     batchKeys = quick ? Math.min(AT_ONCE, 2 * batchKeys) : Math.max(1, batchKeys / 2);
     batch.clear();
+  }
+
+  private void writeRecords() {
+    Map<String, Boolean> writtenTargets = new HashMap<>();
+    for (List<List<KeyValue>> sameRevision : records.values()) {
+      List<List<KeyValue>> others = new ArrayList<>();
+      for (List<KeyValue> together : sameRevision) {
+        boolean writtenByStore =
+            SchemaKey.parse(together.get(0).key().asUtf8())
+                .filter(name -> name.kind() == SchemaKey.Kind.APPLICATION)
+                .map(name -> writtenTargets.computeIfAbsent(name.target(), this::writeSchemas))
+                .orElse(false);
+        if (writtenByStore) {
+          written += together.size();
+        } else {
+          others.add(together);
+        }
+      }
+      for (int from = 0; from < others.size(); from += AT_ONCE) {
+        write(others.subList(from, Math.min(others.size(), from + AT_ONCE)));
+      }
+    }
+  }
+
+  /** Returns false if a member's release cannot do that. */
+  private boolean writeSchemas(String target) {
+    try {
+      Administration.of(store).encryption().rewriteSchemas(target);
+      return true;
+    } catch (HoldfastException failed) {
+      if (needsUpgrade(failed)) {
+        return false;
+      }
+      throw failed;
+    }
+  }
+
+  /** Whether a call has failed because a member runs an earlier release. */
+  static boolean needsUpgrade(HoldfastException failed) {
+    return failed.errorState() == ErrorState.NOT_SUPPORTED
+        || failed.getMessage().contains(EtcdError.UPGRADE_ALL_MEMBERS.text());
   }
 
   /** Halves a batch that fails: it has too many bytes, or a key has changed meanwhile. */

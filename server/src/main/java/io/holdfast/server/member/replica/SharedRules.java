@@ -43,6 +43,9 @@ final class SharedRules {
     if (command instanceof Command.HistoryChange) {
       levels.require(Feature.HISTORY);
     }
+    if (command instanceof Command.OrderedRewrite) {
+      levels.require(Feature.SECRETS);
+    }
     if (privilegesOf(command).contains(Privilege.OVERRIDE_SCHEMA)) {
       levels.require(Feature.SCHEMAS);
     }

@@ -132,7 +132,12 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     Rollout rollout = steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
     long revision = reader.revision();
     if (rollout.state() == Rollout.State.COMPLETED) {
-      revision = reader.modRevision(RolloutKeys.completed(rollout.draft().id())) - 1;
+      revision =
+          reader
+                  .pair(RolloutKeys.completed(rollout.draft().id()))
+                  .map(KeyValue::createRevision)
+                  .orElse(0L)
+              - 1;
       if (revision < Math.max(1, steps.member().store().compactRevision())) {
         String note =
             "the properties that it changed are no longer known: its revision was compacted";

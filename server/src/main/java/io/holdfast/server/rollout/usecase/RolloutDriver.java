@@ -202,8 +202,14 @@ final class RolloutDriver {
       Tracked one =
           tracked.computeIfAbsent(
               stored.rollout().run().id(), id -> new Tracked(stored.rollout().place(), now));
-      if (one.stored == null || one.stored.modRevision() != stored.modRevision()) {
-        one.stored = stored;
+      if (one.stored != null && one.stored.modRevision() != stored.modRevision()) {
+        // A look at the previous revision may have found nothing, so it is repeated.
+        one.seenChanges = -1;
+      }
+      // A record that was only re-encrypted keeps its timers.
+      boolean changed = one.stored == null || !one.stored.rollout().equals(stored.rollout());
+      one.stored = stored;
+      if (changed) {
         one.sinceNanos = now;
         Run run = stored.rollout().run();
         one.notBeforeNanos =

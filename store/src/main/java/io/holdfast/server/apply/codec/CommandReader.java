@@ -91,6 +91,8 @@ record CommandReader(ValueSeal seal) {
       case TENANT_SET -> AuthReader.tenantSet(entry.getTenantSet());
       case TENANT_DELETE -> new Command.TenantDelete(entry.getTenantDelete().getName());
       case ENCRYPTION_CHANGE -> encryptionChange(entry.getEncryptionChange());
+      case ORDERED_REWRITE ->
+          new Command.OrderedRewrite(Key.of(entry.getOrderedRewrite().getPrefix().toByteArray()));
       case HISTORY_CHANGE ->
           new Command.HistoryChange(
               Command.HistoryChange.Action.valueOf(entry.getHistoryChange().getAction().name()),

@@ -29,6 +29,7 @@ import io.holdfast.server.apply.codec.log.LogMember;
 import io.holdfast.server.apply.codec.log.LogMemberAttributes;
 import io.holdfast.server.apply.codec.log.LogMembershipChange;
 import io.holdfast.server.apply.codec.log.LogOperation;
+import io.holdfast.server.apply.codec.log.LogOrderedRewrite;
 import io.holdfast.server.apply.codec.log.LogPut;
 import io.holdfast.server.apply.codec.log.LogRange;
 import io.holdfast.server.apply.codec.log.LogRelation;
@@ -77,6 +78,8 @@ record CommandWriter(ValueSeal seal, long requestId) {
       return LogEntry.MEMBERSHIP_CHANGE_FIELD_NUMBER;
     } else if (command instanceof Command.EncryptionChange) {
       return LogEntry.ENCRYPTION_CHANGE_FIELD_NUMBER;
+    } else if (command instanceof Command.OrderedRewrite) {
+      return LogEntry.ORDERED_REWRITE_FIELD_NUMBER;
     } else if (command instanceof Command.HistoryChange) {
       return LogEntry.HISTORY_CHANGE_FIELD_NUMBER;
     }
@@ -118,6 +121,8 @@ record CommandWriter(ValueSeal seal, long requestId) {
       return membershipChange(change);
     } else if (command instanceof Command.EncryptionChange change) {
       return encryptionChange(change);
+    } else if (command instanceof Command.OrderedRewrite rewrite) {
+      return LogOrderedRewrite.newBuilder().setPrefix(bytes(rewrite.prefix().bytes())).build();
     } else if (command instanceof Command.HistoryChange change) {
       return LogHistoryChange.newBuilder()
           .setAction(LogHistoryChange.Action.valueOf(change.action().name()))

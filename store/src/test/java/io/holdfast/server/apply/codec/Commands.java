@@ -30,7 +30,7 @@ final class Commands {
   }
 
   Command command() {
-    return switch (random.nextInt(19)) {
+    return switch (random.nextInt(20)) {
       case 0 -> put();
       case 1 -> deleteRange();
       case 2 -> txn(3);
@@ -58,6 +58,7 @@ final class Commands {
       case 17 ->
           new Command.HistoryChange(
               Command.HistoryChange.Action.values()[random.nextInt(3)], Key.of(bytes(9)));
+      case 19 -> new Command.OrderedRewrite(Key.of(bytes(9)));
       case 12 -> new Command.Founding(list(3, this::founder));
       default -> new Command.MemberAttributes(random.nextLong(), text(), list(3, this::text));
     };
