@@ -46,17 +46,23 @@
 
     <!-- The current long-term support (LTS) release. -->
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
-    <!-- Ahead of the platform's own Netty: HTTP/2 denial-of-service fixes. -->
-    <netty.version>4.1.138.Final</netty.version>
-    <!-- Ahead of the platform's own Bouncy Castle: security fixes. -->
+    <!-- Ahead of the platform's own versions, for their security and bug fixes. Delete an override when the platform
+         has caught up; PlatformVersionsTest fails for one that is behind. -->
+    <netty.version>4.1.142.Final</netty.version>
+    <vertx.version>4.5.36</vertx.version>
+    <jackson.version>2.21.10</jackson.version>
+    <micrometer.version>1.16.9</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <parsson.version>1.1.9</parsson.version>
     <!-- Pinned: a later version has an open report of corruption on reopening. Its fix for "chunk not found"
          concerns chunks that are saved by background threads; Holdfast commits synchronously, without them. -->
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
-    <codemirror.version>5.65.16</codemirror.version>
+    <codemirror.version>5.65.21</codemirror.version>
     <re2j.version>1.8</re2j.version>
-    <grpc.version>1.78.0</grpc.version>
+    <!-- The same as that of the platform. -->
+    <grpc.version>1.79.0</grpc.version>
     <protobuf.version>4.32.1</protobuf.version>
 
     <!-- Each test carries its kind as a tag. "mvnw test", the quick lane, leaves these out. -->
@@ -81,23 +87,23 @@
     <format.check.phase>verify</format.check.phase>
 
     <!-- The starter is compiled against the one version that has the extension points of both 3.5 and 4. -->
-    <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot.version>4.0.11</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <weld.version>6.0.4.Final</weld.version>
-    <archunit.version>1.4.1</archunit.version>
+    <archunit.version>1.4.2</archunit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.5</surefire-plugin.version>
+    <surefire-plugin.version>3.5.6</surefire-plugin.version>
     <jandex-plugin.version>3.5.3</jandex-plugin.version>
     <smallrye-open-api.version>4.2.4</smallrye-open-api.version>
     <protobuf-plugin.version>0.6.1</protobuf-plugin.version>
     <os-plugin.version>1.7.1</os-plugin.version>
     <dependency-plugin.version>3.8.1</dependency-plugin.version>
-    <shade-plugin.version>3.6.1</shade-plugin.version>
+    <shade-plugin.version>3.6.2</shade-plugin.version>
     <!-- The last one that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <spotless-plugin.version>3.1.0</spotless-plugin.version>
@@ -115,6 +121,20 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bc-jdk18on-bom</artifactId>
         <version>${bouncycastle.version}</version>
@@ -127,6 +147,52 @@
         <version>${quarkus.platform.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- One by one, because Vert.x's BOM would also set older versions of Guava, SLF4J and SnakeYAML. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-auth-common</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-bridge-common</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-codegen</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-uri-template</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web-common</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.parsson</groupId>
+        <artifactId>parsson</artifactId>
+        <version>${parsson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -22,7 +22,7 @@
   <properties>
     <tests.slow.forks>1</tests.slow.forks>
     <tested.boot>${spring-boot-4.version}</tested.boot>
-    <tested.cloud>5.1.0</tested.cloud>
+    <tested.cloud>5.1.1</tested.cloud>
   </properties>
 
   <dependencyManagement>

@@ -33,7 +33,7 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-registry</artifactId>
-      <version>3.31.3</version>
+      <version>3.31.4</version>
     </dependency>
   </dependencies>
 

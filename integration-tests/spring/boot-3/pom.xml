@@ -14,6 +14,6 @@
 
   <properties>
     <tested.boot>${spring-boot-3.version}</tested.boot>
-    <tested.cloud>4.3.0</tested.cloud>
+    <tested.cloud>4.3.3</tested.cloud>
   </properties>
 </project>

@@ -188,6 +188,6 @@ class BrowsingTest {
       assertEquals(304, http.get("/console/" + file, "If-None-Match", tag).statusCode());
     }
     assertEquals(404, http.get("/console/other.js").statusCode());
-    assertEquals(404, http.get("/webjars/codemirror/5.65.16/package.json").statusCode());
+    assertEquals(404, http.get("/webjars/codemirror/5.65.21/package.json").statusCode());
   }
 }
