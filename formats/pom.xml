@@ -34,6 +34,13 @@
       <artifactId>smallrye-config-source-yaml</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The reference for which names are one property in Spring Boot. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.internal.schema.SchemaOutput;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.live.Names;
 import io.holdfast.spring.internal.live.Updater;
 import java.util.ArrayList;
@@ -108,13 +109,13 @@ public final class SpringSettings {
           "reading only the keys that all applications share; set spring.application.name");
     }
     Set<String> known =
-        UnknownSettings.KNOWN.stream().map(Names::letters).collect(Collectors.toSet());
+        UnknownSettings.KNOWN.stream().map(SpringNames::letters).collect(Collectors.toSet());
     List<String> names = new ArrayList<>();
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source instanceof EnumerablePropertySource<?> listed) {
         Stream.of(listed.getPropertyNames())
             .filter(name -> name.regionMatches(true, 0, "holdfast", 0, "holdfast".length()))
-            .filter(name -> !known.contains(Names.letters(name)))
+            .filter(name -> !known.contains(SpringNames.letters(name)))
             .forEach(names::add);
       }
     }

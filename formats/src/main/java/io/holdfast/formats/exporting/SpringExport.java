@@ -165,7 +165,7 @@ final class SpringExport {
       if (!head.isEmpty() && !part.conditions.contains(ProfileExpression.DEFAULT)) {
         part.properties.forEach(
             (name, value) -> {
-              var other = earlier.put(SpringNames.uniform(name), Map.entry(part.conditions, value));
+              var other = earlier.put(SpringNames.visible(name), Map.entry(part.conditions, value));
               if (other != null
                   && !other.getKey().equals(part.conditions)
                   && !other.getValue().equals(value)) {

@@ -91,7 +91,7 @@ public final class ApplicationFiles {
                     (name, setting) -> {
                       if (!setting.file().profile().isEmpty()) {
                         ofFiles
-                            .computeIfAbsent(dialect.uniform(name), first -> new ArrayList<>())
+                            .computeIfAbsent(dialect.visible(name), first -> new ArrayList<>())
                             .add(setting);
                       }
                     }));
@@ -99,7 +99,7 @@ public final class ApplicationFiles {
         (profile, layer) ->
             layer.forEach(
                 (name, section) -> {
-                  for (Setting other : ofFiles.getOrDefault(dialect.uniform(name), List.of())) {
+                  for (Setting other : ofFiles.getOrDefault(dialect.visible(name), List.of())) {
                     if (section.file().profile().isEmpty()
                         && !other.value().equals(section.value())
                         && reportedPairs.add(List.of(other.file().path(), section.file().path()))) {
@@ -117,7 +117,7 @@ public final class ApplicationFiles {
     Map<String, String> spellings = new HashMap<>();
     for (Map<String, Setting> layer : layers.values()) {
       for (String name : layer.keySet()) {
-        String other = spellings.putIfAbsent(SpringNames.uniform(name), name);
+        String other = spellings.putIfAbsent(SpringNames.visible(name), name);
         if (other != null && !other.equals(name)) {
           notes.add(
               "%s and %s are one property in Spring Boot, and two in SmallRye Config; %s"

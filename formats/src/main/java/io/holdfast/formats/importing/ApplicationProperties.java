@@ -90,7 +90,7 @@ final class ApplicationProperties {
                 (name, entry) -> {
                   if (!profile.equals(ProfileExpression.DEFAULT)
                       && !values
-                          .computeIfAbsent(dialect.uniform(name), first -> entry.value())
+                          .computeIfAbsent(dialect.visible(name), first -> entry.value())
                           .equals(entry.value())) {
                     warnings.add(
                         entry.position(),

@@ -22,12 +22,22 @@ public enum Dialect {
 
   /** What all names that are decided together share: a list's elements, a property's spellings. */
   public String root(String name) {
-    return this == SPRING ? SpringNames.root(name) : ListNames.root(name);
+    return this == SPRING ? SpringNames.root(uniform(name)) : ListNames.root(name);
   }
 
   /** Equal for all spellings of one property. */
   public String uniform(String name) {
     return this == SPRING ? SpringNames.uniform(name) : name;
+  }
+
+  /** Equal for the spellings that share one value, so that one of them may replace another. */
+  public String visible(String name) {
+    return this == SPRING ? SpringNames.visible(name) : name;
+  }
+
+  /** The {@link #visible} form of the outermost list that a name is in, or else of the name. */
+  public String visibleRoot(String name) {
+    return this == SPRING ? SpringNames.root(visible(name)) : root(name);
   }
 
   /**
@@ -36,12 +46,12 @@ public enum Dialect {
    */
   public String unit(String name) {
     int list = name.indexOf("[0]");
-    return this == SPRING ? uniform(list < 0 ? name : name.substring(0, list)) : root(name);
+    return this == SPRING ? visible(list < 0 ? name : name.substring(0, list)) : root(name);
   }
 
-  /** Whether a name belongs to one of some {@link #unit units} or {@link #root roots}. */
+  /** Whether a name belongs to one of some {@link #unit units} or {@link #visibleRoot roots}. */
   public boolean isIn(Set<String> units, String name) {
-    return this == SPRING ? SpringSources.isIn(units, uniform(name)) : units.contains(root(name));
+    return this == SPRING ? SpringSources.isIn(units, visible(name)) : units.contains(root(name));
   }
 
   /** The documents of a YAML or JSON text. */

@@ -2,30 +2,64 @@ package io.holdfast.formats.keys;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Property names under Spring Boot's relaxed binding. */
 public final class SpringNames {
+  private static final Pattern INDEX = Pattern.compile("\\[\\d++]");
+
   private SpringNames() {}
 
   /**
-   * Equal for names that Spring binds alike: {@code my.Hosts.0.max_size} gives {@code
-   * my.hosts[0].maxsize}. A map key keeps its brackets if it needs them, as in {@code map.[a.b]}.
-   *
-   * <p>A {@code %profile.} prefix stays. So do characters outside ASCII and segments without a
-   * letter or digit, which only placeholders can tell apart.
+   * Equal for the names that Spring's binder takes for one property: {@code my.Hosts.0.max_size}
+   * gives {@code my.hosts[0].maxsize}. It ignores all characters but ASCII letters and digits, and
+   * drops a segment that has none. A map key keeps its brackets if it needs them, as in {@code
+   * map.[a.b]}. A {@code %profile.} prefix stays.
    */
   public static String uniform(String name) {
-    int start = profilesLength(name);
-    StringBuilder uniform = new StringBuilder(name.length());
-    for (String element : elements(unquoted(name.substring(start)))) {
-      String plain = uniformElement(element);
-      if (plain.chars().allMatch(SpringNames::isDigit)) {
-        uniform.append('[').append(plain).append(']');
-      } else {
-        uniform.append(uniform.isEmpty() ? "" : ".").append(plain);
+    return join(name, SpringElement::uniform);
+  }
+
+  /**
+   * Equal for the names that share one value. It is the {@link #uniform} form, unless the name has
+   * visible characters outside ASCII or a segment of punctuation: {@code title.é} and {@code
+   * title.ü} are both {@code title} to the binder, but a placeholder finds each of them.
+   */
+  public static String visible(String name) {
+    return join(name, SpringElement::visible);
+  }
+
+  private static String join(String name, Function<SpringElement, String> form) {
+    String plain = unquoted(name);
+    int start = profilesLength(plain);
+    StringBuilder joined = new StringBuilder(plain.length()).append(plain, 0, start);
+    for (SpringElement element : SpringElement.parse(plain.substring(start))) {
+      String text = form.apply(element);
+      if (joined.length() > start && !text.isEmpty() && !isIndex(text)) {
+        joined.append('.');
       }
+      joined.append(text);
     }
-    return uniform.insert(0, name, 0, start).toString();
+    return joined.toString();
+  }
+
+  /** Whether an element is a number in brackets. */
+  public static boolean isIndex(String element) {
+    return element.startsWith("[") && INDEX.matcher(element).matches();
+  }
+
+  /** Equal for all spellings of a name, including those of environment variables. */
+  public static String letters(String name) {
+    return SpringElement.letters(name);
+  }
+
+  /** Whether a name is the prefix itself or lies below it. Both are in the same form. */
+  public static boolean isUnder(String name, String prefix) {
+    return prefix.isEmpty()
+        || (name.startsWith(prefix)
+            && (name.length() == prefix.length()
+                || ".[".indexOf(name.charAt(prefix.length())) >= 0));
   }
 
   /** How many characters the {@code %profile.} prefixes of a name have. */
@@ -91,10 +125,10 @@ public final class SpringNames {
     return plain.toString();
   }
 
-  static String root(String name) {
-    String uniform = uniform(name);
-    List<ListNames.Element> indexes = ListNames.elements(uniform);
-    return indexes.isEmpty() ? uniform : indexes.get(0).list();
+  /** A uniform or visible form up to its first index. */
+  static String root(String form) {
+    List<ListNames.Element> indexes = ListNames.elements(form);
+    return indexes.isEmpty() ? form : indexes.get(0).list();
   }
 
   /**
@@ -105,29 +139,8 @@ public final class SpringNames {
         .allMatch(
             element ->
                 element.startsWith("[")
-                    || element.chars().allMatch(one -> one == '-' || isUniform(one)));
-  }
-
-  private static String uniformElement(String element) {
-    if (element.startsWith("[") && element.endsWith("]")) {
-      String key = element.substring(1, element.length() - 1);
-      return key.chars().allMatch(SpringNames::isUniform) ? key : element;
-    }
-    StringBuilder plain = new StringBuilder(element.length());
-    for (int index = 0; index < element.length(); index++) {
-      char character = Character.toLowerCase(element.charAt(index));
-      if (isUniform(character) || character > Byte.MAX_VALUE) {
-        plain.append(character);
-      }
-    }
-    return plain.isEmpty() ? element : plain.toString();
-  }
-
-  private static boolean isUniform(int character) {
-    return isDigit(character) || (character >= 'a' && character <= 'z');
-  }
-
-  private static boolean isDigit(int character) {
-    return character >= '0' && character <= '9';
+                    || element
+                        .chars()
+                        .allMatch(one -> one == '-' || SpringElement.isCompared(one)));
   }
 }

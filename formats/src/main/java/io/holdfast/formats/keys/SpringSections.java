@@ -83,7 +83,7 @@ final class SpringSections {
     Map<String, Entry> winners = new HashMap<>();
     for (Entry entry : written) {
       winners.merge(
-          SpringNames.uniform(entry.name()),
+          SpringNames.visible(entry.name()),
           entry,
           (first, later) -> SpringNames.isCanonical(later.name()) ? later : first);
     }
@@ -95,7 +95,7 @@ final class SpringSections {
           CONDITIONS.containsKey(list)
               ? CONDITIONS.get(list) + uniform.substring(list.length())
               : entry.name();
-      Entry winner = winners.get(uniform);
+      Entry winner = winners.get(SpringNames.visible(entry.name()));
       if (winner.value().equals(entry.value())
           || SpringSources.areDistinct(winner.name(), entry.name())) {
         winner = entry;

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * <p>A source that gives a list as one value, or gives its element 0, supplies the whole list.
  * Other indexes merge, as they may be the keys of a map: {@code pages[404]}. A weaker spelling may
  * be a map key too, so it stays, with the stronger value.
+ *
+ * <p>Names with different {@link SpringNames#visible visible} forms keep their own values, except
+ * that a stronger one also overrides the plain name that the binder takes it for.
  */
 public final class SpringSources {
   private static final long NAME_STEPS = 100;
@@ -37,11 +40,12 @@ public final class SpringSources {
     replacedLists(weaker.keySet(), stronger.keySet()).forEach(weaker::remove);
     stronger.keySet().forEach(weaker::remove);
     Map<String, T> values = new HashMap<>();
-    new TreeMap<>(stronger)
-        .forEach((name, value) -> values.putIfAbsent(SpringNames.uniform(name), value));
+    Map<String, T> sorted = new TreeMap<>(stronger);
+    sorted.forEach((name, value) -> values.putIfAbsent(SpringNames.visible(name), value));
+    sorted.forEach((name, value) -> values.putIfAbsent(SpringNames.uniform(name), value));
     weaker.replaceAll(
         (name, own) -> {
-          T winner = values.get(SpringNames.uniform(name));
+          T winner = values.get(SpringNames.visible(name));
           return winner == null ? own : respell.apply(own, winner);
         });
   }
@@ -53,7 +57,7 @@ public final class SpringSources {
       for (String name : names) {
         WorkMeter.spend(NAME_STEPS + name.length());
         // Only brackets show a list: the map key 10.0.0.1 has none.
-        startedBy(name).map(SpringNames::uniform).forEach(lists::add);
+        startedBy(name).flatMap(SpringSources::overriddenBy).forEach(lists::add);
       }
     }
     if (lists.isEmpty()) {
@@ -61,12 +65,17 @@ public final class SpringSources {
     }
     lists.retainAll(
         stronger.stream()
-            .map(SpringNames::uniform)
+            .flatMap(SpringSources::overriddenBy)
             .flatMap(name -> Stream.concat(Stream.of(name), startedBy(name)))
             .collect(Collectors.toSet()));
     return weaker.stream()
-        .filter(name -> isIn(lists, SpringNames.uniform(name)))
+        .filter(name -> isIn(lists, SpringNames.visible(name)))
         .collect(Collectors.toSet());
+  }
+
+  /** The visible forms of the weaker names that a name overrides. */
+  private static Stream<String> overriddenBy(String name) {
+    return Stream.of(SpringNames.visible(name), SpringNames.uniform(name));
   }
 
   static boolean isIn(Set<String> lists, String name) {
@@ -108,14 +117,14 @@ public final class SpringSources {
     Map<String, StoredClaim> source = new HashMap<>();
     for (StoredClaim claim : strongestFirst) {
       WorkMeter.hold(NAME_STEPS + claim.name().length());
-      StoredClaim winner = first.putIfAbsent(SpringNames.uniform(claim.name()), claim);
+      StoredClaim winner = first.putIfAbsent(SpringNames.visible(claim.name()), claim);
       boolean own = winner == null || areDistinct(winner.name(), claim.name());
       source.putIfAbsent(claim.name(), own ? claim : respelled(claim, winner));
     }
     return source;
   }
 
-  /** For two names of one source that have the same uniform name. */
+  /** For two names of one source that have the same visible form. */
   static boolean areDistinct(String one, String other) {
     return SpringNames.isCanonical(one)
         && SpringNames.isCanonical(other)

@@ -93,7 +93,7 @@ public final class Overlaps {
     return found;
   }
 
-  /** The same for the readers of one dialect, with its {@link Dialect#uniform} names. */
+  /** The same for the readers of one dialect, with its {@link Dialect#visible} names. */
   public static List<Overlap> of(Map<Octets, StoredValue> keys, Dialect dialect) {
     Overlaps overlaps = new Overlaps(keys, dialect);
     List<Overlap> found = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class Overlaps {
     return found;
   }
 
-  /** The same for the readers of one dialect, with its {@link Dialect#uniform} names. */
+  /** The same for the readers of one dialect, with its {@link Dialect#visible} names. */
   public static List<Rivals> rivals(Map<Octets, StoredValue> keys, Dialect dialect) {
     return new Overlaps(keys, dialect)
         .contests.entrySet().stream()
@@ -139,7 +139,7 @@ public final class Overlaps {
       String name = PropertyName.of(path).orElse(path);
       documents += StoredDocument.of(path, key.getValue().contentType()).isPresent() ? 1 : 0;
       if (documents > 1
-          || !names.add(SpringNames.uniform(name.substring(SpringNames.profilesLength(name))))) {
+          || !names.add(SpringNames.visible(name.substring(SpringNames.profilesLength(name))))) {
         return keys;
       }
     }
@@ -202,9 +202,9 @@ public final class Overlaps {
       }
       start = dot + 1;
     }
-    String plain = dialect.uniform(name.substring(start));
+    String plain = dialect.visible(name.substring(start));
     // A document replaces a list as a whole, while plain keys compete for each element.
-    String contested = document == null ? plain : dialect.root(plain);
+    String contested = document == null ? plain : dialect.visibleRoot(plain);
     String fileProfile = document == null ? "" : document.profile().orElse("");
     for (String profile : prefixes == 0 ? List.of("") : profiles) {
       Share share =

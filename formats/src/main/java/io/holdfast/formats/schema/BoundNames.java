@@ -1,9 +1,9 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.keys.SpringElement;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,19 +18,41 @@ public final class BoundNames {
   /** What follows these elements of a name is ignored. */
   private static final int ELEMENTS_MAX = 32;
 
-  private static final Pattern NUMBER = Pattern.compile("\\[\\d++]");
-
   private BoundNames() {}
 
   /** The elements of a property's name, equal for all its spellings. An index is an element. */
   public static List<String> elements(String name) {
-    return split(SpringNames.uniform(name)).toList();
+    return parse(name, false).map(SpringElement::uniform).toList();
   }
 
-  /** The elements as they are written. */
+  /** The same for a name in a schema, whose wildcards stay. */
+  public static List<String> pattern(String declared) {
+    return parse(declared, true)
+        .map(one -> isWildcard(one) ? one.written() : one.uniform())
+        .toList();
+  }
+
+  /** The {@link #elements} as they are written. */
   public static Stream<String> split(String name) {
+    return parse(name, false).map(SpringElement::written);
+  }
+
+  private static Stream<SpringElement> parse(String name, boolean wildcards) {
     WorkMeter.spend(name.length());
-    return SpringNames.elements(name).stream().limit(ELEMENTS_MAX);
+    String plain = SpringNames.unquoted(name);
+    int start = SpringNames.profilesLength(plain);
+    // The name of an inactive profile's property matches no declared name.
+    Stream<SpringElement> profiles =
+        Stream.of(plain.substring(0, start))
+            .filter(prefix -> start > 0)
+            .map(prefix -> new SpringElement(prefix.substring(0, start - 1), prefix));
+    return Stream.concat(profiles, SpringElement.parse(plain.substring(start)).stream())
+        .filter(one -> !one.isDropped() || (wildcards && isWildcard(one)))
+        .limit(ELEMENTS_MAX);
+  }
+
+  private static boolean isWildcard(SpringElement element) {
+    return element.written().equals(KEY) || element.written().equals(KEYS);
   }
 
   /** The inverse of {@link #split}. */
@@ -38,26 +60,11 @@ public final class BoundNames {
     return elements.stream().reduce("", SpringNames::child);
   }
 
-  public static boolean isIndex(String element) {
-    return element.startsWith("[") && NUMBER.matcher(element).matches();
-  }
-
   /** The elements of patterns that match one of a name, the most specific first. */
   public static List<String> patternsOf(String element) {
-    if (isIndex(element)) {
+    if (SpringNames.isIndex(element)) {
       return List.of(element, INDEX, KEY, KEYS);
     }
     return element.contains(KEY) ? List.of(KEY, KEYS) : List.of(element, KEY, KEYS);
-  }
-
-  /** Equal for all spellings of a name, including those of environment variables. */
-  public static String letters(String name) {
-    StringBuilder letters = new StringBuilder(name.length());
-    for (int i = 0; i < name.length(); i++) {
-      if (Character.isLetterOrDigit(name.charAt(i))) {
-        letters.append(Character.toLowerCase(name.charAt(i)));
-      }
-    }
-    return letters.toString();
   }
 }

@@ -51,6 +51,7 @@ class ProtectedPropertiesTest {
     root = teams.root().rollouts();
     Stream.of("config/a/mail/", "config/b,prod/", "acme/apps/c/mail/smtp/", "config/d/")
         .forEach(teams::protect);
+    Stream.of("config/u/größe/", "config/u/日本/").forEach(teams::protect);
   }
 
   @AfterAll
@@ -92,6 +93,24 @@ class ProtectedPropertiesTest {
       true  | config/b/two.yaml                | {spring.profiles: "!dev", limit: 1}
       true  | acme/apps/c,prod/mail.smtp.port  | x
       true  | acme/apps/c/mail/one.yaml        | smtp: {port: 1}
+      true  | config/a/_/mail/host             | x
+      true  | config/a/mail\u200b/host         | x
+      true  | config/a/ma\u0130l/host          | x
+      true  | config/a/日本/mail/host           | x
+      true  | config/a/ma\\/il/host            | x
+      true  | config/a/[]mail[.host            | x
+      true  | config/a/%prod/\u00a0/mail/host  | x
+      true  | config/a/_/one.yaml              | mail: {host: x}
+      true  | config/a/one.properties          | ma/il.host=x
+      true  | config/a/one.json                | {"*": {"mail\u00ad": {"host": 1}}}
+      true  | config/b,eu/"%prod".limit        | x
+      true  | config/u/größe\u200b/x           | x
+      true  | config/u/gre/x                   | x
+      true  | config/u/日本/x                   | x
+      true  | acme/apps/c/mail[smtp.port]      | x
+      true  | acme/apps/c/mail/[s/one.yaml     | mtp: 1
+      false | config/u/中国/x                   | x
+      false | config/u/limit                   | x
       false | config/a/mailbox                 | x
       false | config/a/mail-host               | x
       false | config/a/old/mail.host           | x

@@ -96,6 +96,43 @@ class SpringSchemasTest {
   }
 
   @Test
+  void whatSpringIgnoresInANameDoesNotGetAValuePastTheSchema() {
+    declare("'name':'mail.port','type':'int'");
+    String reason = "must be a whole number";
+    for (String path :
+        List.of(
+            "mail/port\u00a0", "_/mail/port", "ma\u0130l\u200b/port", "mail/portä", "mail[port")) {
+      assertRefused("shop/" + path, "eighty", reason);
+    }
+    assertRefused("shop/application.yaml", "'*': {mail: {\"port\u00a0\": eighty}}", reason);
+    store.put(root + "shop/mail/port", "25");
+    assertRefused("shop/mail/port\u00a0", "eighty", reason);
+    assertRefused("shop,default/日本/mail/port", "eighty", reason);
+  }
+
+  @Test
+  void aPlaceholderMayFindAnyOfSeveralSpellings() {
+    declare("'name':'port','type':'int','placeholder':true");
+    store.put(root + "shop/portö", "25");
+    assertRefused("shop/portä", "eighty", "must be a whole number");
+    assertRefused("shop/portü", "eighty", "must be a whole number");
+  }
+
+  @Test
+  void namesThatDifferInLettersWhichSpringIgnoresKeepTheirValues() {
+    declare("'name':'pool.size','type':'int'");
+    store.put(root + "shop/title/日本", "a");
+    store.put(root + "shop/title/中国", "b");
+    store.put(root + "shop,default/title/한국", "c");
+    assertEquals(
+        List.of("title.中国=b[]", "title.日本=a[]", "title.한국=c[]"),
+        properties("shop").stream()
+            .filter(one -> one.source().isPresent())
+            .map(one -> one.name() + "=" + one.source().get().value().get() + one.hidden())
+            .toList());
+  }
+
+  @Test
   void aReferenceFindsAnySpelling() {
     declare("'name':'pool.size','type':'int'");
     store.put(root + "shop/baseSize", "1");

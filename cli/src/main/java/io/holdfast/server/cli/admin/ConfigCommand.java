@@ -163,7 +163,7 @@ public final class ConfigCommand extends Group {
     StoredFolders unread = new StoredFolders();
     return found.properties().stream()
             .map(Property::name)
-            .anyMatch(name -> name.contains("\"") || !names.add(Dialect.SPRING.uniform(name)))
+            .anyMatch(name -> name.contains("\"") || !names.add(Dialect.SPRING.visible(name)))
         || (!found.layers().contains(defaultLayer)
             && unread.readIfPermitted(connection, Folder.of(defaultLayer), 0)
             && !unread.isEmpty());

@@ -82,7 +82,7 @@ final class RivalKeys {
 
   List<Group> of(String property) {
     String name = PROFILES.matcher(property).replaceFirst("");
-    return Stream.of(dialect.uniform(name), dialect.root(name))
+    return Stream.of(dialect.visible(name), dialect.visibleRoot(name))
         .flatMap(one -> byProperty.getOrDefault(one, List.of()).stream())
         .distinct()
         .toList();

@@ -174,10 +174,10 @@ public final class DraftSource {
     List<Change> deletions = new ArrayList<>();
     for (String name : unset) {
       int before = deletions.size();
-      String wanted = dialect.uniform(name);
+      String wanted = dialect.visible(name);
       stored.forEach(
           (path, held) -> {
-            String property = PropertyName.of(path.asUtf8()).map(dialect::uniform).orElse("");
+            String property = PropertyName.of(path.asUtf8()).map(dialect::visible).orElse("");
             if (property.equals(wanted)
                 || (property.startsWith(wanted + "[") && path.asUtf8().contains("["))) {
               deletions.add(new Change(layer.key(path), Optional.of(held), Optional.empty()));

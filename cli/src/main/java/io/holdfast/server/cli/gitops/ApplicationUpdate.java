@@ -127,7 +127,7 @@ final class ApplicationUpdate {
     }
     Set<String> inLayer = roots(stored.layer(profile).names().values().stream());
     for (Map.Entry<String, Setting> entry : List.copyOf(settings(profile).entrySet())) {
-      String root = dialect.root(entry.getKey());
+      String root = dialect.visibleRoot(entry.getKey());
       Setting setting = entry.getValue();
       if ((inBase.contains(mark + root) && !inLayer.contains(root))
           || (exposed && setting.file().profile().isEmpty())) {
@@ -144,7 +144,7 @@ final class ApplicationUpdate {
   }
 
   private Set<String> roots(Stream<String> names) {
-    return names.map(dialect::root).collect(Collectors.toSet());
+    return names.map(dialect::visibleRoot).collect(Collectors.toSet());
   }
 
   private void addDocument(ApplicationFile file) {

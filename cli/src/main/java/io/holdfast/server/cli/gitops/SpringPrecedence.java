@@ -88,8 +88,9 @@ final class SpringPrecedence {
     Set<String> hiding = new HashSet<>();
     all.stream()
         .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
-        .forEach(file -> file.units().stream().map(dialect::root).forEach(hiding::add));
-    return name -> hiding.contains(dialect.root(name.substring(SpringNames.profilesLength(name))));
+        .forEach(file -> file.units().stream().map(dialect::visibleRoot).forEach(hiding::add));
+    return name ->
+        hiding.contains(dialect.visibleRoot(name.substring(SpringNames.profilesLength(name))));
   }
 
   /** Present if values would be copied for a Spring application, and the dialect is not known. */

@@ -108,7 +108,7 @@ public final class Coverage {
                 layer ->
                     namesByLayer
                         .computeIfAbsent(Map.entry(layer, dialect), any -> namesIn(layer, dialect))
-                        .contains(dialect.uniform(name)));
+                        .contains(dialect.visible(name)));
   }
 
   /** The properties that a layer sets without a condition or a lease. */
@@ -121,14 +121,14 @@ public final class Coverage {
       String path = new String(pair.key(), StandardCharsets.UTF_8).substring(layer.length());
       Optional<Value> value = storedDocument(Key.of(pair.key()));
       if (value.isEmpty()) {
-        PropertyName.of(path).map(dialect::uniform).ifPresent(names::add);
+        PropertyName.of(path).map(dialect::visible).ifPresent(names::add);
       } else if (!isVerbatim(value)) {
         StoredDocument document = document(path, value.get().contentType()).orElseThrow();
         parse(document, value.get(), dialect).stream()
             .filter(section -> document.profile().isEmpty() && section.condition().isEmpty())
             .flatMap(section -> section.entries().values().stream())
             .forEach(
-                entry -> document.name(entry.name()).map(dialect::uniform).ifPresent(names::add));
+                entry -> document.name(entry.name()).map(dialect::visible).ifPresent(names::add));
       }
     }
     return names;

@@ -3,6 +3,8 @@ package io.holdfast.server.rollout.approval;
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.NameScope;
+import io.holdfast.formats.keys.NameScope.Profiled;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredDocument;
@@ -17,7 +19,6 @@ import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Target;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -33,10 +34,9 @@ import java.util.stream.Stream;
  *
  * @param application its base layer without the slash
  * @param profiles empty for all
- * @param name empty for all properties
  */
 record ProtectedProperties(
-    ApprovalRule rule, String application, Set<String> profiles, String name) {
+    ApprovalRule rule, String application, Set<String> profiles, NameScope scope) {
   private static final String DEFAULT_ROOT = "config/";
   private static final Pattern VARIABLE = Pattern.compile("[A-Z0-9_]+");
   private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^A-Za-z0-9]");
@@ -50,22 +50,6 @@ record ProtectedProperties(
   /** A key of the application; the profile is that of its layer, and empty for the base layer. */
   record Place(String layer, String profile, String path) {}
 
-  /** A property name without quotes, and the profiles in front of it. */
-  private record Spelling(Set<String> profiles, String name) {
-    static Spelling of(String property) {
-      Set<String> profiles = new HashSet<>();
-      int start = 0;
-      while (property.startsWith("%", start) && property.indexOf('.', start) > 0) {
-        int dot = property.indexOf('.', start);
-        Collections.addAll(profiles, property.substring(start + 1, dot).split(",", -1));
-        start = dot + 1;
-      }
-      return new Spelling(
-          profiles,
-          property.substring(start).replace("\"", "").replace("\\", "").replace('/', '.'));
-    }
-  }
-
   /**
    * The store does not know the applications' root, so each folder of a prefix may be the layer.
    */
@@ -76,14 +60,16 @@ record ProtectedProperties(
     while (start < prefix.length() && prefix.charAt(start) != '%') {
       int end = prefix.indexOf('/', start);
       // A folder has no property name, so take that of a key in it.
-      Spelling key = Spelling.of(PropertyName.of(prefix.substring(end + 1) + "x").orElseThrow());
-      String name = ListNames.root(key.name.substring(0, Math.max(0, key.name.length() - 2)));
+      Profiled key = Profiled.of(PropertyName.of(prefix.substring(end + 1) + "x").orElseThrow());
+      NameScope name =
+          new NameScope(
+              ListNames.root(key.name().substring(0, Math.max(0, key.name().length() - 2))));
       int comma = prefix.indexOf(',', start);
       if (comma >= 0 && comma < end) {
         Set<String> profile = Set.of(prefix.substring(comma + 1, end));
         return List.of(new ProtectedProperties(rule, prefix.substring(0, comma), profile, name));
       }
-      readings.add(new ProtectedProperties(rule, prefix.substring(0, end), key.profiles, name));
+      readings.add(new ProtectedProperties(rule, prefix.substring(0, end), key.profiles(), name));
       start = end + 1;
     }
     return readings;
@@ -126,51 +112,46 @@ record ProtectedProperties(
 
   private boolean covers(String property, boolean inProfile) {
     WorkMeter.hold(property.length());
-    Spelling given = Spelling.of(property);
-    boolean selected = inProfile || given.profiles.stream().anyMatch(profiles::contains);
-    return (selected && isWithin(given.name))
-        || (VARIABLE.matcher(given.name).matches() && coversVariable(given.name, selected));
+    // Quotes are removed for a Spring application, which can uncover a profile prefix.
+    return covers(Profiled.of(property), inProfile)
+        || (property.contains("\"")
+            && covers(Profiled.of(SpringNames.unquoted(property)), inProfile));
+  }
+
+  private boolean covers(Profiled given, boolean inProfile) {
+    boolean selected = inProfile || given.profiles().stream().anyMatch(profiles::contains);
+    String plain = NameScope.segmented(given.name());
+    return (selected && scope.contains(given.name()))
+        || (VARIABLE.matcher(plain).matches() && coversVariable(plain, selected));
   }
 
   /** Matches {@code MAIL_HOST} and {@code _PROD_MAIL_HOST}. */
   private boolean coversVariable(String given, boolean selected) {
-    String own = variable(name);
+    String own = variable(NameScope.segmented(scope.toString()));
     if (selected) {
-      return isWithin(given, own, "_")
-          || (given.startsWith("_")
-              && isWithin(given.substring(given.indexOf('_', 1) + 1), own, "_"));
+      return isWithin(given, own)
+          || (given.startsWith("_") && isWithin(given.substring(given.indexOf('_', 1) + 1), own));
     }
     return profiles.stream()
         .map(profile -> variable("%" + profile + "."))
         .anyMatch(
-            front ->
-                given.startsWith(front) && isWithin(given.substring(front.length()), own, "_"));
+            front -> given.startsWith(front) && isWithin(given.substring(front.length()), own));
   }
 
   private static String variable(String property) {
     return NOT_ALPHANUMERIC.matcher(property).replaceAll("_").toUpperCase(Locale.ROOT);
   }
 
-  /** Also under the spellings that Spring Boot binds alike. */
-  private boolean isWithin(String given) {
-    return isWithin(given, name, ".[")
-        || isWithin(SpringNames.uniform(given), SpringNames.uniform(name), ".[");
-  }
-
-  private static boolean isWithin(String inner, String outer, String separators) {
-    return outer.isEmpty()
-        || inner.equals(outer)
-        || (inner.startsWith(outer) && separators.indexOf(inner.charAt(outer.length())) >= 0);
+  private static boolean isWithin(String variable, String prefix) {
+    return prefix.isEmpty() || (variable + "_").startsWith(prefix + "_");
   }
 
   /** Whether a document under this key could have a protected entry. */
   boolean isReachableFrom(Place place) {
     String front =
         StoredDocument.of(place.path, Optional.of(Syntax.JSON.mediaType())).orElseThrow().prefix();
-    String folder = Spelling.of(front).name;
-    return (name + ".").startsWith(folder)
-        || isWithin(SpringNames.uniform(name), SpringNames.uniform(folder), ".[")
-        || isWithin(folder)
+    return scope.overlaps(Profiled.of(front).name())
+        || scope.overlaps(Profiled.of(SpringNames.unquoted(front)).name())
         || inheritable(place).isPresent();
   }
 

@@ -1,10 +1,10 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.schema.ApplicationSchema;
-import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.List;
@@ -130,7 +130,7 @@ public final class Dependencies {
   }
 
   private static int relaxedHash(String name) {
-    return BoundNames.letters(Dialect.SPRING.root(name)).hashCode();
+    return SpringNames.letters(Dialect.SPRING.root(name)).hashCode();
   }
 
   /** Empty if a reference computes its name, which may then be any. */

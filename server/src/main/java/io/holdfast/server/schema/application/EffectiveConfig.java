@@ -39,8 +39,8 @@ final class EffectiveConfig {
 
   private final Dialect dialect;
 
-  /** For Spring: a winner for each {@link #identity}, in the spelling of the key that gives it. */
-  private final Map<String, StoredClaim> relaxed = new HashMap<>();
+  /** For Spring: the winners by {@link #identity}, each in the spelling of its key. */
+  private final Map<String, List<StoredClaim>> relaxed = new HashMap<>();
 
   private final List<StoredClaim> bindable = new ArrayList<>();
 
@@ -70,7 +70,7 @@ final class EffectiveConfig {
         if (claim.equals(winners.get(claim.name()))
             && claim.property().isListed()
             && !claim.name().startsWith("%")) {
-          relaxed.put(identity(claim.name()), claim);
+          relaxed.computeIfAbsent(identity(claim.name()), first -> new ArrayList<>(1)).add(claim);
           bindable.add(claim);
         }
       }
@@ -94,9 +94,19 @@ final class EffectiveConfig {
   Optional<StoredClaim> anySpelling(String name) {
     Optional<StoredClaim> exact = winner(name);
     // Spring tells node-1-1 from node-11 if one source has both.
-    return Optional.ofNullable(relaxed.get(identity(name)))
+    List<StoredClaim> all = relaxed.getOrDefault(identity(name), List.of());
+    WorkMeter.spend(all.size());
+    return all.stream()
         .filter(other -> exact.isEmpty() || exact.get().property().equals(other.property()))
+        .findFirst()
         .or(() -> exact);
+  }
+
+  /** All that {@code ${name}} may find: among other spellings, Spring's choice is arbitrary. */
+  List<StoredClaim> candidatesFor(String name) {
+    return winner(name).isEmpty() && SpringNames.isCanonical(name)
+        ? relaxed.getOrDefault(identity(name), List.of())
+        : placeholder(name).stream().toList();
   }
 
   /** What Spring finds for {@code ${name}}. */

@@ -77,11 +77,11 @@ final class Resolution {
       claims = new HashMap<>();
       for (StoredClaim claim : config.claims()) {
         claims
-            .computeIfAbsent(config.identity(claim.name()), first -> new ArrayList<>(1))
+            .computeIfAbsent(config.dialect().visible(claim.name()), first -> new ArrayList<>(1))
             .add(claim);
       }
     }
-    return claims.getOrDefault(config.identity(name), List.of());
+    return claims.getOrDefault(config.dialect().visible(name), List.of());
   }
 
   /** Why the application would reject a property, by its name. */

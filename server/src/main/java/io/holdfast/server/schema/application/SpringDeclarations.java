@@ -53,7 +53,7 @@ final class SpringDeclarations extends Declarations {
   }
 
   private static Names letters(List<String> names) {
-    return new Names(names.stream().map(BoundNames::letters).toList());
+    return new Names(names.stream().map(SpringNames::letters).toList());
   }
 
   private static ValueRule ruleOf(PropertySchema property) {
@@ -101,7 +101,7 @@ final class SpringDeclarations extends Declarations {
     List<String> elements = BoundNames.elements(name);
     List<ValueRule> found = rulesOf(name, elements);
     int last = elements.size() - 1;
-    if (last > 0 && BoundNames.isIndex(elements.get(last))) {
+    if (last > 0 && SpringNames.isIndex(elements.get(last))) {
       boundAt(elements.subList(0, last)).stream()
           .filter(rule -> rule.property().is(Trait.LIST))
           .forEach(found::add);
@@ -126,21 +126,21 @@ final class SpringDeclarations extends Declarations {
   }
 
   boolean isOverridden(String name) {
-    return overridden.contains(BoundNames.letters(name));
+    return overridden.contains(SpringNames.letters(name));
   }
 
   /** One source supplies a whole list. */
   boolean isListOverridden(String name) {
-    return isOverridden(name) || overridden.hasPrefix(BoundNames.letters(name) + "0");
+    return isOverridden(name) || overridden.hasPrefix(SpringNames.letters(name) + "0");
   }
 
   boolean isProvided(String name) {
-    return provided.contains(BoundNames.letters(name));
+    return provided.contains(SpringNames.letters(name));
   }
 
   /** Whether another source may have this name, or one below it. */
   boolean mayBeElsewhere(String name) {
-    String start = BoundNames.letters(name);
+    String start = SpringNames.letters(name);
     return schema().provided().isEmpty()
         || provided.hasPrefix(start)
         || overridden.hasPrefix(start);
@@ -179,7 +179,7 @@ final class SpringDeclarations extends Declarations {
     List<String> elements = BoundNames.elements(name);
     for (int depth = 0; depth < elements.size(); depth++) {
       List<String> start = elements.subList(0, depth);
-      if (BoundNames.isIndex(elements.get(depth))
+      if (SpringNames.isIndex(elements.get(depth))
           || !requiredIn(start).isEmpty()
           || rules.matching(start).stream().anyMatch(rule -> rule.property().is(Trait.CLOSED))) {
         return false;

@@ -17,7 +17,7 @@ final class SpringPatterns<T> {
 
   void add(String pattern, T value) {
     SpringPatterns<T> node = this;
-    for (String element : BoundNames.elements(pattern)) {
+    for (String element : BoundNames.pattern(pattern)) {
       node =
           node.children.computeIfAbsent(
               element,

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
@@ -106,10 +107,10 @@ final class SpringProblems {
   }
 
   /** Whether the store gives the binder something for a name, if only an empty value. */
-  private boolean isStored(String name) {
+  private boolean isStored(List<String> elements) {
     Map<String, Node> level = roots;
     boolean stored = false;
-    for (String element : BoundNames.elements(name)) {
+    for (String element : elements) {
       Node node = level.get(element);
       if (node == null) {
         return false;
@@ -126,13 +127,13 @@ final class SpringProblems {
     boolean placeholder = property.is(Trait.PLACEHOLDER);
     if (declarations.isOverridden(name)
         || (!placeholder
-            && (isStored(name)
+            && (isStored(BoundNames.pattern(name))
                 || (property.is(Trait.LIST) && declarations.isListOverridden(name))))) {
       return;
     }
-    Optional<StoredClaim> stored = config.placeholder(name).filter(any -> placeholder);
-    if (stored.isPresent()) {
-      checkValue(stored.get().name(), stored.get().property().value(), rule, true);
+    List<StoredClaim> stored = placeholder ? config.candidatesFor(name) : List.of();
+    if (!stored.isEmpty()) {
+      stored.forEach(one -> checkValue(one.name(), one.property().value(), rule, true));
     } else if (complete && property.is(Trait.REQUIRED) && property.group().isEmpty()) {
       addIfWhole(name, PropertyProblems.REQUIRED);
     } else if (complete && config.isWhole()) {
@@ -163,7 +164,7 @@ final class SpringProblems {
             && rules.stream().anyMatch(rule -> rule.property().type() == ValueType.UNCHECKED);
     node.children.forEach(
         (element, child) -> {
-          if (!converted && !(isList && BoundNames.isIndex(element))) {
+          if (!converted && !(isList && SpringNames.isIndex(element))) {
             bind(child, inList, closed || closes);
             node.bound |= child.bound;
           }
@@ -251,8 +252,11 @@ final class SpringProblems {
 
   private void checkMembers(Node group, boolean inList) {
     for (PropertySchema member : declarations.requiredIn(group.path)) {
-      String name = group.name() + member.name().substring(member.group().orElseThrow().length());
-      if (!isStored(name) && (inList || !declarations.mayBeElsewhere(name))) {
+      String rest = member.name().substring(member.group().orElseThrow().length());
+      String name = group.name() + rest;
+      List<String> path = new ArrayList<>(group.path);
+      path.addAll(BoundNames.pattern(rest));
+      if (!isStored(path) && (inList || !declarations.mayBeElsewhere(name))) {
         addIfWhole(name, "is required when " + group.name() + " is set");
       }
     }

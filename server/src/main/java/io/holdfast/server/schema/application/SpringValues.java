@@ -2,7 +2,6 @@ package io.holdfast.server.schema.application;
 
 import static io.holdfast.server.schema.application.QuarkusValues.require;
 
-import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
@@ -145,13 +144,23 @@ final class SpringValues {
   }
 
   private static Converter<?> constant(List<String> constants) {
-    Set<String> names = constants.stream().map(BoundNames::letters).collect(Collectors.toSet());
+    Set<String> names =
+        constants.stream().map(SpringValues::enumLetters).collect(Collectors.toSet());
     return trimmed(
         value -> {
-          String name = BoundNames.letters(value);
+          String name = enumLetters(value);
           return valid(
               value, names.contains(name) || names.contains(ENUM_ALIASES.getOrDefault(name, name)));
         });
+  }
+
+  /** Unlike in a name, letters outside ASCII count. */
+  private static String enumLetters(String text) {
+    StringBuilder letters = new StringBuilder(text.length());
+    text.chars()
+        .filter(Character::isLetterOrDigit)
+        .forEach(one -> letters.append((char) Character.toLowerCase(one)));
+    return letters.toString();
   }
 
   private static long unit(PropertySchema property, long usual) {

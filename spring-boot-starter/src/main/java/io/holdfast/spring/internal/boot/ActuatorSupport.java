@@ -4,6 +4,7 @@ import io.holdfast.config.SpringStore;
 import io.holdfast.config.internal.HealthData;
 import io.holdfast.config.internal.StoreMetrics;
 import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.live.Names;
 import io.holdfast.spring.internal.live.Updater;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -81,7 +82,7 @@ public final class ActuatorSupport {
               ? ""
               : updater.source().unrecorded(() -> data.getPropertySource().getProperty(key));
       return Secrets.isName(key)
-          || Names.letters(key).endsWith("savedvalueskey")
+          || SpringNames.letters(key).endsWith("savedvalueskey")
           || Secrets.isIn(String.valueOf(data.getValue()))
           || updater.referencesOf("${" + Names.dashed(key) + "}" + written).stream()
               .anyMatch(Secrets::isName);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.formats.keys.SpringNames;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.util.List;
@@ -34,7 +35,7 @@ final class BeanReferences {
         .map(MatchResult::group)
         .flatMap(
             expression -> PROPERTY.matcher(LITERAL.matcher(expression).replaceAll("")).results())
-        .map(name -> Names.letters(name.group(name.group(1) == null ? 2 : 1)))
+        .map(name -> SpringNames.letters(name.group(name.group(1) == null ? 2 : 1)))
         .toList();
   }
 }

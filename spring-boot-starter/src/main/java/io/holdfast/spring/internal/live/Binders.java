@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.formats.keys.SpringNames;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -260,7 +261,7 @@ final class Binders {
                 type,
                 method ->
                     method.getParameterCount() <= 1
-                        && Names.letters(method.getName())
+                        && SpringNames.letters(method.getName())
                             .equals((method.getParameterCount() == 0 ? "get" : "set") + letters)));
     Comparator<Method> setterLast = Comparator.comparingInt(Method::getParameterCount);
     return methods.size() > 2 ? methods.stream().min(setterLast) : methods.stream().max(setterLast);

@@ -82,7 +82,8 @@ final class GroupTarget implements Target {
                 field ->
                     Modifier.isStatic(field.getModifiers())
                         && !Modifier.isFinal(field.getModifiers())
-                        && Binders.accessor(type, Names.letters(field.getName())).isPresent());
+                        && Binders.accessor(type, SpringNames.letters(field.getName()))
+                            .isPresent());
   }
 
   private boolean isUpdated() {
@@ -113,7 +114,7 @@ final class GroupTarget implements Target {
 
   @Override
   public boolean reads(String name) {
-    return Names.isUnder(name, uniformPrefix);
+    return SpringNames.isUnder(name, uniformPrefix);
   }
 
   @Override
@@ -168,9 +169,9 @@ final class GroupTarget implements Target {
   private void copy(
       Update update, String path, Object bean, Object old, Object next, boolean reached) {
     for (Field field : Fields.of(next.getClass())) {
-      String name = (path.isEmpty() ? "" : path + ".") + Names.letters(field.getName());
+      String name = (path.isEmpty() ? "" : path + ".") + SpringNames.letters(field.getName());
       List<Change.Effect> own =
-          update.effects.stream().filter(one -> Names.isUnder(one.uniform(), name)).toList();
+          update.effects.stream().filter(one -> SpringNames.isUnder(one.uniform(), name)).toList();
       Object present = ReflectionUtils.getField(field, bean);
       Object before = ReflectionUtils.getField(field, old);
       Object after = ReflectionUtils.getField(field, next);

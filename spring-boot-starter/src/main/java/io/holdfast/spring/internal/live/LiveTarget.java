@@ -54,7 +54,7 @@ final class LiveTarget implements Target {
   @Override
   public boolean reads(String name) {
     return declaration instanceof Declaration.Group group
-        ? Names.isUnder(name, SpringNames.uniform(group.prefix()))
+        ? SpringNames.isUnder(name, SpringNames.uniform(group.prefix()))
         : expressions.reads(name);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.Declaration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ record LogLevels(BeanTracker beans) implements Target {
 
   @Override
   public boolean reads(String name) {
-    return Names.isUnder(name, PREFIX);
+    return SpringNames.isUnder(name, PREFIX);
   }
 
   @Override

@@ -148,7 +148,7 @@ final class Lookups {
     List<StartupRead> reads = new ArrayList<>(ofProperties.getOrDefault(name, Set.of()));
     ofPrefixes.forEach(
         (prefix, binders) -> {
-          if (Names.isUnder(name, prefix)) {
+          if (SpringNames.isUnder(name, prefix)) {
             reads.addAll(binders);
           }
         });

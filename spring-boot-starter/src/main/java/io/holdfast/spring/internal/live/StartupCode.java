@@ -5,6 +5,7 @@ import io.holdfast.config.internal.evidence.CallGraph;
 import io.holdfast.config.internal.evidence.ClassFile;
 import io.holdfast.config.internal.evidence.ClassFile.Kind;
 import io.holdfast.config.internal.evidence.ClassFile.Step;
+import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.ConfigChangedEvent;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -95,7 +96,8 @@ final class StartupCode {
   private boolean isOwn(String name) {
     return !name.startsWith("io.holdfast.spring.")
         && packages.stream()
-            .anyMatch(one -> one.isEmpty() ? name.indexOf('.') < 0 : Names.isUnder(name, one));
+            .anyMatch(
+                one -> one.isEmpty() ? name.indexOf('.') < 0 : SpringNames.isUnder(name, one));
   }
 
   /** A lasting bean was created with these values. */
@@ -124,7 +126,7 @@ final class StartupCode {
   List<StartupRead> readersOf(Field field) {
     return Stream.concat(
             readers.getOrDefault(field, Set.of()).stream(),
-            expressions.getOrDefault(Names.letters(field.getName()), Set.of()).stream())
+            expressions.getOrDefault(SpringNames.letters(field.getName()), Set.of()).stream())
         .toList();
   }
 

@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The properties of a snapshot, as Spring sees them. Immutable. */
 final class Values {
   /** These decide which store and which layers are read, so the store cannot set them. */
-  private static final Pattern RESERVED =
-      Pattern.compile("(spring\\.(profiles|config)|holdfast\\.config)([.\\[].*)?");
+  private static final List<String> RESERVED =
+      List.of("spring.profiles", "spring.config", "holdfast.config");
 
   final ConfigSnapshot snapshot;
   final String[] names;
@@ -26,7 +25,7 @@ final class Values {
   final List<String> withPlaceholders;
 
   private final Set<String> enumerated;
-  private final Map<String, String> byUniformName;
+  private final Map<String, String> bySpelling;
 
   Values(ConfigSnapshot snapshot) {
     this.snapshot = snapshot;
@@ -38,10 +37,11 @@ final class Values {
     this.withPlaceholders =
         Stream.of(names).filter(name -> hasPlaceholder(snapshot, name)).toList();
     this.enumerated = Collections.newSetFromMap(new IdentityHashMap<>());
-    this.byUniformName = new HashMap<>();
+    this.bySpelling = new HashMap<>();
     for (String name : names) {
       enumerated.add(name);
-      byUniformName.put(SpringNames.uniform(name), name);
+      bySpelling.put(SpringNames.visible(name), name);
+      bySpelling.putIfAbsent(SpringNames.uniform(name), name);
     }
   }
 
@@ -50,7 +50,7 @@ final class Values {
     this.names = sameNames.names;
     this.withPlaceholders = sameNames.withPlaceholders;
     this.enumerated = sameNames.enumerated;
-    this.byUniformName = sameNames.byUniformName;
+    this.bySpelling = sameNames.bySpelling;
   }
 
   /** The values of a later snapshot. A change of values alone reuses the indexes of the names. */
@@ -69,8 +69,8 @@ final class Values {
   }
 
   static boolean isReserved(String name) {
-    return (name.startsWith("spring.") || name.startsWith("holdfast."))
-        && RESERVED.matcher(name).matches();
+    String uniform = SpringNames.uniform(name);
+    return RESERVED.stream().anyMatch(prefix -> SpringNames.isUnder(uniform, prefix));
   }
 
   Optional<StoredProperty> find(String name) {
@@ -93,7 +93,7 @@ final class Values {
   }
 
   Optional<String> valueOf(String name) {
-    return find(byUniformName.getOrDefault(SpringNames.uniform(name), name))
+    return find(bySpelling.getOrDefault(SpringNames.visible(name), name))
         .map(StoredProperty::value);
   }
 }

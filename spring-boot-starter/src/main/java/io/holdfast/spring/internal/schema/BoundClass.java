@@ -179,7 +179,7 @@ final class BoundClass {
       unchecked.add("the keys of", map.name, "they are not text");
     }
     // A map may contain its own type.
-    if (BoundNames.elements(map.name).size() > 2 * DEPTH_MAX) {
+    if (BoundNames.pattern(map.name).size() > 2 * DEPTH_MAX) {
       value = ResolvableType.forClass(Object.class);
     }
     return add(Place.ofNew(entriesOf(map.name, value), value, map.validated), value, NONE);

@@ -52,6 +52,6 @@ final class Draft {
   }
 
   Setting setting() {
-    return Setting.of(String.join(".", BoundNames.elements(name)), type, traits, values, 0);
+    return Setting.of(String.join(".", BoundNames.pattern(name)), type, traits, values, 0);
   }
 }

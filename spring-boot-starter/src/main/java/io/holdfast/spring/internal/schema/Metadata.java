@@ -105,7 +105,7 @@ final class Metadata {
             0));
     types.forEach(
         (name, type) -> {
-          if (bound.findBound(BoundNames.elements(name)).isEmpty()) {
+          if (bound.findBound(BoundNames.pattern(name)).isEmpty()) {
             Draft draft = describe(name, type, conversions);
             draft.set(Trait.ADVISORY, !ALWAYS_READ.matcher(name).matches());
             draft.set(Trait.RESTART_REQUIRED, true);

@@ -4,7 +4,6 @@ import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.config.internal.schema.Unchecked;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
-import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,7 +93,7 @@ final class OtherSources {
   /** In an environment variable, {@code _0} starts a list. */
   private static List<String> rootsOf(String name) {
     return Stream.of(name, Dialect.SPRING.root(name), name.replaceFirst("_0(_.*)?$", ""))
-        .map(BoundNames::letters)
+        .map(SpringNames::letters)
         .toList();
   }
 
@@ -157,7 +156,7 @@ final class OtherSources {
     if (draft.name.contains("*")) {
       return;
     }
-    String letters = BoundNames.letters(draft.name);
+    String letters = SpringNames.letters(draft.name);
     // An application that has started without a value does not need one.
     if (!valuesKnown
         || elsewhere.contains(letters)

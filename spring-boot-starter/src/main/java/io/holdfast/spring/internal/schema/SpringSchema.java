@@ -127,7 +127,7 @@ public final class SpringSchema {
     Map<String, String> secrets = secrets(sources.packaged());
     addIndirect(sources.packaged(), secrets.values(), runtime);
     Set<String> overridden =
-        sources.overridden().stream().map(BoundNames::letters).collect(Collectors.toSet());
+        sources.overridden().stream().map(SpringNames::letters).collect(Collectors.toSet());
     for (Draft draft : own) {
       sources.complete(draft);
       draft.set(Trait.SECRET, secrets.containsKey(SpringNames.uniform(draft.name)));
@@ -138,7 +138,7 @@ public final class SpringSchema {
                 one.type() != ValueType.GROUP
                     && !one.is(Trait.ADVISORY)
                     && !one.name().contains("*")
-                    && overridden.contains(BoundNames.letters(one.name())))
+                    && overridden.contains(SpringNames.letters(one.name())))
         .forEach(
             one ->
                 unchecked.add(
@@ -203,14 +203,14 @@ public final class SpringSchema {
         (name, value) -> {
           if (value.contains("${")
               && !name.contains("[")
-              && runtime.findBound(BoundNames.elements(name)).isPresent()) {
+              && runtime.findBound(BoundNames.pattern(name)).isPresent()) {
             names.add(name);
           }
         });
     for (String name : names) {
       if (declared.add(SpringNames.uniform(name))) {
         Optional<PropertySchema> setting =
-            runtime.findBound(BoundNames.elements(name)).map(Setting::property);
+            runtime.findBound(BoundNames.pattern(name)).map(Setting::property);
         Draft draft =
             new Draft(name, setting.map(PropertySchema::type).orElse(ValueType.UNCHECKED), "");
         setting.ifPresent(

@@ -1,0 +1,129 @@
+package io.holdfast.formats.keys;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One element of a name, as Spring Boot's {@code ConfigurationPropertyName.adapt} reads it. The
+ * store and the command line run without Spring, so they cannot use that class.
+ *
+ * @param written as it stands in the name, with its brackets
+ * @param uniform equal for elements that Spring does not tell apart; empty if Spring drops it. An
+ *     index has brackets, and so has a map key that needs them
+ */
+public record SpringElement(String written, String uniform) {
+  /** Spring keeps an element such as {@code --}, although it ignores all of its characters. */
+  private static final String NO_LETTERS = "-";
+
+  /** The elements of a name without a profile prefix, including those that Spring drops. */
+  public static List<SpringElement> parse(String name) {
+    List<SpringElement> elements = new ArrayList<>();
+    int start = 0;
+    // A stray closing bracket makes it negative, and the next opening one then starts nothing.
+    int open = 0;
+    boolean inBrackets = false;
+    for (int index = 0; index < name.length(); index++) {
+      char character = name.charAt(index);
+      if (character == '[') {
+        if (open++ == 0) {
+          addPlain(name.substring(start, index), false, elements);
+          start = index + 1;
+          inBrackets = true;
+        }
+      } else if (character == ']') {
+        if (--open == 0) {
+          addKey(name.substring(start, index), elements);
+          start = index + 1;
+          inBrackets = false;
+        }
+      } else if (character == '.' && !inBrackets) {
+        addPlain(name.substring(start, index), false, elements);
+        start = index + 1;
+      }
+    }
+    addPlain(name.substring(start), open != 0, elements);
+    return elements;
+  }
+
+  private static void addKey(String key, List<SpringElement> elements) {
+    if (!key.isEmpty()) {
+      String written = "[" + key + "]";
+      elements.add(new SpringElement(written, letters(key).equals(key) ? asIndex(key) : written));
+    }
+  }
+
+  private static void addPlain(String text, boolean unbalanced, List<SpringElement> elements) {
+    if (text.isEmpty()) {
+      return;
+    }
+    String letters = letters(text);
+    if (letters.isEmpty()) {
+      boolean kept = unbalanced || text.indexOf('-', 1) > 0;
+      elements.add(new SpringElement(text, kept ? NO_LETTERS : ""));
+    } else {
+      elements.add(new SpringElement(text, asIndex(letters)));
+    }
+  }
+
+  private static String asIndex(String letters) {
+    for (int index = 0; index < letters.length(); index++) {
+      if (letters.charAt(index) > '9') {
+        return letters;
+      }
+    }
+    return "[" + letters + "]";
+  }
+
+  /**
+   * The characters that Spring compares: ASCII letters and digits, after conversion to lowercase.
+   */
+  static String letters(String text) {
+    StringBuilder letters = new StringBuilder(text.length());
+    for (int index = 0; index < text.length(); index++) {
+      char character = Character.toLowerCase(text.charAt(index));
+      if (isCompared(character)) {
+        letters.append(character);
+      }
+    }
+    return letters.toString();
+  }
+
+  static boolean isCompared(int character) {
+    return (character >= 'a' && character <= 'z') || (character >= '0' && character <= '9');
+  }
+
+  public boolean isDropped() {
+    return uniform.isEmpty();
+  }
+
+  /**
+   * The uniform form, plus the visible characters outside ASCII; punctuation alone stays as it is.
+   */
+  String visible() {
+    if (written.equals(uniform)) {
+      return uniform;
+    }
+    StringBuilder visible = new StringBuilder(written.length());
+    boolean beyondAscii = false;
+    boolean punctuation = false;
+    for (int index = 0; index < written.length(); index = written.offsetByCodePoints(index, 1)) {
+      int character = Character.toLowerCase(written.codePointAt(index));
+      if (isCompared(character) || (character > Byte.MAX_VALUE && isVisible(character))) {
+        visible.appendCodePoint(character);
+        beyondAscii |= character > Byte.MAX_VALUE;
+      } else {
+        punctuation |= isVisible(character);
+      }
+    }
+    if (beyondAscii) {
+      return visible + (uniform.equals(NO_LETTERS) ? NO_LETTERS : "");
+    }
+    return visible.isEmpty() && punctuation ? written : uniform;
+  }
+
+  private static boolean isVisible(int character) {
+    return !Character.isSpaceChar(character)
+        && !Character.isISOControl(character)
+        && Character.getType(character) != Character.FORMAT;
+  }
+}
