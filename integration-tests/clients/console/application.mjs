@@ -185,6 +185,19 @@ await play({
     await assertMasked();
   },
 
+  async 'a team declares further secrets'() {
+    await put('holdfast/schemas/config/vault/@secret/partner', '');
+    await put('config/vault/Partner/id', 'hunter4');
+    await put('config/vault/stripe.key', 'hunter5');
+    await put('config/vault/alerts', 'https://hooks.slack.com/services/T0/B0/hunter6');
+    for (const key of ['Partner/id', 'stripe.key', 'alerts']) {
+      await page.goto('about:blank');
+      await open(`key/config/vault/${key}`);
+      await button('Reveal the value').waitFor();
+      await assertMasked();
+    }
+  },
+
   async 'an application without a schema gets a property'() {
     await put('config/returns/days', '30');
     await link('Applications').click();

@@ -1,8 +1,13 @@
 package io.holdfast.formats.keys;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A property and all that lie below it, in every spelling that Spring Boot or SmallRye Config reads
@@ -24,21 +29,17 @@ public final class NameScope {
   }
 
   private final String name;
-  private final String segments;
-  private final String visible;
 
-  /** The visible form if Spring drops a segment, as the scope would otherwise be its parent's. */
-  private final String bound;
+  /** What the forms of the names in the scope start with. */
+  private final List<String> starts;
 
   /** Takes a name without a profile prefix; the empty one stands for all properties. */
   public NameScope(String name) {
     this.name = name;
-    segments = segmented(name);
-    visible = SpringNames.visible(name);
-    bound =
-        SpringElement.parse(name).stream().anyMatch(SpringElement::isDropped)
-            ? visible
-            : SpringNames.uniform(name);
+    String visible = SpringNames.visible(name);
+    // If Spring drops a segment, the uniform form would stand for everything below its parent.
+    boolean shortened = SpringElement.parse(name).stream().anyMatch(SpringElement::isDropped);
+    starts = List.of(segmented(name), visible, shortened ? visible : SpringNames.uniform(name));
   }
 
   /**
@@ -51,17 +52,38 @@ public final class NameScope {
 
   /** Whether a name without a profile prefix is in the scope. */
   public boolean contains(String given) {
-    String plain = segmented(given);
-    return SpringNames.isUnder(plain, segments)
-        || containsInSpring(given)
-        || (!plain.equals(given) && containsInSpring(plain))
-        // The binder gives a map the same key for level[a.b] and level.a.b.
-        || (given.contains("[") && containsInSpring(given.replace('[', '.').replace(']', '.')));
+    return formsOf(given)
+        .anyMatch(form -> starts.stream().anyMatch(start -> SpringNames.isUnder(form, start)));
   }
 
-  private boolean containsInSpring(String given) {
-    return SpringNames.isUnder(SpringNames.uniform(given), bound)
-        || SpringNames.isUnder(SpringNames.visible(given), visible);
+  /**
+   * Tests whether a name is in the scope of any of these, in a time that their number does not
+   * affect.
+   */
+  public static Predicate<String> anyOf(Collection<String> names) {
+    Set<String> all = new HashSet<>();
+    names.forEach(one -> all.addAll(new NameScope(one).starts));
+    int longest = all.stream().mapToInt(String::length).max().orElse(-1);
+    return given ->
+        longest >= 0
+            && formsOf(given)
+                .anyMatch(
+                    form ->
+                        IntStream.rangeClosed(0, Math.min(longest, form.length()))
+                            .filter(
+                                end -> end == form.length() || ".[".indexOf(form.charAt(end)) >= 0)
+                            .anyMatch(end -> all.contains(form.substring(0, end))));
+  }
+
+  private static Stream<String> formsOf(String given) {
+    String plain = segmented(given);
+    // The binder gives a map the same key for level[a.b] and level.a.b.
+    String dotted = given.replace('[', '.').replace(']', '.');
+    return Stream.concat(
+        Stream.of(plain),
+        Stream.of(given, plain, dotted)
+            .distinct()
+            .flatMap(one -> Stream.of(SpringNames.uniform(one), SpringNames.visible(one))));
   }
 
   /** Whether a name that starts with this text, which is empty or ends with a dot, may be in it. */
@@ -72,7 +94,7 @@ public final class NameScope {
       String other = SpringNames.letters(start);
       return own.startsWith(other) || other.startsWith(own);
     }
-    return (segments + ".").startsWith(segmented(start))
+    return (segmented(name) + ".").startsWith(segmented(start))
         || SpringNames.isUnder(SpringNames.uniform(name), SpringNames.uniform(start))
         || contains(start);
   }

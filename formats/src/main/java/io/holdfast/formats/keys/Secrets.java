@@ -3,20 +3,45 @@ package io.holdfast.formats.keys;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Recognizes secrets by their names and by the form of values. */
 public final class Secrets {
+  /** The end of a name: that of the text, or the start of the name's value in a document. */
+  private static final String END =
+      "(?=(?:\\[\\d{1,9}])?(?:$|[\"']?[ \\t]{0,20}[:=][ \\t]{0,20}[^\\s{]))";
+
+  /** A last word {@code key}, unless the word before it shows that it only identifies something. */
+  private static final String KEY =
+      "key(?<=[\\w./-]key)(?<!(?:public|publishable|cache|partition|routing|primary|foreign|sort"
+          + "|range|shard|sharding|idempotency|message|record|group|object|project|lookup|unique"
+          + "|business|correlation|attribute|label|header|metric|index|property|topology"
+          + "|(?:^|[^a-z])(?:pub|site|lock|map|row|tag|my|hot))[._/-]?key)"
+          + "(?<!monkey|turkey|donkey|hockey|jockey|whiskey)";
+
+  /** A last word {@code auth}, unless it is known to select a method or to be a switch. */
+  private static final String AUTH =
+      "auth(?<!(?:smtp|smtps|client|require|enable|preemptive|(?:^|[^a-z])(?:o|no|use))[._/-]?auth)";
+
   private static final Pattern NAME =
       Pattern.compile(
           "password|passwd|passphrase|pwd|secret|token(?![._/-]?(?:uri|url|endpoint)(?![a-z]))"
               + "|credential|auth[._/-]?user[._/-]?info(?![._/-]?[a-z])|api.?key|private.?key|access.?key"
               + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
-              + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])");
+              + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])"
+              + ("|(?:" + KEY + "|" + AUTH + "|salt|pepper|dsn|hmac|mnemonic")
+              + ("|webhook(?:[._/-]?ur[li])?|(?:^|[._/-])(?:pw|psk|creds))" + END)
+              // In a document, an entry named key alone is a secret only if its value is long.
+              + "|key(?<![\\w./-]key)(?=[\"']?[ \\t]{0,20}[:=][ \\t\"']{0,20}[^\\s\"']{16})");
 
   /** Each match of {@link #NAME} contains one of these, which are much faster to look for. */
   private static final List<String> STEMS =
-      List.of("pass", "pwd", "secret", "token", "credential", "key", "embedded", "auth");
+      List.of(
+          "pass pw psk secret token cred key embedded auth salt pepper dsn hmac mnemonic hook"
+              .split(" ", -1));
 
   /** As in {@code "password": "..."} and {@code ?token=...}. */
   private static final Pattern ENTRY =
@@ -32,6 +57,19 @@ public final class Secrets {
               + "|jdbc:\\w{1,30}:\\w{1,30}:[^@/\\s]{1,200}+/[^@\\n]{1,500}+@"
               + "|^(?!mailto:)[\\w.-]{1,200}+:[^@\\s/][^@\\s]{0,500}+@");
 
+  /** Webhook and signed URLs, and the tokens and keys that their first characters identify. */
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "://(?:hooks\\.slack\\.com/\\w{1,20}/|hooks\\.zapier\\.com/|api\\.telegram\\.org/bot\\d"
+              + "|(?:(?!hook)(?:[\\w./-]|:\\d)){0,200}hook(?:[\\w./?&=%@-]|:\\d){0,200}?[/=]"
+              + "(?:[a-z\\d]{20}|(?=[a-z_-]{0,15}\\d)[\\w-]{16}))"
+              + "|[?&-](?:sig|signature|code)=[^&\\s]{16}"
+              + "|\\b(?:[sr]k_(?:live|test)_|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abprs]-)[\\w-]{8}"
+              + "|(?<![\\w-])eyj[\\w-]{10,2000}+\\.eyj|-----begin [a-z ]{0,30}private key");
+
+  private static final int TOKEN_CHARS_MIN = 12;
+  private static final Pattern BEYOND_ASCII = Pattern.compile("\\P{ASCII}++");
+
   private Secrets() {}
 
   /**
@@ -40,12 +78,22 @@ public final class Secrets {
    */
   public static Map<String, String> patterns() {
     return Map.of(
-        "name", NAME.pattern(), "entry", ENTRY.pattern(), "userInfo", USER_INFO.pattern());
+        "name",
+        NAME.pattern(),
+        "entry",
+        ENTRY.pattern(),
+        "userInfo",
+        USER_INFO.pattern(),
+        "token",
+        TOKEN.pattern());
   }
 
   /** Whether the text contains a word that names a secret. */
   public static boolean isName(String text) {
-    String lowercase = text.toLowerCase(Locale.ROOT);
+    return inAnyForm(text, Secrets::hasName);
+  }
+
+  private static boolean hasName(String lowercase) {
     for (String stem : STEMS) {
       if (lowercase.contains(stem)) {
         return NAME.matcher(lowercase).find();
@@ -54,14 +102,34 @@ public final class Secrets {
     return false;
   }
 
-  /** Whether a value contains a named secret, or a URL with credentials. */
+  /** Whether a value contains a named secret, a URL with credentials, or a token. */
   public static boolean isIn(String value) {
-    String text = value.toLowerCase(Locale.ROOT);
+    return inAnyForm(value, Secrets::hasSecret);
+  }
+
+  private static boolean hasSecret(String text) {
     // In a document a blank is enough between a name and its value.
     return (text.indexOf('\n') >= 0
             ? NAME.matcher(text).find()
             : (text.indexOf(':') >= 0 || text.indexOf('=') >= 0) && ENTRY.matcher(text).find())
         || text.startsWith("bearer ")
-        || (text.indexOf('@') >= 0 && USER_INFO.matcher(text).find());
+        || (text.indexOf('@') >= 0 && USER_INFO.matcher(text).find())
+        || (text.length() >= TOKEN_CHARS_MIN && TOKEN.matcher(text).find());
+  }
+
+  /**
+   * Whether the name of a key, or any of its values, shows that it holds a secret.
+   *
+   * @param path the key after its layer
+   */
+  public static boolean isKey(String path, Stream<String> values) {
+    return isName(path) || values.anyMatch(Secrets::isIn);
+  }
+
+  /** Spring ignores the characters outside ASCII in a name, so they must not hide a word. */
+  private static boolean inAnyForm(String text, Predicate<String> test) {
+    String lowercase = text.toLowerCase(Locale.ROOT);
+    Matcher beyondAscii = BEYOND_ASCII.matcher(lowercase);
+    return test.test(lowercase) || (beyondAscii.find() && test.test(beyondAscii.replaceAll("")));
   }
 }

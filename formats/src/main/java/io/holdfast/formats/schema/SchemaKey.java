@@ -15,10 +15,11 @@ import java.util.regex.Pattern;
  * holdfast/schemas/config/shop/&#64;running/ID/LEASE
  * holdfast/schemas/config/shop/&#64;json
  * holdfast/schemas/config/shop/&#64;mode
+ * holdfast/schemas/config/shop/&#64;secret/NAME
  * </pre>
  *
  * @param target the prefix or the single key that the schema applies to
- * @param id of an application's schema; empty for the other kinds
+ * @param id of an application's schema, or the name of a secret; empty for the other kinds
  */
 public record SchemaKey(String target, Kind kind, String id) {
   public static final String PREFIX = "holdfast/schemas/";
@@ -28,7 +29,8 @@ public record SchemaKey(String target, Kind kind, String id) {
 
   private static final String ID = "[A-Za-z0-9._+-]{1,100}";
   private static final Pattern REST =
-      Pattern.compile("json|mode|application/" + ID + "|running/" + ID + "/[0-9a-f]{1,16}");
+      Pattern.compile(
+          "json|mode|secret/[^/]{1,200}|application/" + ID + "|running/" + ID + "/[0-9a-f]{1,16}");
 
   /** What the key holds. */
   public enum Kind {
@@ -39,7 +41,9 @@ public record SchemaKey(String target, Kind kind, String id) {
     /** A JSON Schema. */
     JSON,
     /** {@code enforce}, {@code warn} or {@code off}. */
-    MODE
+    MODE,
+    /** Nothing: its name declares a property a secret, with all below it. */
+    SECRET
   }
 
   /** Empty for a key that is not one of these. */
@@ -64,7 +68,7 @@ public record SchemaKey(String target, Kind kind, String id) {
   public String key() {
     String start = prefixOf(target) + kind.name().toLowerCase(Locale.ROOT);
     return switch (kind) {
-      case APPLICATION -> start + "/" + id;
+      case APPLICATION, SECRET -> start + "/" + id;
       case RUNNING -> start + "/" + id + "/";
       case JSON, MODE -> start;
     };

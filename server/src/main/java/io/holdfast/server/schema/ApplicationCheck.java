@@ -72,6 +72,10 @@ final class ApplicationCheck {
         .forEach(one -> newest.put(one, parser.apply(one)));
   }
 
+  private StoredLayers layersOf(SortedMap<Octets, StoredValue> stored, Set<String> unread) {
+    return new StoredLayers(place, stored, unread::contains, cache.markedSecrets(store, place));
+  }
+
   private Declarations declarationsOf(StoredSchema version) {
     return newest.containsKey(version) ? newest.get(version) : parser.apply(version);
   }
@@ -166,11 +170,7 @@ final class ApplicationCheck {
     SortedMap<Octets, StoredValue> stored = read(place.layers(profiles)).values();
     return new ApplicationRule(place, version, profiles, List.copyOf(newest.values()))
         .check(
-            Optional.empty(),
-            new StoredLayers(place, stored, Set.of()),
-            stored.keySet(),
-            name -> true,
-            findings)
+            Optional.empty(), layersOf(stored, Set.of()), stored.keySet(), name -> true, findings)
         .all();
   }
 
@@ -188,7 +188,7 @@ final class ApplicationCheck {
             place,
             read(readable.get(true)).values(),
             readable.get(false)::contains,
-            cache.sharedSecrets(store, place.root())),
+            cache.markedSecrets(store, place)),
         profiles,
         catalog.versions().stream()
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
@@ -269,7 +269,7 @@ final class ApplicationCheck {
       KeyState state = read(included);
       SortedMap<Octets, StoredValue> before = state.values();
       SortedMap<Octets, StoredValue> after = state.after(write).values();
-      StoredLayers stored = new StoredLayers(place, before, unread);
+      StoredLayers stored = layersOf(before, unread);
       for (String layer : included) {
         // Parses the documents here, because they outlive the indexing.
         stored.dependenciesOf(layer);
@@ -311,7 +311,7 @@ final class ApplicationCheck {
 
     void checkStored() {
       SortedMap<Octets, StoredValue> stored = read(layers).values();
-      run(Optional.empty(), new StoredLayers(place, stored, unread), stored.keySet());
+      run(Optional.empty(), layersOf(stored, unread), stored.keySet());
     }
 
     private void run(Optional<StoredLayers> before, StoredLayers after, Set<Octets> changed) {

@@ -278,7 +278,7 @@ public final class Planner {
             place,
             before,
             layer -> !viewer.mayRead(KeyRange.prefix(layer)),
-            cache.sharedSecrets(store, place.root()));
+            cache.markedSecrets(store, place));
     Set<Octets> changed = KeyState.differences(before, after);
     Comparison comparison =
         new Comparison(

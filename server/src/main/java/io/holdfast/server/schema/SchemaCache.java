@@ -4,6 +4,9 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.NameScope;
+import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
@@ -13,6 +16,7 @@ import io.holdfast.server.schema.application.Dependencies;
 import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.SecretNames;
 import io.holdfast.server.schema.application.StoredLayers;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -38,10 +42,13 @@ public final class SchemaCache {
   private final Cache<String, Cached<ParsedSchema>> schemas;
   private final Cache<String, Cached<LayerIndex>> layers;
   private final SharedSections sections;
+  private final Predicate<String> encrypted;
 
   private final Cache<String, Cached<Predicate<String>>> secrets;
 
-  public SchemaCache(long bytesMax) {
+  /** {@code encrypted} tests whether the values of a key are encrypted at rest. */
+  public SchemaCache(long bytesMax, Predicate<String> encrypted) {
+    this.encrypted = encrypted;
     catalogs = cache(bytesMax / 16 * 3);
     secrets = cache(bytesMax / 16);
     sections = new SharedSections(bytesMax / 16);
@@ -130,12 +137,21 @@ public final class SchemaCache {
   }
 
   /**
-   * Tests whether any application under a root declares a property a secret, also one that the
-   * caller may not see. Reads the schemas at the first test.
+   * Tests whether a value is a secret because it is encrypted at rest, because the team has
+   * declared it one, or because it is in a shared layer and a secret to any application under the
+   * root. The caller need not be allowed to see the declarations, which are read when they are
+   * first needed.
    */
-  Predicate<String> sharedSecrets(StoreView store, String root) {
-    Supplier<Predicate<String>> names = Suppliers.memoize(() -> secretsUnder(store, root));
-    return name -> names.get().test(name);
+  Predicate<StoredClaim> markedSecrets(StoreView store, ApplicationKeys place) {
+    Supplier<Predicate<String>> own = Suppliers.memoize(() -> TeamSecrets.of(store, place));
+    Supplier<Predicate<String>> shared = Suppliers.memoize(() -> secretsUnder(store, place.root()));
+    return claim -> {
+      String key = claim.property().key();
+      return encrypted.test(key)
+          || own.get().test(claim.name())
+          || ((place.application().equals(LayerNames.SHARED) || !place.isOwn(key))
+              && shared.get().test(claim.name()));
+    };
   }
 
   private Predicate<String> secretsUnder(StoreView store, String root) {
@@ -144,13 +160,17 @@ public final class SchemaCache {
       return known.value;
     }
     SecretNames names = new SecretNames();
+    Set<String> ofTeams = new HashSet<>();
     BiConsumer<SchemaKey, Long> add =
         (name, revision) -> {
-          if (name.kind() == SchemaKey.Kind.APPLICATION
-              && ApplicationKeys.ofTarget(name.target())
+          boolean underRoot =
+              ApplicationKeys.ofTarget(name.target())
                   .filter(place -> place.root().equals(root))
-                  .isPresent()) {
+                  .isPresent();
+          if (underRoot && name.kind() == SchemaKey.Kind.APPLICATION) {
             parsed(store, name, revision).declarations().ifPresent(names::addFrom);
+          } else if (underRoot && name.kind() == SchemaKey.Kind.SECRET && ofTeams.add(name.id())) {
+            WorkMeter.hold(TeamSecrets.heapBytes(name.id()));
           }
         };
     KeyRange keys = KeyRange.prefix(SchemaKey.PREFIX + root);
@@ -158,8 +178,10 @@ public final class SchemaCache {
       // The schemas that were not read could declare any name.
       return name -> true;
     }
-    secrets.put(root, new Cached<>(names, store.revision(), names.heapBytes()));
-    return names;
+    Predicate<String> all = names.or(NameScope.anyOf(ofTeams));
+    long bytes = names.heapBytes() + ofTeams.stream().mapToLong(TeamSecrets::heapBytes).sum();
+    secrets.put(root, new Cached<>(all, store.revision(), bytes));
+    return all;
   }
 
   /** Takes the index of a whole layer. */

@@ -129,6 +129,7 @@ final class SchemaChanges {
               Mode.of(new String(value, StandardCharsets.UTF_8)).isPresent()
                   ? Optional.empty()
                   : Optional.of("the mode must be enforce, warn or off");
+          case SECRET -> TeamSecrets.problemWith(name);
           case RUNNING -> {
             catalogOf(name.target()).find(Catalog.schemaOf(name)).ifPresent(this::count);
             yield Optional.empty();

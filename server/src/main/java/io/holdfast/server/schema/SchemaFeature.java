@@ -7,6 +7,8 @@ import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.api.SchemasGrpcService;
 import io.holdfast.server.schema.usecase.Plans;
 import io.holdfast.server.schema.usecase.SchemaCheck;
@@ -21,7 +23,10 @@ public final class SchemaFeature implements GrpcFeature {
   @Override
   public void install(FeatureContext context) {
     MemberContext member = context.member();
-    SchemaCache cache = new SchemaCache(member.environment().memoryPlan().schemaCacheBytes());
+    SchemaCache cache =
+        new SchemaCache(
+            member.environment().memoryPlan().schemaCacheBytes(),
+            key -> member.config().encryption().rules().cover(KeyRange.single(Key.of(key))));
     SchemaUseCases schemas =
         new SchemaUseCases(
             member,

@@ -331,7 +331,8 @@ class HistoryCommandsTest {
     Path backup = work.resolve("backup.db");
     run(new SnapshotCommand(), "save", backup.toString(), ROOT).exits(0);
     assertFalse(new String(Files.readAllBytes(backup), UTF_8).contains("once-in-the-clear"));
-    config("history", "orders").says("once-in-the-clear -> encrypted");
+    config("history", "orders").says("host: *** -> ***");
+    config("history", "orders", "--reveal").says("once-in-the-clear -> encrypted");
   }
 
   @Test

@@ -87,7 +87,7 @@ class AffectedKeysTest {
   /** Not in the store, so that the member applies every write without a check of its own. */
   private final Map<String, String> schemas = new TreeMap<>();
 
-  private final SchemaCache cache = new SchemaCache(16 << 20);
+  private final SchemaCache cache = new SchemaCache(16 << 20, key -> false);
   private Random random;
   private int valuesRead;
   private boolean readLayer;
@@ -162,7 +162,7 @@ class AffectedKeysTest {
       properties.remove(random.nextInt(properties.size()));
       publish(version, fields(), properties);
     }
-    SchemaCache reference = new SchemaCache(16 << 20);
+    SchemaCache reference = new SchemaCache(16 << 20, key -> false);
     reference.index().reload(pinned());
     StoreView earlier = pinned();
     int narrow = 0;

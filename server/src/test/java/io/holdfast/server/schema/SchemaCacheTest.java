@@ -24,7 +24,7 @@ class SchemaCacheTest {
   private static final int SCHEMAS = 50;
   private static final String TREE = "{port=int}" + " ".repeat(40_000);
 
-  private final SchemaCache cache = new SchemaCache(1 << 20);
+  private final SchemaCache cache = new SchemaCache(1 << 20, key -> false);
 
   @Test
   void equalSettingsAreSharedUntilTheirSchemasLeave() {

@@ -13,9 +13,12 @@ import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.DraftSource;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,20 +78,49 @@ public final class DraftCommand extends Group {
           Rollout created =
               rollouts.create(
                   new Draft(name, target, override.message(), changes.apply(connection), force));
-          store.print(review(store, rollouts, created, false));
+          store.print(review(store, connection, created, false));
           return 0;
         });
   }
 
+  private static int review(
+      StoreOptions store,
+      String verb,
+      String name,
+      Function<Rollouts, Rollout> work,
+      boolean reveal) {
+    return store
+        .access()
+        .use(
+            RolloutCommand.action(verb, name),
+            connection -> {
+              Rollout draft = work.apply(Administration.of(connection).rollouts());
+              store.print(review(store, connection, draft, reveal));
+              return 0;
+            });
+  }
+
   /** Prints the plan, and returns the changes of the keys. */
   private static CommandOutput review(
-      StoreOptions store, Rollouts rollouts, Rollout draft, boolean reveal) {
+      StoreOptions store, Connection connection, Rollout draft, boolean reveal) {
+    Rollouts rollouts = Administration.of(connection).rollouts();
     String reference = RolloutCommand.reference(rollouts, draft);
     List<KeyDiff> keys = rollouts.diff(reference, reveal);
     Optional<Plan> plan =
         Plans.ifAvailable(() -> rollouts.plan(reference, Plan.Options.DEFAULT.withReveal(reveal)));
     plan.ifPresent(one -> store.explain(PlanText.of(one) + "\n"));
-    return RolloutAnswers.diff(draft, keys, plan);
+    String target = draft.draft().target();
+    String root = target.substring(0, target.lastIndexOf('/', target.length() - 2) + 1);
+    List<Shown> shown =
+        keys.stream()
+            .filter(key -> !key.masked())
+            .map(key -> new Shown(key.key(), key.before(), key.after()))
+            .toList();
+    Set<String> secrets =
+        reveal
+            ? Set.of()
+            : SecretKeys.among(connection, shown, Optional.of(root), plan, store::complain);
+    return RolloutAnswers.diff(draft, keys, plan, secrets);
   }
 
   @Command(
@@ -115,8 +147,7 @@ public final class DraftCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--reveal", description = "Print the values of secrets.") boolean reveal) {
-    return RolloutCommand.ask(
-        store, "read", name, all -> review(store, all, RolloutCommand.find(all, name), reveal));
+    return review(store, "read", name, all -> RolloutCommand.find(all, name), reveal);
   }
 
   @Command(
@@ -127,8 +158,7 @@ public final class DraftCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--id", paramLabel = "id", defaultValue = "", description = ID) String id) {
-    return RolloutCommand.ask(
-        store, "approve", name, all -> review(store, all, all.approve(name, id), false));
+    return review(store, "approve", name, all -> all.approve(name, id), false);
   }
 
   @Command(

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Drafts and rollouts as text, as tables and as JSON. */
 final class RolloutAnswers {
@@ -168,8 +167,8 @@ final class RolloutAnswers {
   }
 
   /** The changes, then the line that says what to do next. The text leaves the plan out. */
-  static CommandOutput diff(Rollout rollout, List<KeyDiff> keys, Optional<Plan> plan) {
-    Set<String> secret = plan.map(RolloutAnswers::maskedKeys).orElse(Set.of());
+  static CommandOutput diff(
+      Rollout rollout, List<KeyDiff> keys, Optional<Plan> plan, Set<String> secret) {
     StringBuilder text = new StringBuilder();
     for (KeyDiff key : keys) {
       text.append(TerminalText.line(key.key().asUtf8()))
@@ -193,17 +192,6 @@ final class RolloutAnswers {
     json.put("changes", keys.stream().map(RolloutAnswers::json).toList());
     plan.ifPresent(one -> json.put("plan", PlanJson.of(one)));
     return new CommandOutput(text.toString(), json, Optional.empty());
-  }
-
-  /** Only the plan knows what a schema declares secret, and what a secret refers to. */
-  private static Set<String> maskedKeys(Plan plan) {
-    return plan.applications().stream()
-        .flatMap(application -> application.profiles().stream())
-        .flatMap(profile -> profile.changes().stream())
-        .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
-        .filter(value -> value.value().isEmpty())
-        .map(Plan.Value::key)
-        .collect(Collectors.toSet());
   }
 
   private static String type(Optional<Value> value) {

@@ -349,17 +349,21 @@ public final class RolloutCommand extends Group {
         });
   }
 
+  static Action action(String verb, String name) {
+    return new Action(
+        verb, name, "--prefix " + (verb.equals("read") ? "read" : "readwrite") + " LAYER");
+  }
+
   private static int use(
       StoreOptions store,
       OverrideOption override,
       String verb,
       String name,
       ToIntFunction<Rollouts> work) {
-    String permission = "--prefix " + (verb.equals("read") ? "read" : "readwrite") + " LAYER";
     return store
         .access()
         .use(
-            new Action(verb, name, permission),
+            action(verb, name),
             override,
             connection -> work.applyAsInt(Administration.of(connection).rollouts()));
   }

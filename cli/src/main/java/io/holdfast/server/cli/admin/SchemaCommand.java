@@ -283,6 +283,34 @@ public final class SchemaCommand extends Group {
   }
 
   @Command(
+      name = "secrets",
+      description = "Declare properties of an application secret, or list those that are declared.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast schema secrets config/shop/ card.pin partner   # also partner.id",
+        "  holdfast schema secrets config/application/ license     # in all applications",
+        "  holdfast schema secrets config/shop/ partner --remove",
+        "",
+        "Plans, diffs, the history and the console mask their values for every user."
+      })
+  int secrets(
+      @Mixin StoreOptions store,
+      @Parameters(index = "0", paramLabel = TARGET, description = "The application's prefix.")
+          String prefix,
+      @Parameters(
+              index = "1..*",
+              arity = "0..*",
+              paramLabel = "NAME",
+              description = "A property. Those below it are included, and so are all spellings.")
+          List<String> names,
+      @Option(names = "--remove", description = "Remove the declarations of these names.")
+          boolean remove) {
+    return new DeclaredSecrets(ProfileLayers.asFolder(prefix))
+        .run(store, names == null ? List.of() : names, remove);
+  }
+
+  @Command(
       name = "get",
       description = "Print the newest schema of a prefix.",
       footer = {"", "Examples:", "  holdfast schema get config/shop/"})

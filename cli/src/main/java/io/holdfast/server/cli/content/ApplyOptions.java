@@ -51,6 +51,15 @@ final class ApplyOptions {
     preview.assume(dialect);
   }
 
+  /** Masks the values that are secrets under the keys that they are copied from. */
+  void copyFrom(Folder source, Folder target) {
+    preview.copyFrom(
+        key ->
+            Optional.of(key)
+                .filter(name -> name.startsWith(target.path()))
+                .map(name -> source.path() + name.substring(target.path().length())));
+  }
+
   Layers layers() {
     return Layers.of(root());
   }

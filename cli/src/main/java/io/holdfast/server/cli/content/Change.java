@@ -8,10 +8,12 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
+import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /**
  * One key that is to hold something else, or nothing.
@@ -33,6 +35,12 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
         key,
         after.map(held -> new Value(held.value(), held.contentType())),
         OptionalLong.of(before.map(KeyContent::modRevision).orElse(0L)));
+  }
+
+  /** What a preview prints of it. */
+  public Shown shown() {
+    Function<KeyContent, Value> value = held -> new Value(held.value(), held.contentType());
+    return new Shown(key, before.map(value), after.map(value));
   }
 
   public List<Operation> operations() {

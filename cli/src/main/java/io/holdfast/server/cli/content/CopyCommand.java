@@ -55,6 +55,7 @@ public final class CopyCommand implements Comparison {
   public Integer call() {
     Folder source = Folder.of(from);
     Folder target = Folder.of(to);
+    undertaking.copyFrom(source, target);
     return undertaking.runInSteps(
         inSteps,
         connection.access(),

@@ -1,7 +1,9 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.formats.layers.Layers;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.rollout.Value;
+import io.holdfast.formats.keys.Secrets;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
@@ -11,6 +13,7 @@ import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberHttpClient;
 import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -21,10 +24,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code holdfast history}: what a key held, and who changed it. */
 @Command(
@@ -46,6 +52,7 @@ public final class HistoryCommand implements Callable<Integer> {
     json
   }
 
+  @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
 
   @Option(
@@ -88,13 +95,27 @@ public final class HistoryCommand implements Callable<Integer> {
     return access.use(
         action,
         store -> {
-          print(
-              versions,
-              !reveal
-                  && SecretKeys.among(store, List.of(Bytes.utf8(key)), Optional.empty())
-                      .contains(key));
+          print(versions, !reveal && isSecret(store, versions));
           return 0;
         });
+  }
+
+  /** Asks without the values that look like secrets: those mask only their own versions. */
+  private boolean isSecret(Connection store, List<JsonObject> versions) {
+    List<Value> values =
+        versions.stream()
+            .flatMap(version -> typed(version).stream())
+            .filter(one -> !Secrets.isIn(one.bytes().asUtf8()))
+            .toList();
+    List<Shown> shown = List.of(new Shown(Bytes.utf8(key), values));
+    return SecretKeys.among(
+            store, shown, Optional.empty(), Optional.empty(), note -> Notes.print(spec, note))
+        .contains(key);
+  }
+
+  private static Optional<Value> typed(JsonObject version) {
+    Optional<Bytes> type = Optional.ofNullable(version.getString("contentType")).map(Bytes::utf8);
+    return value(version).map(bytes -> new Value(bytes, type));
   }
 
   private void print(List<JsonObject> versions, boolean secret) {
@@ -104,7 +125,10 @@ public final class HistoryCommand implements Callable<Integer> {
           i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
       Optional<Bytes> after = value(version);
       boolean masked =
-          secret || (!reveal && LineDifference.isSecret(key, Layers.DEFAULT, before, after));
+          secret
+              || (!reveal
+                  && Stream.concat(before.stream(), after.stream())
+                      .anyMatch(one -> Secrets.isIn(one.asUtf8())));
       Output.print(
           title(version)
               + (masked && !before.equals(after)

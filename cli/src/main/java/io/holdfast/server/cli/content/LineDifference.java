@@ -1,13 +1,10 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.formats.keys.Secrets;
-import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Utf8;
 import io.holdfast.server.cli.TerminalText;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Two values, line by line: what both begin and end with is left out. */
 public final class LineDifference {
@@ -43,14 +40,6 @@ public final class LineDifference {
   /** The same for a secret: only that it went or came. */
   public static String masked(Optional<Bytes> before, Optional<Bytes> after) {
     return (before.isPresent() ? "- ***\n" : "") + (after.isPresent() ? "+ ***\n" : "");
-  }
-
-  /** By the key's name within its layer, or by an entry or a URL in either value. */
-  public static boolean isSecret(
-      String key, Layers layers, Optional<Bytes> before, Optional<Bytes> after) {
-    return Secrets.isName(key.substring(layers.prefixOf(key).orElse("").length()))
-        || Stream.concat(before.stream(), after.stream())
-            .anyMatch(value -> Secrets.isIn(value.asUtf8()));
   }
 
   private static void add(StringBuilder text, String sign, String line) {

@@ -10,11 +10,16 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,6 +41,13 @@ public final class PreviewOptions {
 
   private Dialect dialect = Dialect.SMALLRYE;
 
+  /** For a copy: the key from which a key gets its value. */
+  private Function<String, Optional<String>> origins = key -> Optional.empty();
+
+  void copyFrom(Function<String, Optional<String>> sources) {
+    origins = sources;
+  }
+
   void assume(Dialect assumed) {
     dialect = assumed;
   }
@@ -46,8 +58,18 @@ public final class PreviewOptions {
 
   void show(Connection store, Changes changes) {
     Optional<Plan> plan = changes.isEmpty() ? Optional.empty() : plan(store, changes);
-    Set<String> secrets = reveal || plan.isEmpty() ? Set.of() : secrets(store, changes, plan.get());
-    changes.show(one -> !reveal && (secrets.contains(one.key().asUtf8()) || isSecret(one)));
+    Set<String> secrets = new HashSet<>();
+    if (!reveal) {
+      List<Shown> shown =
+          Stream.concat(changes.all().stream(), changes.spared().stream())
+              .map(Change::shown)
+              .toList();
+      secrets.addAll(secrets(store, shown, plan));
+      Set<String> copied = copiedSecrets(store, shown, secrets);
+      secrets.addAll(copied);
+      plan = plan.map(one -> copied.isEmpty() ? one : SecretKeys.masking(one, copied));
+    }
+    changes.show(one -> secrets.contains(one.key().asUtf8()));
     changes.order().notes().forEach(note -> Notes.print(spec, note));
     if (plan.filter(
             one -> !one.applications().isEmpty() || !one.notes().isEmpty() || touchesLayer(changes))
@@ -58,41 +80,37 @@ public final class PreviewOptions {
     }
   }
 
-  /** The plan decides on the keys that it names. */
-  private Set<String> secrets(Connection store, Changes changes, Plan plan) {
-    Set<String> secrets = SecretKeys.in(plan);
-    Set<String> named =
-        plan.applications().stream()
-            .flatMap(one -> one.profiles().stream())
-            .flatMap(one -> one.changes().stream())
-            .flatMap(one -> Stream.concat(one.before().stream(), one.after().stream()))
-            .map(Plan.Value::key)
-            .collect(Collectors.toSet());
-    List<Bytes> open =
-        Stream.concat(changes.all().stream(), changes.spared().stream())
-            .filter(one -> !named.contains(one.key().asUtf8()) && !isSecret(one))
-            .map(Change::key)
-            .toList();
-    try {
-      secrets.addAll(SecretKeys.among(store, open, root()));
-    } catch (HoldfastException failed) {
-      Notes.print(spec, "cannot tell which values are secrets: " + failed.getMessage());
-      open.forEach(key -> secrets.add(key.asUtf8()));
+  private Set<String> secrets(Connection store, List<Shown> keys, Optional<Plan> plan) {
+    return SecretKeys.among(store, keys, root(), plan, note -> Notes.print(spec, note));
+  }
+
+  /** The keys whose values are a secret where they come from, which their plan cannot know. */
+  private Set<String> copiedSecrets(Connection store, List<Shown> keys, Set<String> known) {
+    Map<String, Shown> sources = new HashMap<>();
+    for (Shown one : keys) {
+      origins
+          .apply(one.key().asUtf8())
+          .ifPresent(
+              from -> sources.put(one.key().asUtf8(), new Shown(Bytes.utf8(from), one.values())));
     }
-    return secrets;
+    if (sources.isEmpty()) {
+      return Set.of();
+    }
+    Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
+    Set<String> secrets = secrets(store, List.copyOf(sources.values()), Optional.empty());
+    sources
+        .entrySet()
+        .removeIf(
+            one ->
+                !encrypted.test(one.getValue().key())
+                    && (known.contains(one.getKey())
+                        || !secrets.contains(one.getValue().key().asUtf8())));
+    return sources.keySet();
   }
 
   private boolean touchesLayer(Changes changes) {
     return changes.all().stream()
         .anyMatch(one -> Layers.of(root()).prefixOf(one.key().asUtf8()).isPresent());
-  }
-
-  private boolean isSecret(Change change) {
-    return LineDifference.isSecret(
-        change.key().asUtf8(),
-        Layers.of(root()),
-        change.before().map(KeyContent::value),
-        change.after().map(KeyContent::value));
   }
 
   /** The plan only informs, so its failure does not stop the write. */

@@ -161,7 +161,7 @@ final class PlanReport {
     Layers layers = Layers.of(options.prefix());
     return TerminalText.line(key)
         + "\n"
-        + (!options.reveal() && LineDifference.isSecret(key, layers, before, after)
+        + (!options.reveal() && change.shown().looksSecret(layers)
             ? LineDifference.masked(before, after)
             : LineDifference.of(before, after));
   }

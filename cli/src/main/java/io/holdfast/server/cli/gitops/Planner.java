@@ -23,6 +23,7 @@ import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.SchemaPreview;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.plan.SecretKeys;
 import io.holdfast.server.input.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -85,22 +86,9 @@ final class Planner {
     this.options = options;
     this.prune = prune;
     this.hashes = hashes;
-    encrypted = encryptedRanges(store);
+    encrypted = SecretKeys.encryptedRanges(store);
     published = new PublishedDialects(store);
     spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
-  }
-
-  /** Empty if a member of an earlier release does not show them to this user. */
-  private static Optional<List<KeyRange>> encryptedRanges(Connection store) {
-    try {
-      return Optional.of(Administration.of(store).encryption().readableRanges());
-    } catch (HoldfastException failed) {
-      return switch (failed.errorState()) {
-        case PERMISSION_DENIED -> Optional.empty();
-        case NOT_SUPPORTED -> Optional.of(List.of());
-        default -> throw failed;
-      };
-    }
   }
 
   private boolean isEncrypted(String key) {

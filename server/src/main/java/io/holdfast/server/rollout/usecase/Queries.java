@@ -174,11 +174,13 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return new Diff(rollout.draft().id(), rollout.draft().parts(), keys);
   }
 
-  private static boolean isSecret(Rollout rollout, Change change) {
+  private boolean isSecret(Rollout rollout, Change change) {
     int layer = rollout.place().layerOf(change.key()).orElse("").length();
-    return Secrets.isName(change.key().toString().substring(layer))
-        || Stream.concat(change.before().stream(), change.after().stream())
-            .anyMatch(value -> Secrets.isIn(value.bytes().toString()));
+    return steps.member().config().encryption().rules().cover(KeyRange.single(change.key()))
+        || Secrets.isKey(
+            change.key().toString().substring(layer),
+            Stream.concat(change.before().stream(), change.after().stream())
+                .map(value -> value.bytes().toString()));
   }
 
   /** Parses no record: all chosen instances ask at the same moment. */

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
+import io.holdfast.api.holdfastpb.DeclaredSecret;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.LayersRequest;
@@ -34,6 +35,7 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
@@ -180,8 +182,13 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
         (header, listed) ->
             SchemaListResponse.newBuilder()
                 .setHeader(header)
-                .addAllSchemas(listed.stream().map(SchemasGrpcService::info).toList())
+                .addAllSchemas(listed.schemas().stream().map(SchemasGrpcService::info).toList())
+                .addAllSecrets(listed.secrets().stream().map(SchemasGrpcService::secret).toList())
                 .build());
+  }
+
+  private static DeclaredSecret secret(SchemaKey name) {
+    return DeclaredSecret.newBuilder().setTarget(name.target()).setName(name.id()).build();
   }
 
   private static SchemaInfo info(SchemaUseCases.Listed listed) {

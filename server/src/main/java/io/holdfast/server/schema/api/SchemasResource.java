@@ -3,16 +3,22 @@ package io.holdfast.server.schema.api;
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.EncryptedRange;
+import io.holdfast.api.holdfastpb.EncryptionGrpc;
+import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.SchemaCheckRequest;
 import io.holdfast.api.holdfastpb.SchemaDeleteRequest;
 import io.holdfast.api.holdfastpb.SchemaInfo;
 import io.holdfast.api.holdfastpb.SchemaListRequest;
+import io.holdfast.api.holdfastpb.SchemaListResponse;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.input.CommaList;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
 import jakarta.enterprise.context.RequestScoped;
@@ -25,7 +31,9 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -44,7 +52,20 @@ public class SchemasResource {
       "The names of the environment variables that the deployment sets, comma-separated.";
 
   /** The response of a listing, the newest first. */
-  public record Schemas(List<StoredSchema> schemas) {}
+  public record Schemas(
+      List<StoredSchema> schemas,
+      @Schema(description = "Without target: what else is a secret, among the readable keys.")
+          MarkedSecrets secrets) {}
+
+  /** The secrets that no schema declares. */
+  public record MarkedSecrets(
+      @Schema(description = "The properties that teams have declared, with all below them.")
+          List<SecretName> names,
+      @Schema(description = "The prefixes of the keys that are encrypted at rest.")
+          List<String> encrypted) {}
+
+  /** A property of the application with this prefix. */
+  public record SecretName(String target, String name) {}
 
   /** One schema. */
   public record StoredSchema(
@@ -80,9 +101,40 @@ public class SchemasResource {
             .build();
     return exchange
         .call(SchemasGrpc.getListMethod(), request)
+        .thenCompose(
+            found -> {
+              List<StoredSchema> schemas =
+                  found.getSchemasList().stream().map(SchemasResource::of).toList();
+              return request.getTarget().isEmpty()
+                  ? secrets(found).thenApply(secrets -> new Schemas(schemas, secrets))
+                  : CompletableFuture.completedStage(new Schemas(schemas, null));
+            });
+  }
+
+  private CompletionStage<MarkedSecrets> secrets(SchemaListResponse found) {
+    List<SecretName> names =
+        found.getSecretsList().stream()
+            .map(one -> new SecretName(one.getTarget(), one.getName()))
+            .toList();
+    return exchange
+        .call(EncryptionGrpc.getRangesMethod(), EncryptionStatusRequest.getDefaultInstance())
         .thenApply(
-            found ->
-                new Schemas(found.getSchemasList().stream().map(SchemasResource::of).toList()));
+            status ->
+                new MarkedSecrets(
+                    names, status.getRangesList().stream().map(SchemasResource::prefix).toList()));
+  }
+
+  /** What all keys of a range start with. Permissions can cut a prefix down to any range. */
+  private static String prefix(EncryptedRange range) {
+    String first = range.getKey().toStringUtf8();
+    byte[] end = range.getRangeEnd().toByteArray();
+    if (first.equals("\0")) {
+      return "";
+    }
+    return end.length == 0
+            || Arrays.equals(end, KeyRange.prefix(range.getKey().toByteArray()).end())
+        ? first
+        : Strings.commonPrefix(first, range.getRangeEnd().toStringUtf8());
   }
 
   private static StoredSchema of(SchemaInfo info) {

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The properties that the store gives an application under one list of profiles. */
@@ -38,6 +39,7 @@ final class EffectiveConfig {
   private final SortedMap<Octets, String> unreadable = new TreeMap<>();
 
   private final Dialect dialect;
+  private final Predicate<StoredClaim> markedSecrets;
 
   /** For Spring: the winners by {@link #identity}, each in the spelling of its key. */
   private final Map<String, List<StoredClaim>> relaxed = new HashMap<>();
@@ -47,6 +49,7 @@ final class EffectiveConfig {
   EffectiveConfig(
       StoredLayers stored, StoredKey.Profiles active, boolean documents, Dialect dialect) {
     this.dialect = dialect;
+    markedSecrets = stored::isMarkedSecret;
     layers = stored.place().layers(active.documents());
     Map<String, Integer> ranks = new HashMap<>();
     for (int rank = 0; rank < layers.size(); rank++) {
@@ -151,6 +154,11 @@ final class EffectiveConfig {
 
   Optional<StoredClaim> winner(String name) {
     return Optional.ofNullable(winners.get(name));
+  }
+
+  /** Whether the value of a name is {@link StoredLayers#isMarkedSecret marked as a secret}. */
+  boolean isMarkedSecret(String name) {
+    return winner(name).filter(markedSecrets).isPresent();
   }
 
   /** Whether no layer that was left unread can give the name another value, or any. */

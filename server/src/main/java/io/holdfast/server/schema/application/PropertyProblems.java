@@ -138,16 +138,22 @@ final class PropertyProblems {
     } else if (result instanceof Expansion.Undefined undefined
         && complete
         && !(whole && rule.property().is(Trait.MAY_BE_EMPTY))) {
-      problems.add(undefined(name, raw, rule, undefined));
+      problems.add(undefined(config, name, raw, rule, undefined));
     }
   }
 
-  static Problem undefined(String name, String raw, ValueRule rule, Expansion.Undefined undefined) {
+  static Problem undefined(
+      EffectiveConfig config,
+      String name,
+      String raw,
+      ValueRule rule,
+      Expansion.Undefined undefined) {
     // The name may be a part of a secret, or made of one.
     boolean shown =
         raw.contains("${" + undefined.name())
             && !rule.property().is(Trait.SECRET)
             && !Secrets.isName(name)
+            && !config.isMarkedSecret(name)
             && !Secrets.isIn(raw.replace("${" + undefined.name(), ""));
     String reference = shown ? "${" + undefined.name() + "}" : "a property";
     return new Problem(name, "refers to " + reference + ", which has no value", raw);

@@ -129,9 +129,13 @@ final class Resolution {
       }
     }
     for (StoredClaim claim : claimsOn(name)) {
-      if (stored.isSharedSecret(claim)) {
+      if (stored.isMarkedSecret(claim)) {
         return true;
       }
+    }
+    // The value may come from another spelling, or be joined from the elements of a list.
+    if (config.isMarkedSecret(name)) {
+      return true;
     }
     // As in a list of environment variables: {name: DB_PASSWORD, value: ...}.
     boolean labeled =

@@ -303,7 +303,7 @@ final class SpringProblems {
     } else if (result instanceof Expansion.Circular && property.type() != ValueType.UNCHECKED) {
       problems.add(new Problem(name, PropertyProblems.CIRCULAR + doubt, raw));
     } else if (result instanceof Expansion.Undefined undefined && doubt.isEmpty()) {
-      problems.add(PropertyProblems.undefined(name, raw, rule, undefined));
+      problems.add(PropertyProblems.undefined(config, name, raw, rule, undefined));
     }
     return true;
   }

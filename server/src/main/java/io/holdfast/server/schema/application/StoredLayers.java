@@ -1,7 +1,6 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -43,7 +42,7 @@ public final class StoredLayers {
   private final Map<Parsing, Optional<Parsed>> parsed;
 
   private final Predicate<String> unread;
-  private final Predicate<String> sharedSecrets;
+  private final Predicate<StoredClaim> markedSecrets;
   private final Map<String, Dependencies> dependencies = new HashMap<>();
 
   /**
@@ -53,38 +52,38 @@ public final class StoredLayers {
    */
   public StoredLayers(
       ApplicationKeys place, SortedMap<Octets, StoredValue> values, Set<String> unread) {
-    this(place, values, unread::contains, name -> false);
+    this(place, values, unread::contains, claim -> false);
   }
 
   /**
    * The same for values that are to be shown.
    *
-   * @param sharedSecrets the properties whose values in the shared layers are secrets
+   * @param markedSecrets see {@link #isMarkedSecret}
    */
   public StoredLayers(
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
       Predicate<String> unread,
-      Predicate<String> sharedSecrets) {
-    this(place, values, unread, sharedSecrets, new HashMap<>());
+      Predicate<StoredClaim> markedSecrets) {
+    this(place, values, unread, markedSecrets, new HashMap<>());
   }
 
   private StoredLayers(
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> values,
       Predicate<String> unread,
-      Predicate<String> sharedSecrets,
+      Predicate<StoredClaim> markedSecrets,
       Map<Parsing, Optional<Parsed>> parsed) {
     this.place = place;
     this.values = values;
     this.unread = unread;
-    this.sharedSecrets = sharedSecrets;
+    this.markedSecrets = markedSecrets;
     this.parsed = parsed;
   }
 
   /** The same layers at another revision, which shares the documents that are already parsed. */
   public StoredLayers with(SortedMap<Octets, StoredValue> others) {
-    return new StoredLayers(place, others, unread, sharedSecrets, parsed);
+    return new StoredLayers(place, others, unread, markedSecrets, parsed);
   }
 
   /** The same with only some keys. */
@@ -117,10 +116,11 @@ public final class StoredLayers {
     return profiles;
   }
 
-  /** Whether the value is in a shared layer, and a secret to one of its readers. */
-  boolean isSharedSecret(StoredClaim claim) {
-    return (place.application().equals(LayerNames.SHARED) || !place.isOwn(claim.property().key()))
-        && sharedSecrets.test(claim.name());
+  /**
+   * Whether the value is a secret for a reason that neither it nor the application's schema shows.
+   */
+  boolean isMarkedSecret(StoredClaim claim) {
+    return markedSecrets.test(claim);
   }
 
   boolean isUnread(String layer) {

@@ -27,6 +27,7 @@ import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.SchemaFile;
 import io.holdfast.server.schema.StoredSchema;
+import io.holdfast.server.schema.TeamSecrets;
 import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
 import io.holdfast.server.schema.application.ApplicationKeys;
@@ -75,6 +76,9 @@ public record SchemaUseCases(
       int running,
       Optional<byte[]> document,
       List<String> unchecked) {}
+
+  /** The schemas, and without a target the secrets that teams have declared. */
+  public record Listing(List<Listed> schemas, List<SchemaKey> secrets) {}
 
   /**
    * The result of a check.
@@ -235,7 +239,7 @@ public record SchemaUseCases(
   }
 
   /** An empty target or ID selects all. */
-  public CompletionStage<Response<List<Listed>>> list(Caller caller, String target, String id) {
+  public CompletionStage<Response<Listing>> list(Caller caller, String target, String id) {
     return read(
         caller,
         check -> {
@@ -262,7 +266,9 @@ public record SchemaUseCases(
             }
           }
           listed.sort(Comparator.comparingLong(one -> -one.schema().modRevision()));
-          return listed;
+          return new Listing(
+              listed,
+              target.isEmpty() ? TeamSecrets.seenBy(check.store(), check.viewer()) : List.of());
         });
   }
 

@@ -8,14 +8,19 @@ export const MASK = '••••••••';
 const NAME = new RegExp(patterns.name, 'i');
 const ENTRY = new RegExp(patterns.entry, 'i');
 const USER_INFO = new RegExp(patterns.userInfo, 'gi');
+const TOKEN = new RegExp(patterns.token, 'i');
 const BEARER = /^bearer /i;
 
 /** The keys there hold the values of drafts and uploads, in a form in which secrets cannot be recognized. */
 const DRAFT_DATA = 'holdfast/rollouts/data/';
 
-/** Properties that a schema declares secret: {target, whole, last}, with patterns for a key and for a line of a document. */
+/** Properties that a schema or a team declares secret: {target, whole, last}, with patterns for a key and for a line of a document. */
 let declared = [];
 
+/** The prefixes of the keys that are encrypted at rest. */
+let encrypted = [];
+/** The last response about them and the teams' names, to notice a change. */
+let marked = JSON.stringify({names: [], encrypted: []});
 /** By target: {versions, rules}. A schema is large, so it is read again only when it has changed. */
 let bySchema = new Map();
 
@@ -36,27 +41,45 @@ async function rulesOf(target) {
   }));
 }
 
-/** Reads which properties the applications' schemas declare secret. */
+/** A team's name includes the properties below it. */
+const teamRule = ({target, name}) => ({
+  target,
+  whole: new RegExp(`[./]${relaxedPatternOf(name)}(?:$|[./[])`, 'i'),
+  last: new RegExp(`(?<![\\w-])${relaxedPatternOf(name.split('.').at(-1))}(?![\\w-])`, 'i'),
+});
+
+/** Reads which properties the schemas and the teams declare secret, and which keys are encrypted. */
 export async function loadDeclaredSecrets() {
-  const {schemas} = await api.get('schemas');
+  const {schemas, secrets = {names: [], encrypted: []}} = await api.get('schemas');
   const targets = Map.groupBy(schemas.filter(({kind, active}) => kind === 'application' && active), ({target}) => target);
   const before = bySchema;
   bySchema = new Map(await Promise.all([...targets].map(async ([target, own]) => {
     const versions = own.map(({modRevision}) => modRevision).join();
     return [target, before.get(target)?.versions === versions ? before.get(target) : {versions, rules: await rulesOf(target)}];
   })));
-  declared = [...bySchema.values()].flatMap(({rules}) => rules);
-  if (bySchema.size !== before.size || [...bySchema].some(([target, known]) => known !== before.get(target))) {
+  declared = [...[...bySchema.values()].flatMap(({rules}) => rules), ...secrets.names.map(teamRule)];
+  encrypted = secrets.encrypted;
+  const markedBefore = marked;
+  marked = JSON.stringify(secrets);
+  if (marked !== markedBefore || bySchema.size !== before.size || [...bySchema].some(([target, known]) => known !== before.get(target))) {
     changed();
   }
 }
 
 /** An application reads its own folder, those of its profiles, and the layers that all applications share. */
-const declaredFor = key => declared.filter(({target}) =>
-  [target.slice(0, -1), target.replace(/[^/]*\/$/, 'application')].some(folder => key.startsWith(`${folder}/`) || key.startsWith(`${folder},`)));
+const declaredFor = key => declared.filter(({target}) => (target.endsWith('/application/')
+  ? key.startsWith(target.slice(0, -'application/'.length))
+  : [target.slice(0, -1), target.replace(/[^/]*\/$/, 'application')].some(folder => key.startsWith(`${folder}/`) || key.startsWith(`${folder},`))));
 
-export const isSecretKey = key => NAME.test(key) || key.startsWith(DRAFT_DATA)
-  || declaredFor(key).some(({whole}) => whole.test(key.replaceAll('"', '')));
+/** A key as it is, and without the characters and segments that Spring Boot ignores in a name. */
+const spellingsOf = key => [key.replaceAll('"', ''), key.toLowerCase().replace(/[^\w./[\],%-]/g, '').replace(/[./][./_-]*(?=[./])/g, '')];
+
+export const isSecretKey = key => key.startsWith(DRAFT_DATA) || encrypted.some(prefix => key.startsWith(prefix))
+  || spellingsOf(key).some(one => NAME.test(one) || declaredFor(key).some(({whole}) => whole.test(one)));
+
+/** Whether any key in a folder, or in the layers of its profiles, is encrypted. */
+export const hasEncryptedKeys = folder => [folder, folder.replace(/\/$/, ',')]
+  .some(start => encrypted.some(prefix => prefix.startsWith(start) || start.startsWith(prefix)));
 
 const indentOf = line => line.search(/[^\s]|$/);
 
@@ -124,7 +147,8 @@ export function secretSpans(key, lines, isSecret = isSecretKey(key)) {
     }
     const urls = line.includes('@') ? [...line.matchAll(USER_INFO)] : [];
     const url = urls.length > 0 ? [urls[0].index + (urls[0][0].startsWith('://') ? 3 : 0), urls.at(-1).index + urls.at(-1)[0].length - 1] : undefined;
-    const named = start >= 0 ? rest(line, start) : undefined;
+    const starts = [start, line.search(TOKEN)].filter(one => one >= 0);
+    const named = starts.length > 0 ? rest(line, Math.min(...starts)) : undefined;
     return url && named ? [Math.min(url[0], named[0]), named[1]] : url ?? named;
   });
 }

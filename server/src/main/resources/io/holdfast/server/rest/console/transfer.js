@@ -7,7 +7,7 @@ import {livePart, within} from './live.js';
 import {addressOf, folderOf, layerOf, storedPlaces} from './places.js';
 import {APPLIED, changesBetween, review, sparingLeases} from './review.js';
 import {mayCreateIn, mayRead} from './rights.js';
-import {MASK, concealed, isSecretKey, masked} from './secrets.js';
+import {MASK, concealed, hasEncryptedKeys, isSecretKey, masked} from './secrets.js';
 
 const FORMATS = {yaml: 'YAML', json: 'JSON', properties: 'Properties'};
 const IMPORT_FORMATS = {'': 'Detect', ...FORMATS, env: '.env', consul: 'Consul export', configmap: 'Kubernetes ConfigMap'};
@@ -114,7 +114,8 @@ export function exportPage(prefix, signal) {
     const blob = await answer.blob();
     const text = await blob.slice(0, PREVIEW_BYTES).text();
     // An exact copy has values in forms that cannot be masked line by line.
-    const hidden = style.value === 'exact' && await containsSecrets(prefix, revision.value || undefined) ? MASK : masked(prefix, text);
+    const isWhole = hasEncryptedKeys(prefix) || (style.value === 'exact' && await containsSecrets(prefix, revision.value || undefined));
+    const hidden = isWhole ? MASK : masked(prefix, text);
     return [
       answer.headers.has('Holdfast-Note') && element('p', {class: 'notice warn'}, answer.headers.get('Holdfast-Note')),
       isPartial() && note('Only the profiles that you may read are included.'),

@@ -1,0 +1,87 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.Operation;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** {@code holdfast schema secrets} for one application. Each declaration is an empty key. */
+record DeclaredSecrets(String target) {
+  /** Adds or removes the names, if there are any, and prints all that are declared afterwards. */
+  int run(StoreOptions store, List<String> names, boolean remove) {
+    if (remove && names.isEmpty()) {
+      throw CommandFailure.usage("--remove needs a name", "See holdfast schema secrets --help.");
+    }
+    for (String name : names) {
+      if (SchemaKey.parse(keyOf(name)).filter(key -> key.id().equals(name)).isEmpty()) {
+        throw CommandFailure.usage(
+            "invalid property name: " + TerminalText.line(name),
+            "Use up to 200 characters, with dots instead of slashes, and without @.");
+      }
+    }
+    String verb = names.isEmpty() ? "read" : "change";
+    String permission = (names.isEmpty() ? "read " : "readwrite ") + keyOf("") + " --prefix";
+    return store
+        .access()
+        .use(
+            new Action(verb, "the secrets of " + target, permission),
+            connection -> {
+              if (!names.isEmpty()) {
+                change(connection, names, remove);
+              }
+              List<String> all = declared(connection);
+              String text =
+                  all.stream()
+                      .map(name -> TerminalText.line(name) + "\n")
+                      .collect(Collectors.joining());
+              store.print(
+                  new CommandOutput(
+                      text, JsonText.object("target", target, "secrets", all), Optional.empty()));
+              return 0;
+            });
+  }
+
+  private void change(Connection connection, List<String> names, boolean remove) {
+    List<String> present = remove ? declared(connection) : List.of();
+    List<Operation> writes = new ArrayList<>();
+    for (String name : new TreeSet<>(names)) {
+      if (remove && !present.contains(name)) {
+        throw new CommandFailure(
+            ExitCodes.FAILED,
+            TerminalText.line(name + " is not declared a secret of " + target),
+            "Run the command without names to list those that are.");
+      }
+      writes.add(
+          remove ? DeleteRequest.of(KeyRange.single(keyOf(name))) : PutRequest.of(keyOf(name), ""));
+    }
+    connection.txn(new TxnRequest(List.of(), writes, List.of()));
+  }
+
+  private List<String> declared(Connection connection) {
+    return connection
+        .range(RangeRequest.of(KeyRange.prefix(keyOf(""))).keysOnly())
+        .keyValues()
+        .stream()
+        .flatMap(pair -> SchemaKey.parse(pair.key().asUtf8()).stream())
+        .map(SchemaKey::id)
+        .toList();
+  }
+
+  private String keyOf(String name) {
+    return new SchemaKey(target, SchemaKey.Kind.SECRET, name).key();
+  }
+}

@@ -1,0 +1,77 @@
+package io.holdfast.formats.keys;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What is recognized as a secret, and what is not. */
+@Tag("unit")
+class SecretsTest {
+  private static Stream<String> words(String text) {
+    return Stream.of(text.strip().split("\\s+", -1));
+  }
+
+  @Test
+  void theUsualNamesAreSecretsAsPropertiesKeysAndEntries() {
+    words(
+            """
+            stripe.key aes.key stripeKey STRIPE_KEY license-key common.key escrow.key jwt.key[0]
+            redis.auth basic-auth app.salt hashSalt app.pepper sentry.dsn SENTRY_DSN ssl.passphrase
+            vpn.psk db.pw cookie.hmac slack.webhook slack.webhook-url db.pass\u200bword
+            db.sec\u00adret stripe.key\u00a0
+            """)
+        .forEach(
+            name -> {
+              assertTrue(Secrets.isName(name), name);
+              assertTrue(Secrets.isName(name.replace('.', '/')), name);
+              assertTrue(Secrets.isIn("a=1\n" + name + "=x\nb=2"), name);
+              assertTrue(Secrets.isIn("{\"" + name + "\": \"x\"}"), name);
+            });
+  }
+
+  @Test
+  void similarNamesAreNot() {
+    words(
+            """
+            key mykey cache.key user-cache-key partitionKey routing-key jwt.public.key hot-key
+            kafka.key.serializer key-prefix ssl.key-store chaos.monkey mail.smtp.auth
+            ssl.client-auth auth.enabled oauth author salt.length webhook.timeout shutdown-hook
+            """)
+        .forEach(
+            name -> {
+              assertFalse(Secrets.isName(name), name);
+              assertFalse(Secrets.isName(SpringNames.uniform(name)), name);
+              assertFalse(Secrets.isIn("a=1\n" + name + "=x\nb=2"), name);
+            });
+    assertFalse(Secrets.isIn("auth:\n  enabled: true\n"));
+    assertTrue(Secrets.isIn("aes:\n  key: 0123456789abcdef\n"));
+  }
+
+  @Test
+  void urlsWithTokensAndWellKnownTokensAreSecrets() {
+    String token = "a1b2c3d4e5f6g7h8i9";
+    Stream.of(
+            "https://hooks.slack.com/services/T0/B0/x",
+            "https://discord.com/api/webhooks/12/" + token,
+            "https://chat.example.org:8065/hooks/" + token,
+            "https://acme.webhook.office.com/webhookb2/0a1b2c3d-0000-1111-2222-333344445555@x",
+            "https://api.telegram.org/bot12:x/send",
+            "https://files.example.org/a?sv=1&sig=" + token,
+            "https://maps.example.org/?key=" + token,
+            "https://" + token + "@errors.example.org/1",
+            "redis://:x@cache:6379",
+            "sk_" + "live_" + token,
+            "eyJ" + token + ".eyJ" + token + ".x")
+        .forEach(value -> assertTrue(Secrets.isIn(value), value));
+    Stream.of(
+            "https://example.org/webhooks/order-confirmations",
+            "https://example.org/orders/" + token,
+            "https://example.org/?code=DE&key=name",
+            "jdbc:postgresql://db:5432/shop",
+            token)
+        .forEach(value -> assertFalse(Secrets.isIn(value), value));
+  }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.NameScope;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.ApplicationKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The properties that teams have declared secret with {@code holdfast schema secrets}. */
+public final class TeamSecrets {
+  private static final long NAME_BYTES = 400;
+  private static final Pattern NOT_ONE_NAME = Pattern.compile("^%|[*,\\s]");
+
+  private TeamSecrets() {}
+
+  /** What a name takes on the heap with its forms, about. */
+  static long heapBytes(String name) {
+    return NAME_BYTES + 4L * name.length();
+  }
+
+  /** Those of an application and of the shared layer, whoever may read the declarations. */
+  static Predicate<String> of(StoreView store, ApplicationKeys place) {
+    List<String> names = new ArrayList<>();
+    for (String owner : LayerNames.owners(place.application())) {
+      String start = new SchemaKey(place.root() + owner + "/", SchemaKey.Kind.SECRET, "").key();
+      Catalog.forEachName(
+          store,
+          KeyRange.prefix(start),
+          (name, revision) -> {
+            WorkMeter.hold(heapBytes(name.id()));
+            names.add(name.id());
+          });
+    }
+    return NameScope.anyOf(names);
+  }
+
+  /** Those of the applications of which the viewer may read any key. */
+  public static List<SchemaKey> seenBy(StoreView store, Viewer viewer) {
+    List<SchemaKey> seen = new ArrayList<>();
+    Catalog.forEachName(
+        store,
+        Catalog.KEYS,
+        (name, revision) -> {
+          if (name.kind() == SchemaKey.Kind.SECRET && readsAnyKey(viewer, name.target())) {
+            WorkMeter.hold(heapBytes(name.key()));
+            seen.add(name);
+          }
+        });
+    return seen;
+  }
+
+  private static boolean readsAnyKey(Viewer viewer, String target) {
+    return Stream.of(target, target.substring(0, target.length() - 1) + ",")
+        .anyMatch(layers -> !viewer.readableParts(KeyRange.prefix(layers)).isEmpty());
+  }
+
+  /** Why a declaration would not have the effect that it seems to have. */
+  static Optional<String> problemWith(SchemaKey name) {
+    String target = name.target();
+    boolean inLayer =
+        Layer.of(target + "x").filter(one -> !one.prefix().equals(target)).isPresent();
+    if (ApplicationKeys.ofTarget(target).filter(one -> !one.application().contains(",")).isEmpty()
+        || target.equals(Layer.DEFAULT_ROOT)
+        || inLayer) {
+      return Optional.of(
+          "secrets are declared for all profiles of an application, such as config/shop/, or for"
+              + " all applications, with config/application/");
+    }
+    if (NOT_ONE_NAME.matcher(name.id()).find() || SpringNames.visible(name.id()).isEmpty()) {
+      return Optional.of(
+          "expected one property name without a profile or a wildcard; it includes all properties"
+              + " below it");
+    }
+    return Optional.empty();
+  }
+}
