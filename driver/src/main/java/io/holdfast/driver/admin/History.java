@@ -1,5 +1,7 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import java.time.Instant;
@@ -66,6 +68,22 @@ public interface History {
   record Rollback(List<List<KeyChange>> steps, Optional<String> conflicts, Plan plan) {}
 
   /**
+   * The result of a purge. The texts are for people.
+   *
+   * @param removedDrafts how many drafts and ended rollouts were deleted
+   * @param compactedRevision 0 if the store was not compacted
+   * @param notes what was removed
+   * @param remaining what the cluster still has and may contain an earlier value, with its remedy
+   * @param outOfReach the copies that a purge never reaches, such as existing backups
+   */
+  record Purged(
+      int removedDrafts,
+      long compactedRevision,
+      List<String> notes,
+      List<String> remaining,
+      List<String> outOfReach) {}
+
+  /**
    * Returns up to {@code limit} entries of the layers that the user may read.
    *
    * @param before only entries below this revision; 0 for the newest
@@ -82,8 +100,20 @@ public interface History {
    */
   Rollback planRollback(Scope scope, long revision, boolean layerOnly, boolean reveal);
 
-  /** Removes the entries of all profiles of an application. Requires root. Can be repeated. */
+  /** Like {@link #purge(String, String, boolean)} with a compaction, but returns no report. */
   void purge(String prefix, String application);
+
+  /**
+   * Removes the earlier values of all profiles of an application: its entries, its drafts and
+   * rollouts that are not in use, and the earlier versions of its keys. For those it compacts the
+   * whole store, no further than needed. Requires root. Can be repeated.
+   *
+   * @param keepRevisions whether to leave out the compaction
+   */
+  default Purged purge(String prefix, String application, boolean keepRevisions) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not report on a purge");
+  }
 
   /** Records the applications under a further prefix. Requires root. Can be repeated. */
   void startRecording(String prefix);

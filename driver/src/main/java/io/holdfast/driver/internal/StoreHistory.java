@@ -2,10 +2,12 @@ package io.holdfast.driver.internal;
 
 import static io.holdfast.driver.internal.wire.RolloutMessages.unlessEmpty;
 
+import io.holdfast.api.holdfastpb.HistoryChangeResponse;
 import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.HistoryListRequest;
 import io.holdfast.api.holdfastpb.HistoryListResponse;
+import io.holdfast.api.holdfastpb.HistoryPurgeReport;
 import io.holdfast.api.holdfastpb.HistoryPurgeRequest;
 import io.holdfast.api.holdfastpb.HistoryRecordRequest;
 import io.holdfast.api.holdfastpb.HistoryScope;
@@ -100,10 +102,32 @@ final class StoreHistory implements History {
 
   @Override
   public void purge(String prefix, String application) {
-    calls.change(
-        "history.purge",
-        HistoryGrpc.getPurgeMethod(),
-        HistoryPurgeRequest.newBuilder().setPrefix(prefix).setApplication(application).build());
+    purge(prefix, application, false);
+  }
+
+  @Override
+  public Purged purge(String prefix, String application, boolean keepRevisions) {
+    HistoryPurgeRequest request =
+        HistoryPurgeRequest.newBuilder()
+            .setPrefix(prefix)
+            .setApplication(application)
+            .setKeepRevisions(keepRevisions)
+            .build();
+    HistoryChangeResponse response =
+        calls.change("history.purge", HistoryGrpc.getPurgeMethod(), request);
+    if (!response.hasPurge()) {
+      String remaining =
+          "the member runs an earlier release, which leaves drafts, rollouts and the earlier"
+              + " versions of keys; upgrade it, and purge again";
+      return new Purged(0, 0, List.of(), List.of(remaining), List.of());
+    }
+    HistoryPurgeReport report = response.getPurge();
+    return new Purged(
+        report.getRemovedDrafts(),
+        report.getCompactedRevision(),
+        List.copyOf(report.getNotesList()),
+        List.copyOf(report.getRemainingList()),
+        List.copyOf(report.getOutOfReachList()));
   }
 
   @Override

@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** {@code holdfastpb.History}. */
 final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
@@ -104,29 +103,28 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
 
   @Override
   public void purge(HistoryPurgeRequest request, StreamObserver<HistoryChangeResponse> observer) {
-    change(
+    Answers.send(
         observer,
-        Action.PURGE,
-        () -> scope(request.getPrefix(), request.getApplication(), "").base());
+        () -> {
+          Scope scope = scope(request.getPrefix(), request.getApplication(), "");
+          return new ApplicationPurge(context, Credential.current().caller(), scope)
+              .run(request.getKeepRevisions());
+        },
+        (header, report) ->
+            HistoryChangeResponse.newBuilder().setHeader(header).setPurge(report).build());
   }
 
   @Override
   public void record(HistoryRecordRequest request, StreamObserver<HistoryChangeResponse> observer) {
-    change(
-        observer,
-        request.getStop() ? Action.REMOVE_ROOT : Action.ADD_ROOT,
-        () -> withinLimit(ProfileLayers.asFolder(request.getPrefix())));
-  }
-
-  private void change(
-      StreamObserver<HistoryChangeResponse> observer, Action action, Supplier<String> prefix) {
+    Action action = request.getStop() ? Action.REMOVE_ROOT : Action.ADD_ROOT;
+    String root = ProfileLayers.asFolder(request.getPrefix());
     Answers.send(
         observer,
         () ->
             new AuthChanges(member, commands)
                 .make(
                     Credential.current().caller(),
-                    new Command.HistoryChange(action, Key.of(prefix.get()))),
+                    new Command.HistoryChange(action, Key.of(withinLimit(root)))),
         (header, nothing) -> HistoryChangeResponse.newBuilder().setHeader(header).build());
   }
 

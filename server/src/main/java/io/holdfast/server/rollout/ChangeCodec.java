@@ -69,6 +69,15 @@ public final class ChangeCodec {
     out.write(bytes);
   }
 
+  /** The changes of a value that may be something other than a part; none in that case. */
+  public static List<Change> changesIn(byte[] value) {
+    try {
+      return decode(value);
+    } catch (StoreException notAPart) {
+      return List.of();
+    }
+  }
+
   /** Throws ROLLOUT_STATE for a part in another format. */
   public static List<Change> decode(byte[] part) {
     if (part.length == 0 || part[0] != FORMAT) {

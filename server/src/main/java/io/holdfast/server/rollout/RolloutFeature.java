@@ -12,6 +12,7 @@ import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.ApplicationRecords;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.rollout.api.AlertsGrpcService;
@@ -41,6 +42,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.useCases().hiddenValues().hide(KeyRange.prefix(LayerAlerts.PREFIX));
     context.add(BindableService.class, new AlertsGrpcService(rollouts.alerts()));
     context.add(RolloutUseCases.class, rollouts);
+    context.add(ApplicationRecords.class, rollouts.records());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
     context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
     context.add(BindableService.class, WriteHeaders.around(new RolloutsGrpcService(rollouts)));

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads and writes the records of rollouts, and reads the reports of instances. */
 public final class RolloutJson {
@@ -96,7 +97,7 @@ public final class RolloutJson {
   }
 
   /** Empty, with a warning in the server log, for a record in another format. */
-  static Optional<Rollout> rollout(KeyValue pair) {
+  public static Optional<Rollout> rollout(KeyValue pair) {
     try {
       JsonNode tree = JSON.readTree(pair.value());
       addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
@@ -165,6 +166,18 @@ public final class RolloutJson {
             report.path("starting").asBoolean(),
             report.path("stopping").asBoolean(),
             trials(report.path("rollouts"))));
+  }
+
+  /** Whether a report has text that the application wrote, such as the message of an exception. */
+  public static boolean mayQuoteValues(KeyValue report) {
+    try {
+      JsonNode tree = JSON.readTree(report.value());
+      return Stream.of("rejected", "failure", "detail")
+          .flatMap(field -> tree.findValues(field).stream())
+          .anyMatch(text -> !text.isEmpty() || !text.asText("").isEmpty());
+    } catch (IOException malformed) {
+      return true;
+    }
   }
 
   private static Map<String, Instance.Trial> trials(JsonNode entries) {

@@ -55,6 +55,10 @@ public final class Transaction {
     return delete(KeyRange.single(key)).delete(RolloutKeys.data(stored.draftId()));
   }
 
+  public Transaction deleteIfPresent(Key key) {
+    return delete(KeyRange.single(key));
+  }
+
   /** Fails the transaction if the key was written or deleted since it was read. */
   public Transaction unlessChanged(Key key) {
     compares.add(Present.unchanged(key, reader.modRevision(key)));

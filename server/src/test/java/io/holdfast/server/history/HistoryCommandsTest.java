@@ -17,6 +17,8 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -265,7 +267,13 @@ class HistoryCommandsTest {
     config("history", "orders", "--profile=prod", dev).exits(ExitCodes.REFUSED);
     config("history", "billing", dev).exits(ExitCodes.REFUSED);
     config("rollback", "orders", "" + first, dev).exits(ExitCodes.REFUSED);
+    admin
+        .rollouts()
+        .create(
+            Draft.of("kept", prefix + "orders/", "", KeyChange.delete(prefix + "orders,dev/size")));
+    put("orders,dev/size", "3");
     config("purge-history", "orders", dev).exits(ExitCodes.REFUSED);
+    assertEquals(1, admin.rollouts().list(prefix + "orders/").size());
     config("rollback", "orders", "" + first, "--profile=dev", dev).exits(0).omits("host");
     assertEquals("1", read("dev").get("size"));
   }
@@ -275,7 +283,7 @@ class HistoryCommandsTest {
     put("orders,prod/token", "leaked");
     long early = latest;
     put("orders,prod/token", "new");
-    config("purge-history", "orders").exits(0);
+    config("purge-history", "orders", "--keep-revisions").exits(0);
     config("history", "orders", "--reveal").omits("leaked").says("after revision " + latest);
     config("rollback", "orders", "" + early, "--dry-run").exits(0).says("~ token");
     store.compact(latest);

@@ -105,7 +105,7 @@ public final class Applier implements StateMachine {
   private boolean removing;
   private long removalStartNanos;
   private final List<Answer> answers = new ArrayList<>();
-  private final List<Answer> afterCompaction = new ArrayList<>();
+  private final List<Runnable> afterCompaction = new ArrayList<>();
   private long answerBytes;
   private volatile Backend backend;
   private volatile MvccStore store;
@@ -274,11 +274,20 @@ public final class Applier implements StateMachine {
   public boolean maintain() {
     boolean more = store.isCompacting() && removeCompacted();
     if (!more && !afterCompaction.isEmpty()) {
-      List<Answer> due = List.copyOf(afterCompaction);
+      List<Runnable> due = List.copyOf(afterCompaction);
       afterCompaction.clear();
-      due.forEach(Answer::give);
+      due.forEach(Runnable::run);
     }
     return more;
+  }
+
+  /** Runs a task as soon as the store has no compacted records left, which may be at once. */
+  public void whenCompacted(Runnable task) {
+    if (store.isCompacting()) {
+      afterCompaction.add(task);
+    } else {
+      task.run();
+    }
   }
 
   private boolean removeCompacted() {
@@ -464,9 +473,11 @@ public final class Applier implements StateMachine {
     }
     answerBytes += readBytes;
     Answer answer = new Answer(request.result(), result, refusal);
-    boolean waitsForRemoval =
-        refusal == null && command instanceof Command.Compact compact && compact.physical();
-    (waitsForRemoval ? afterCompaction : answers).add(answer);
+    if (refusal == null && command instanceof Command.Compact compact && compact.physical()) {
+      afterCompaction.add(answer::give);
+    } else {
+      answers.add(answer);
+    }
   }
 
   private void tell(

@@ -190,6 +190,11 @@ public final class MvccStore {
     reader.keysChangedAfter(range, revision, visitor);
   }
 
+  /** Shows the latest version of each key in a range that is not a single key. Any thread. */
+  void walkIndex(KeyRange range, KeyTree.Visitor visitor) {
+    tree.walk(range.start(), range.endOrNull(), visitor);
+  }
+
   /**
    * What the key was at a revision; null when it was not alive then or the revision is compacted.
    */

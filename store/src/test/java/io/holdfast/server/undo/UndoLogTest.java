@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,30 +148,54 @@ class UndoLogTest {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void everyRetainedStateIsExactAndARestartChangesNothing(long seed) {
+  private static List<String> layers() {
     List<String> layers = new ArrayList<>();
     for (String application : List.of("config/a", "config/b", "team/config/a")) {
       List.of("/", ",dev/", ",prod/").forEach(end -> layers.add(application + end));
     }
+    return layers;
+  }
+
+  private static String[] writes(Random random, List<String> layers, int round) {
+    String[] writes = new String[1 + random.nextInt(4)];
+    for (int i = 0; i < writes.length; i++) {
+      String layer = layers.get(random.nextInt(1 + random.nextInt(layers.size())));
+      String key = layer + random.nextInt(3);
+      writes[i] =
+          switch (random.nextInt(20)) {
+            case 0 -> random.nextInt(4) == 0 ? "config/" : layer;
+            case 1, 2 -> key;
+            case 3 -> key + "=" + "x".repeat(random.nextInt(2_500));
+            case 4, 5, 6 -> key + "=" + round;
+            default -> key + "=same";
+          };
+    }
+    return writes;
+  }
+
+  /** The digest was computed by the code of the last release at feature level 6. */
+  @Test
+  void belowFeatureLevel7TheRecordsAreThoseOfLevel6() {
+    Random random = new Random(6);
+    CRC32 digest = new CRC32();
+    try (Fixture state = new Fixture("store")) {
+      for (int round = 0; round < 1_000; round++) {
+        state.write(writes(random, layers(), round));
+        digest.update(state.records().getBytes(StandardCharsets.ISO_8859_1));
+      }
+    }
+    assertEquals(700_055_559L, digest.getValue());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void everyRetainedStateIsExactAndARestartChangesNothing(long seed) {
+    List<String> layers = layers();
     Random random = new Random(seed);
     try (Fixture steady = new Fixture("steady");
         Fixture restarted = new Fixture("restarted")) {
       for (int round = 0; round < 300; round++) {
-        String[] writes = new String[1 + random.nextInt(4)];
-        for (int i = 0; i < writes.length; i++) {
-          String layer = layers.get(random.nextInt(1 + random.nextInt(layers.size())));
-          String key = layer + random.nextInt(3);
-          writes[i] =
-              switch (random.nextInt(20)) {
-                case 0 -> random.nextInt(4) == 0 ? "config/" : layer;
-                case 1, 2 -> key;
-                case 3 -> key + "=" + "x".repeat(random.nextInt(2_500));
-                case 4, 5, 6 -> key + "=" + round;
-                default -> key + "=same";
-              };
-        }
+        String[] writes = writes(random, layers, round);
         steady.write(writes);
         restarted.reload();
         restarted.write(writes);

@@ -126,13 +126,16 @@ final class ConfigHistoryCommand implements Callable<Integer> {
 
   @Command(
       name = "purge-history",
-      description = "Remove an application's history, for example after a secret has leaked.",
+      description =
+          "Remove an application's earlier values, for example after a secret has leaked.",
       footer = {
         "",
         "Examples:",
         "  holdfast config purge-history shop",
         "",
-        "Requires root. Earlier versions of the keys remain until the next compaction."
+        "Requires root. Removes the history, and the drafts and rollouts that are not in use.",
+        "Compacts the whole store up to the application's last change, if it has earlier versions.",
+        "Then run 'holdfast defrag --erase' to remove the values from the members' files."
       })
   static final class Purge implements Callable<Integer> {
     @Mixin private StoreOptions store;
@@ -147,6 +150,11 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         description = "What the layers start with (default: ${DEFAULT-VALUE}).")
     private String prefix;
 
+    @Option(
+        names = "--keep-revisions",
+        description = "Do not compact. Earlier versions of the keys stay readable.")
+    private boolean keepRevisions;
+
     @Override
     public Integer call() {
       String target = ProfileLayers.asFolder(prefix) + application + "/";
@@ -154,10 +162,25 @@ final class ConfigHistoryCommand implements Callable<Integer> {
           "purge",
           "the history of " + target,
           all -> {
-            all.history().purge(prefix, application);
+            History.Purged purged = all.history().purge(prefix, application, keepRevisions);
+            explain("note: ", purged.notes());
+            explain("note: earlier values remain in ", purged.outOfReach());
+            purged.remaining().forEach(one -> store.complain(TerminalText.line("warning: " + one)));
             return CommandOutput.line(
-                TerminalText.line("purged the history of " + target), Map.of("target", target));
+                TerminalText.line("purged the history of " + target),
+                JsonText.object(
+                    "target", target,
+                    "complete", purged.remaining().isEmpty(),
+                    "removed_drafts", purged.removedDrafts(),
+                    "compacted_revision", purged.compactedRevision(),
+                    "notes", purged.notes(),
+                    "remaining", purged.remaining(),
+                    "out_of_reach", purged.outOfReach()));
           });
+    }
+
+    private void explain(String start, List<String> lines) {
+      lines.forEach(line -> store.explain(TerminalText.line("holdfast: " + start + line) + "\n"));
     }
   }
 

@@ -18,11 +18,19 @@ public sealed interface ArchivePlace {
    */
   ArchiveStore open(Disk disk) throws IOException;
 
+  /** As the flag names it. */
+  String describe();
+
   /** A directory. */
   record Folder(Path path) implements ArchivePlace {
     @Override
     public ArchiveStore open(Disk disk) {
       return new FolderStore(disk, path.toAbsolutePath().normalize());
+    }
+
+    @Override
+    public String describe() {
+      return path.toString();
     }
   }
 
@@ -36,6 +44,11 @@ public sealed interface ArchivePlace {
     @Override
     public ArchiveStore open(Disk disk) throws IOException {
       return S3Store.open(this, InstantSource.system());
+    }
+
+    @Override
+    public String describe() {
+      return "s3://" + name + "/" + prefix;
     }
   }
 

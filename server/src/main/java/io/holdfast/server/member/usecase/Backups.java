@@ -26,7 +26,8 @@ public final class Backups {
   }
 
   /**
-   * The state as this member has applied it, whatever the others have.
+   * The state as this member has applied it, whatever the others have. It waits until the records
+   * of a compaction are removed, so that a backup has no value that was purged.
    *
    * @return to be closed by the caller; fails with TOO_MANY_REQUESTS when several are open already,
    *     with TIMEOUT when the loop does not come round to it
@@ -37,8 +38,11 @@ public final class Backups {
       return CompletableFuture.failedStage(EtcdError.TOO_MANY_REQUESTS.asException());
     }
     CompletableFuture<Backup> answer = new CompletableFuture<>();
+    CompletableFuture<Void> onLoop = new CompletableFuture<>();
     CompletableFuture<Backup> bounded =
-        answer.copy().orTimeout(member.requestTimeoutNanos(), TimeUnit.NANOSECONDS);
+        onLoop
+            .orTimeout(member.requestTimeoutNanos(), TimeUnit.NANOSECONDS)
+            .thenCompose(arrived -> answer);
     bounded.whenComplete(
         (backup, failure) -> {
           if (failure == null) {
@@ -50,7 +54,14 @@ public final class Backups {
             answer.thenAccept(Backup::close);
           }
         });
-    member.node().execute(() -> pin(form, answer));
+    member
+        .node()
+        .execute(
+            () -> {
+              if (onLoop.complete(null)) {
+                member.applier().whenCompacted(() -> pin(form, answer));
+              }
+            });
     return bounded;
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class MirroredKeys {
   /** Below the values of drafts, so that it is hidden and encrypted like them. */
-  private static final String PREFIX = RolloutKeys.DATA + "mirrored/";
+  static final String PREFIX = RolloutKeys.DATA + "mirrored/";
 
   private static final SparseLog WARNINGS =
       SparseLog.of(System.getLogger(MirroredKeys.class.getName()));

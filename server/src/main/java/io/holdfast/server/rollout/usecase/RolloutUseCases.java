@@ -11,6 +11,7 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
+import io.holdfast.server.member.usecase.ApplicationRecords;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -132,6 +133,10 @@ public final class RolloutUseCases {
 
   public AlertUseCases alerts() {
     return new AlertUseCases(steps, workers.calls);
+  }
+
+  public ApplicationRecords records() {
+    return new RolloutPurge(steps);
   }
 
   public RolloutMetrics metrics() {

@@ -1,0 +1,203 @@
+package io.holdfast.server.history;
+
+import io.holdfast.api.holdfastpb.HistoryPurgeReport;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.apply.FeatureLevel;
+import io.holdfast.server.apply.PermissionGate;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.Causes;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.CommandPath;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.mvcc.EarlierVersions;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * One purge of an application: deletes the records of other features, empties the undo log,
+ * compacts, and waits for the other members. Each step finds its work in the store, so a purge that
+ * was interrupted is completed by the next one, on any member.
+ */
+final class ApplicationPurge {
+  /** Shorter than the default timeout of a client. */
+  private static final Duration MEMBERS_WAIT = Duration.ofSeconds(3);
+
+  private final FeatureContext context;
+  private final MemberContext member;
+  private final CommandPath commands;
+  private final Caller caller;
+  private final Scope scope;
+  private final List<ApplicationRecords> features;
+
+  /** Filled by one step after the other. */
+  private final HistoryPurgeReport.Builder report = HistoryPurgeReport.newBuilder();
+
+  ApplicationPurge(FeatureContext context, Caller caller, Scope scope) {
+    this.context = context;
+    this.member = context.member();
+    this.commands = context.replica().commands();
+    this.caller = caller;
+    this.scope = scope;
+    this.features = context.useCases().extensions().all(ApplicationRecords.class);
+  }
+
+  /** A rollout that completes meanwhile writes to the undo log, which is therefore emptied last. */
+  CompletionStage<Response<HistoryPurgeReport>> run(boolean keepRevisions) {
+    Command purge = purgeOf("");
+    return commands
+        .gate()
+        .pass(() -> admit(purge))
+        .thenCompose(admitted -> removeRecords())
+        .thenCompose(removed -> purgeFolders())
+        .thenCompose(emptied -> commands.execute(caller, purge, result -> result.revision()))
+        .thenCompose(purged -> findCompaction(purged.body()))
+        .thenCompose(revision -> compact(revision, keepRevisions))
+        .thenCompose(
+            compacted ->
+                context
+                    .useCases()
+                    .others()
+                    .awaitApplied(member.applier().appliedIndex(), MEMBERS_WAIT.toNanos()))
+        .thenApply(behind -> new Response<>(member.header(), finish(behind)));
+  }
+
+  private Command purgeOf(String folder) {
+    return new Command.HistoryChange(
+        Command.HistoryChange.Action.PURGE, Key.of(folder + scope.base()));
+  }
+
+  private CompletionStage<Void> purgeFolders() {
+    return CompletableFuture.allOf(
+        Stream.concat(
+                Stream.of(SchemaKey.PREFIX),
+                features.stream().flatMap(feature -> feature.folders().stream()))
+            .map(folder -> commands.execute(caller, purgeOf(folder), result -> folder))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletionStage<Void> admit(Command purge) {
+    try {
+      PermissionGate.check(member.applier().auth(), caller, purge);
+    } catch (StoreException refusal) {
+      return CompletableFuture.failedStage(refusal);
+    }
+    return commands.require(Feature.HISTORY);
+  }
+
+  private CompletionStage<Void> removeRecords() {
+    CompletionStage<Void> done = CompletableFuture.completedStage(null);
+    for (ApplicationRecords feature : features) {
+      done =
+          done.thenCompose(ready -> feature.remove(caller, scope.base()))
+              .thenAccept(
+                  removal ->
+                      report
+                          .setRemovedDrafts(report.getRemovedDrafts() + removal.drafts())
+                          .addAllNotes(removal.notes())
+                          .addAllRemaining(removal.remaining()));
+    }
+    return done;
+  }
+
+  private CompletionStage<Long> findCompaction(long purgedAt) {
+    return context
+        .replica()
+        .clientWork()
+        .run(
+            caller,
+            () -> false,
+            view -> {
+              EarlierVersions versions = new EarlierVersions(member.store(), purgedAt);
+              for (String layers : List.of(scope.base(), scope.profiles())) {
+                versions.include(KeyRange.prefix(layers));
+                // The empty keys only show that an instance is running.
+                versions.include(
+                    KeyRange.prefix(SchemaKey.PREFIX + layers), pair -> pair.value().length > 0);
+              }
+              features.forEach(feature -> feature.findEarlierVersions(scope.base(), versions));
+              return versions.compactionRevision();
+            });
+  }
+
+  private CompletionStage<Void> compact(long revision, boolean keepRevisions) {
+    if (revision == 0) {
+      return CompletableFuture.completedStage(null);
+    }
+    if (keepRevisions) {
+      report.addRemaining(
+          "earlier versions of its keys can still be read, and are in new backups; to remove them,"
+              + " run holdfast compaction "
+              + revision);
+      return CompletableFuture.completedStage(null);
+    }
+    return commands
+        .execute(caller, new Command.Compact(revision, false), result -> revision)
+        .<Void>thenApply(
+            done -> {
+              report
+                  .setCompactedRevision(revision)
+                  .addNotes(
+                      "compacted the whole store to revision "
+                          + revision
+                          + ": no key can be read or watched from an earlier one. Other"
+                          + " applications keep their history");
+              return null;
+            })
+        .exceptionallyCompose(
+            failure ->
+                isCompactedAlready(failure)
+                    ? CompletableFuture.completedStage(null)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean isCompactedAlready(Throwable failure) {
+    return Causes.unwrap(failure) instanceof StoreException refusal
+        && refusal.error() == EtcdError.COMPACTED;
+  }
+
+  private HistoryPurgeReport finish(Set<Long> behind) {
+    for (long id : behind) {
+      report.addRemaining(
+          "member "
+              + Long.toHexString(id)
+              + " has not confirmed the purge; it has the earlier values until it has caught up");
+    }
+    if (!member.applier().members().featureLevel().includes(FeatureLevel.SECRETS)) {
+      report.addRemaining(
+          "the cluster is below feature level 7: a backup from a member of an earlier release has"
+              + " the earlier values until that member has finished compacting; upgrade all"
+              + " members");
+    }
+    String scheduled =
+        member
+            .config()
+            .backupSchedule()
+            .map(one -> ", among them the scheduled ones in " + one.directory() + " on each member")
+            .orElse("");
+    String archive =
+        member
+            .config()
+            .archive()
+            .map(one -> " in " + one.place().describe() + ", until its retention has passed")
+            .orElse(", if a member writes one");
+    return report
+        .addOutOfReach("the data files of the members, until you run holdfast defrag --erase")
+        .addOutOfReach("existing backups" + scheduled)
+        .addOutOfReach("the WAL archive" + archive)
+        .addOutOfReach("the saved values of instances, until each has received the current ones")
+        .build();
+  }
+}

@@ -1,0 +1,247 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.mvcc.EarlierVersions;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.ChangeCodec;
+import io.holdfast.server.rollout.LayerAlerts;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutJson;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Summary;
+import io.holdfast.server.rollout.Target;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes the drafts, rollouts, uploads and expired alerts of an application that is purged. It
+ * keeps, and names, what others still rely on: rollouts in progress, drafts that can start, firing
+ * alerts and the reports of instances.
+ */
+record RolloutPurge(StepRunner steps) implements ApplicationRecords {
+  private static final int LINES_MAX = 100;
+  private static final KeyRange RECORDS = KeyRange.prefix(RolloutKeys.RECORDS);
+  private static final KeyRange DATA = KeyRange.prefix(RolloutKeys.DATA);
+  private static final String MIRRORED_ALERTS = MirroredKeys.PREFIX + LayerAlerts.PREFIX;
+
+  /** Reading an earlier version costs less than parsing as many bytes. */
+  private static final int BYTES_PER_STEP = 8;
+
+  @Override
+  public CompletionStage<Removal> remove(Caller caller, String application) {
+    Requester who = Requester.of(caller);
+    return steps
+        .take(who, reader -> new Search(steps, reader, new Target(application)).attempt(who))
+        .thenApply(Response::body);
+  }
+
+  @Override
+  public List<String> folders() {
+    return List.of(LayerAlerts.PREFIX, RolloutKeys.ACTIVE, MIRRORED_ALERTS);
+  }
+
+  @Override
+  public void findEarlierVersions(String prefix, EarlierVersions versions) {
+    Target application = new Target(prefix);
+    versions.include(KeyRange.prefix(RolloutKeys.INSTANCES + application.readers()));
+    versions.include(KeyRange.prefix(Assignment.PREFIX + application.readers()));
+    alertsOf(application).forEach(versions::include);
+    versions.include(RECORDS, pair -> isRecordOf(counted(pair), application));
+    versions.include(DATA, pair -> belongsTo(counted(pair), application));
+  }
+
+  private static KeyValue counted(KeyValue pair) {
+    WorkMeter.spend(1L + pair.value().length / BYTES_PER_STEP);
+    return pair;
+  }
+
+  private static List<KeyRange> alertsOf(Target application) {
+    return application.prefixes().stream()
+        .map(layers -> KeyRange.prefix(LayerAlerts.PREFIX + layers))
+        .toList();
+  }
+
+  private static boolean contains(Target application, String prefix) {
+    return application.prefixes().stream().anyMatch(prefix::startsWith);
+  }
+
+  private static boolean isRecordOf(KeyValue record, Target application) {
+    return RolloutJson.rollout(record)
+        .map(rollout -> contains(application, rollout.target()))
+        .orElse(false);
+  }
+
+  /** For a part of a draft or upload, or a key that a mirror has written. */
+  private static boolean belongsTo(KeyValue part, Target application) {
+    String key = Key.of(part.key()).toString();
+    if (key.startsWith(MirroredKeys.PREFIX + RolloutKeys.RECORDS)) {
+      return isRecordOf(part, application);
+    } else if (key.startsWith(MIRRORED_ALERTS)) {
+      return contains(application, key.substring(MIRRORED_ALERTS.length()));
+    }
+    List<KeyRange> layers = application.ranges();
+    return ChangeCodec.changesIn(part.value()).stream()
+        .map(Change::key)
+        .anyMatch(changed -> layers.stream().anyMatch(layer -> layer.contains(changed)));
+  }
+
+  private static List<String> limited(List<String> lines) {
+    if (lines.size() <= LINES_MAX) {
+      return lines;
+    }
+    List<String> first = new ArrayList<>(lines.subList(0, LINES_MAX));
+    first.add("and " + (lines.size() - LINES_MAX) + " more");
+    return first;
+  }
+
+  /** One look at the store, and the transaction that follows from it. */
+  private static final class Search {
+    private final StepRunner steps;
+    private final RolloutReader reader;
+    private final Target application;
+    private final Transaction transaction;
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> remaining = new ArrayList<>();
+    private int drafts;
+
+    Search(StepRunner steps, RolloutReader reader, Target application) {
+      this.steps = steps;
+      this.reader = reader;
+      this.application = application;
+      this.transaction = new Transaction(reader);
+    }
+
+    StepRunner.Attempt<Removal> attempt(Requester who) {
+      List<Summary> all = steps.index().under(reader, "").toList();
+      for (Summary one : all) {
+        WorkMeter.part(() -> find(one)).ifPresent(this::decide);
+      }
+      deletePartsWithoutRecord(all.stream().map(Summary::draftId).collect(Collectors.toSet()));
+      alertsOf(application).forEach(range -> reader.keys(range).forEach(this::decideAlerts));
+      reader
+          .keys(KeyRange.prefix(RolloutKeys.INSTANCES + application.readers()))
+          .forEach(this::checkReport);
+      if (drafts > 0) {
+        notes.add(
+            0, "deleted " + drafts + (drafts == 1 ? " draft or rollout" : " drafts and rollouts"));
+      }
+      Removal removal = new Removal(drafts, limited(notes), limited(remaining));
+      Command.Txn deletions = transaction.build();
+      return deletions.success().isEmpty()
+          ? steps.nothing(reader, removal)
+          : steps.write(who, transaction, removal);
+    }
+
+    /** A draft of an enclosing target, such as {@code config/}, can change the application too. */
+    private Optional<Stored> find(Summary one) {
+      boolean concerned =
+          contains(application, one.target())
+              || (application.prefix().startsWith(one.target())
+                  && reader.keys(RolloutKeys.parts(one.draftId())).stream()
+                      .anyMatch(this::belongsToApplication));
+      return concerned ? reader.find(one.name()) : Optional.empty();
+    }
+
+    private boolean belongsToApplication(KeyValue part) {
+      return WorkMeter.part(
+          () ->
+              reader
+                  .pair(Key.of(part.key()))
+                  .filter(one -> belongsTo(one, application))
+                  .isPresent());
+    }
+
+    private void decide(Stored stored) {
+      Rollout rollout = stored.rollout();
+      String name = rollout.title() + " of " + Texts.shortened(rollout.environment());
+      if (rollout.isActive()) {
+        remaining.add(
+            "the rollout "
+                + name
+                + " is in progress, and keeps its values; let it end or abort it, and purge again");
+        return;
+      }
+      if (!rollout.hasEnded()) {
+        if (rollout.draft().isRejected()) {
+          notes.add("deleted the draft " + name + ", which was rejected");
+        } else if (WorkMeter.part(() -> isOutdated(rollout))) {
+          notes.add(
+              "deleted the draft " + name + ", which could not start because its keys had changed");
+        } else {
+          remaining.add(
+              "the draft "
+                  + name
+                  + " is waiting, and keeps the values that it proposes; if one is the secret,"
+                  + " delete the draft and purge again");
+          return;
+        }
+      }
+      transaction.deleteWhole(Summary.of(stored));
+      drafts++;
+    }
+
+    /** Whether it has a value from before its changes that the key no longer has. */
+    private boolean isOutdated(Rollout rollout) {
+      return reader.count(RolloutKeys.parts(rollout.draft().id())) != rollout.draft().parts()
+          || !reader.conflicts(reader.changes(rollout.draft())).isEmpty();
+    }
+
+    /** Those of uploads and mirrors, and of drafts whose record was deleted as a plain key. */
+    private void deletePartsWithoutRecord(Set<String> draftIds) {
+      reader
+          .view()
+          .forEach(
+              DATA,
+              false,
+              part -> {
+                Key key = Key.of(part.key());
+                String id = key.toString().substring(RolloutKeys.DATA.length()).split("/", 2)[0];
+                if (!draftIds.contains(id) && belongsToApplication(part)) {
+                  transaction.deleteIfPresent(key);
+                }
+              });
+    }
+
+    private void decideAlerts(KeyValue pair) {
+      Key key = Key.of(pair.key());
+      if (WorkMeter.part(
+          () -> new FiringAlerts(steps, reader).find(key).flatMap(LayerAlerts::value).isEmpty())) {
+        transaction.replace(key, Optional.empty());
+      } else {
+        remaining.add(
+            "the alerts that are firing for "
+                + Texts.shortened(LayerAlerts.layerOf(key.toString()))
+                + " keep their summaries; if one has the secret, run holdfast alert clear and purge"
+                + " again");
+      }
+    }
+
+    private void checkReport(KeyValue pair) {
+      Key key = Key.of(pair.key());
+      if (WorkMeter.part(() -> reader.pair(key).filter(RolloutJson::mayQuoteValues).isPresent())) {
+        remaining.add(
+            "the report "
+                + Texts.shortened(key.toString())
+                + " has an error message that may quote a value; correct the error or stop the"
+                + " instance, and purge again");
+      }
+    }
+  }
+}
