@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param id random; names the keys that hold the changes
  * @param author empty without authentication
+ * @param authorSubject see {@link Identity#subject}
  * @param bytes of the keys, and of the values before and after
  * @param approver empty until it is approved
  * @param approverRoles the roles that the rules required of the approver
@@ -15,6 +16,7 @@ public record Draft(
     String id,
     String message,
     String author,
+    String authorSubject,
     long createdMillis,
     int keys,
     long bytes,
@@ -30,6 +32,7 @@ public record Draft(
         id,
         message,
         author,
+        authorSubject,
         createdMillis,
         keys,
         bytes,
@@ -47,6 +50,7 @@ public record Draft(
         id,
         message,
         author,
+        authorSubject,
         createdMillis,
         keys,
         bytes,
@@ -56,6 +60,10 @@ public record Draft(
         List.of(),
         Signature.NONE,
         by);
+  }
+
+  public Identity writtenBy() {
+    return new Identity(author, authorSubject);
   }
 
   public boolean isRejected() {

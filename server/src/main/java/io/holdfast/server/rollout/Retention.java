@@ -53,6 +53,6 @@ public final class Retention {
   }
 
   private static boolean sameAuthor(Rollout added, Summary other) {
-    return other.author().equals(added.draft().author());
+    return other.author().isSameAs(added.draft().writtenBy());
   }
 }

@@ -12,13 +12,15 @@ import java.util.Optional;
  * @param authRevision when they acted; 0 in the record of an earlier release
  * @param tokenRoles the roles in their OIDC token
  * @param local whether the store had a user of that name
+ * @param subject see {@link Identity#subject}
  */
-public record Signature(long authRevision, List<String> tokenRoles, boolean local) {
-  public static final Signature NONE = new Signature(0, List.of(), true);
+public record Signature(long authRevision, List<String> tokenRoles, boolean local, String subject) {
+  public static final Signature NONE = new Signature(0, List.of(), true, "");
 
   public static Signature of(AuthState auth, Caller caller) {
     return caller instanceof Caller.SignedIn known
-        ? new Signature(auth.revision(), known.roles(), auth.users().containsKey(known.user()))
+        ? new Signature(
+            auth.revision(), known.roles(), auth.users().containsKey(known.user()), known.subject())
         : NONE;
   }
 
@@ -28,6 +30,8 @@ public record Signature(long authRevision, List<String> tokenRoles, boolean loca
     boolean same =
         !local
             || (user != null && (authRevision == 0 || user.credentialRevision() <= authRevision));
-    return same ? Optional.of(auth.fromOutside(name, tokenRoles)) : Optional.empty();
+    return same
+        ? Optional.of(auth.fromOutside(name, tokenRoles).withSubject(subject))
+        : Optional.empty();
   }
 }

@@ -1,7 +1,9 @@
 package io.holdfast.server.token;
 
+import com.google.common.hash.Hashing;
 import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -261,8 +263,20 @@ public final class OpenIdTokens {
     return Optional.of(
         new ExternalUser(
             named(text),
+            subject(claims),
             List.copyOf(roles),
             claims.getExpirationTime().getValueInMillis() + SKEW_SECONDS * 1000L));
+  }
+
+  /** Unlike a name, the issuer and subject of a user never change. */
+  private String subject(JwtClaims claims) {
+    String subject = claims.getClaimValueAsString("sub");
+    // An issuer is a URL, which has no space.
+    return subject == null || subject.isEmpty()
+        ? ""
+        : Hashing.sha256()
+            .hashString(options.issuer() + " " + subject, StandardCharsets.UTF_8)
+            .toString();
   }
 
   /** Issuers let people enter any address, and say beside it whether it is theirs. */

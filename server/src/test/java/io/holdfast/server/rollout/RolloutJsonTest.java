@@ -2,8 +2,10 @@ package io.holdfast.server.rollout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Run;
@@ -46,6 +48,15 @@ class RolloutJsonTest {
     assertEquals(Run.Places.NONE, rollout.run().places());
     assertEquals(Findings.NONE, rollout.findings());
     assertTrue(new String(RolloutJson.write(rollout), UTF_8).startsWith("{\"format\":1,"));
+  }
+
+  @Test
+  void anAuthorWithoutASubjectIsComparedByNameInAnyCase() {
+    Identity author =
+        read(EARLIER.replace("\"author\":\"\"", "\"author\":\"oidc:ann\"")).draft().writtenBy();
+    assertEquals(new Identity("oidc:ann", ""), author);
+    assertTrue(author.couldBe(new Caller.SignedIn("oidc:Ann", 1).withSubject("1")));
+    assertFalse(author.couldBe(new Caller.SignedIn("oidc:bob", 1).withSubject("2")));
   }
 
   @Test

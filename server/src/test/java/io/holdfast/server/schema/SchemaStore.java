@@ -36,7 +36,7 @@ public final class SchemaStore implements AutoCloseable {
     this(LiveMember.start(directory, audit));
   }
 
-  private SchemaStore(LiveMember member) throws Exception {
+  public SchemaStore(LiveMember member) throws Exception {
     this.member = member;
     connection = connect("", "");
   }

@@ -116,7 +116,8 @@ public final class TestIssuer implements AutoCloseable {
     return token(user, List.of(groups), claims -> {});
   }
 
-  String token(String user, List<String> groups, Consumer<JwtClaims> change) throws JoseException {
+  public String token(String user, List<String> groups, Consumer<JwtClaims> change)
+      throws JoseException {
     JwtClaims claims = new JwtClaims();
     claims.setIssuer(address().toString());
     claims.setAudience(CLIENT);

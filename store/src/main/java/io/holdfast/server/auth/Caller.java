@@ -50,11 +50,16 @@ public sealed interface Caller {
    * @param authRevision of the users and permissions when the caller was recognized: what was
    *     admitted by older permissions than those in force is refused
    * @param roles those that a token of another issuer gives, beside the user's own
+   * @param subject a digest of that token's issuer and subject, or empty; the log does not carry it
    */
-  record SignedIn(String user, long authRevision, Origin origin, List<String> roles)
+  record SignedIn(String user, long authRevision, Origin origin, List<String> roles, String subject)
       implements Caller {
     public SignedIn {
       roles = List.copyOf(roles);
+    }
+
+    public SignedIn(String user, long authRevision, Origin origin, List<String> roles) {
+      this(user, authRevision, origin, roles, "");
     }
 
     public SignedIn(String user, long authRevision) {
@@ -63,12 +68,16 @@ public sealed interface Caller {
 
     @Override
     public Caller from(Origin other) {
-      return new SignedIn(user, authRevision, other, roles);
+      return new SignedIn(user, authRevision, other, roles, subject);
     }
 
     /** The same, recognized at another revision. */
     SignedIn at(long revision) {
-      return new SignedIn(user, revision, origin, roles);
+      return new SignedIn(user, revision, origin, roles, subject);
+    }
+
+    public SignedIn withSubject(String given) {
+      return new SignedIn(user, authRevision, origin, roles, given);
     }
 
     @Override

@@ -47,7 +47,7 @@ final class ExternalTokens implements Tokens {
     if (!hasRole(user, state)) {
       outside.reportNoRole(token);
     }
-    return state.fromOutside(user.name(), user.roles());
+    return state.fromOutside(user.name(), user.roles()).withSubject(user.subject());
   }
 
   private static boolean hasRole(ExternalUser user, AuthState state) {

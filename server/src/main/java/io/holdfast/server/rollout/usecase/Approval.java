@@ -51,7 +51,7 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
     if (reviewer.user().isEmpty() || draft.author().isEmpty()) {
       return Optional.of("the author and the approver must both be authenticated users");
     }
-    if (reviewer.user().equals(draft.author())) {
+    if (draft.writtenBy().couldBe(reviewer.caller())) {
       return Optional.of("the author cannot approve their own draft, or reject it");
     }
     return missingRole(reviewer.auth(), reviewer.caller())
@@ -71,6 +71,7 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
             && draft
                 .approval()
                 .caller(auth, draft.approver())
+                .filter(approver -> !draft.writtenBy().couldBe(approver))
                 .filter(approver -> missingRole(auth, approver).isEmpty())
                 .filter(approver -> new Permissions(auth, approver).mayChange(changes))
                 .isEmpty());

@@ -61,6 +61,7 @@ record Drafts(StepRunner steps) {
             steps.newId(),
             request.message(),
             permissions.user(),
+            permissions.identity().subject(),
             steps.nowMillis(),
             changes.size(),
             bytes,

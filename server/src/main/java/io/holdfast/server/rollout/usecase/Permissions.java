@@ -13,6 +13,7 @@ import io.holdfast.server.member.usecase.HiddenValues;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Identity;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -29,6 +30,14 @@ record Permissions(AuthState auth, Caller caller) {
   /** Empty without authentication. */
   String user() {
     return caller instanceof Caller.SignedIn known ? known.user() : "";
+  }
+
+  Identity identity() {
+    return Identity.of(caller);
+  }
+
+  private boolean is(Identity someone) {
+    return !user().isEmpty() && identity().isSameAs(someone);
   }
 
   /** For messages. */
@@ -69,7 +78,7 @@ record Permissions(AuthState auth, Caller caller) {
   /** False if the caller has nothing to do with its application, so it need not be read. */
   boolean mayKnow(Summary record) {
     Target target = new Target(record.target());
-    return (!user().isEmpty() && user().equals(record.author()))
+    return is(record.author())
         || mayReadSome(target.prefixes())
         || mayWriteReports(target)
         || target.ranges().stream()
@@ -107,7 +116,8 @@ record Permissions(AuthState auth, Caller caller) {
   private Rollout withoutSchemaFindings(Rollout rollout) {
     String violation = EtcdError.SCHEMA_VIOLATION.text();
     boolean starter =
-        user().equals(rollout.start().user()) && rollout.start().signature().authRevision() > 0;
+        is(new Identity(rollout.start().user(), rollout.start().signature().subject()))
+            && rollout.start().signature().authRevision() > 0;
     return rollout.reason().startsWith(violation)
             && !starter
             && HiddenValues.areHiddenFrom(auth, caller)
@@ -132,7 +142,7 @@ record Permissions(AuthState auth, Caller caller) {
   }
 
   boolean maySee(Rollout rollout) {
-    return (!user().isEmpty() && user().equals(rollout.draft().author()))
+    return is(rollout.draft().writtenBy())
         || rollout.draft().layers().stream()
             .anyMatch(layer -> may(KeyRange.prefix(layer), AccessKind.READ));
   }

@@ -155,7 +155,7 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Status>> create(Requester who, NewDraft draft, ChangeSet set) {
-    String user = steps.permissions(who.caller()).user();
+    String user = uploads.owner(who.caller());
     return uploads.consuming(
         who.caller(),
         set,

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
@@ -8,6 +9,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.ChangeCodec;
+import io.holdfast.server.rollout.Identity;
 import io.holdfast.server.rollout.Present;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -43,7 +45,7 @@ record Uploads(StepRunner steps) {
         steps.workerOf(who, all),
         reader -> {
           Permissions permissions = steps.permissions(caller);
-          String user = permissions.user();
+          String user = owner(caller);
           if (all.isEmpty() || part < 0 || part >= PARTS_PER_USER_MAX || (given == 0 && part > 0)) {
             throw StepRunner.invalid("an upload has up to 100 parts with changes, numbered from 0");
           }
@@ -67,6 +69,15 @@ record Uploads(StepRunner steps) {
                   .thenCompose(
                       granted -> store(RolloutKeys.uploadPart(user, id, part), encoded, id));
         });
+  }
+
+  /** Members below feature level 7 look for an upload under the user's name. */
+  String owner(Caller caller) {
+    Identity user = Identity.of(caller);
+    FeatureLevel level = steps.member().applier().members().featureLevel();
+    return user.subject().isEmpty() || !level.includes(FeatureLevel.SECRETS)
+        ? user.name()
+        : user.subject();
   }
 
   private static boolean owns(RolloutReader reader, String user, long uploadId) {
@@ -131,7 +142,7 @@ record Uploads(StepRunner steps) {
     if (set.uploadId() == 0) {
       return request;
     }
-    String user = steps.permissions(caller).user();
+    String user = owner(caller);
     return request.whenComplete(
         (result, failure) -> {
           if (failure == null || StepRunner.errorOf(failure).filter(Uploads::isFinal).isPresent()) {
@@ -166,7 +177,7 @@ record Uploads(StepRunner steps) {
 
   private StepRunner.Attempt<List<Key>> apply(RolloutReader reader, Requester who, ChangeSet set) {
     Permissions permissions = steps.permissions(who.caller());
-    List<Change> changes = changes(reader, permissions.user(), set);
+    List<Change> changes = changes(reader, owner(who.caller()), set);
     permissions.checkChanges(changes);
     Transaction transaction = new Transaction(reader);
     List<Key> conflicts = new ArrayList<>();
