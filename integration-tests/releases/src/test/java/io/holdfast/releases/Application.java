@@ -27,15 +27,7 @@ final class Application {
   private Application() {}
 
   public static void main(String[] arguments) throws ReflectiveOperationException {
-    List<String> names = new ArrayList<>();
-    for (String argument : arguments) {
-      String[] setting = argument.split("=", 2);
-      if (setting.length == 2) {
-        System.setProperty(setting[0], setting[1]);
-      } else {
-        names.add(argument);
-      }
-    }
+    List<String> names = applySettings(arguments);
     ObjectNode report = Facts.object();
     if (names.remove("--cdi")) {
       Metrics.addRegistry(new SimpleMeterRegistry());
@@ -53,18 +45,37 @@ final class Application {
     System.exit(0);
   }
 
+  /** Sets the settings as system properties, and returns the other arguments. */
+  static List<String> applySettings(String[] arguments) {
+    List<String> names = new ArrayList<>();
+    for (String argument : arguments) {
+      String[] setting = argument.split("=", 2);
+      if (setting.length == 2) {
+        System.setProperty(setting[0], setting[1]);
+      } else {
+        names.add(argument);
+      }
+    }
+    return names;
+  }
+
   private static ObjectNode properties(List<String> names) {
     Config config = ConfigProvider.getConfig();
     ObjectNode properties = Facts.object();
     for (String name : names) {
       properties.put(name, config.getOptionalValue(name, String.class).orElse(null));
     }
+    awaitSavedValues();
+    return properties;
+  }
+
+  /** The libraries write the file in the background. */
+  static void awaitSavedValues() {
     String saved = System.getProperty("holdfast.config.saved-values");
     if (saved != null) {
       Await.until(
           () -> Files.exists(Path.of(saved)), Scenario.PATIENCE, () -> saved + " is missing");
     }
-    return properties;
   }
 
   private static ObjectNode metrics() {

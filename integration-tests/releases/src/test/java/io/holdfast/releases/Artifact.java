@@ -9,13 +9,14 @@ enum Artifact {
   DRIVER_CDI("driver-cdi", "holdfast-driver-cdi"),
   JDBC("jdbc", "holdfast-jdbc"),
   CONFIG_SOURCE("config-source", "holdfast-config-source"),
+  SPRING_BOOT_STARTER("spring-boot-starter", "holdfast-spring-boot-starter"),
   TESTING("testing", "holdfast-testing"),
   QUARKUS("quarkus/runtime", "holdfast-quarkus"),
   QUARKUS_DEPLOYMENT("quarkus/deployment", "holdfast-quarkus-deployment");
 
   /** Those that applications name as dependencies; the others come with them. */
   static final List<Artifact> LIBRARIES =
-      List.of(DRIVER, DRIVER_CDI, JDBC, CONFIG_SOURCE, TESTING, QUARKUS);
+      List.of(DRIVER, DRIVER_CDI, JDBC, CONFIG_SOURCE, SPRING_BOOT_STARTER, TESTING, QUARKUS);
 
   private final String module;
   private final String id;

@@ -23,6 +23,8 @@ final class ClassPaths {
   /** No repository has this version, so nothing that was installed earlier is found instead. */
   private static final String VERSION = "0-under-test";
 
+  private static final String DESCRIPTORS =
+      "META-INF/(services/.+|beans.xml|quarkus-extension.*|spring[.-].+|spring/.+)";
   private static final String TREE = "tree.txt";
   private static final String PROJECT =
       """
@@ -134,7 +136,7 @@ final class ClassPaths {
       List<String> descriptors =
           jar.stream()
               .map(ZipEntry::getName)
-              .filter(name -> name.matches("META-INF/(services/.+|beans.xml|quarkus-extension.*)"))
+              .filter(name -> name.matches(DESCRIPTORS))
               .filter(name -> !name.contains(".shaded."))
               .sorted()
               .toList();

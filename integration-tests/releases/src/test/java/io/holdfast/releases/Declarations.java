@@ -155,7 +155,7 @@ final class Declarations {
         .put("--command-timeout", text(access, "commandTimeout"));
   }
 
-  /** The settings of the driver, the ConfigSource and the Quarkus extension. */
+  /** The settings of the driver, the ConfigSource, the Quarkus extension and the starter. */
   static Facts settings(Build build) throws IOException, ReflectiveOperationException {
     Facts facts = new Facts();
     try (URLClassLoader libraries =
@@ -176,6 +176,14 @@ final class Declarations {
     try (ZipFile jar = new ZipFile(build.jar(Artifact.QUARKUS_DEPLOYMENT).toFile())) {
       ZipEntry model = jar.getEntry("META-INF/quarkus-config-doc/quarkus-config-model.json");
       addQuarkusSettings(Facts.JSON.readTree(jar.getInputStream(model)), facts);
+    }
+    try (ZipFile jar = new ZipFile(build.jar(Artifact.SPRING_BOOT_STARTER).toFile())) {
+      ZipEntry metadata = jar.getEntry("META-INF/spring-configuration-metadata.json");
+      for (JsonNode setting : Facts.JSON.readTree(jar.getInputStream(metadata)).get("properties")) {
+        facts.put(
+            "Spring property " + setting.get("name").asText(),
+            Facts.object().put("default", setting.path("defaultValue").asText()));
+      }
     }
     return facts;
   }

@@ -120,6 +120,8 @@ final class Scenario implements AutoCloseable {
       case "client" -> command(step, connected(step));
       case "local" -> command(step, arguments);
       case "application" -> application(step);
+      case "spring" ->
+          application(step, List.of(build.jar(Artifact.SPRING_BOOT_STARTER)), SpringApp.class);
       case "sql" -> sql(step);
       case "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS" ->
           http.send(endpoint(step), step, variables.orEmpty("TOKEN"));
@@ -184,9 +186,14 @@ final class Scenario implements AutoCloseable {
     if (step.arguments().contains("--cdi")) {
       jars.addAll(List.of(build.jar(Artifact.DRIVER, "-all"), build.jar(Artifact.DRIVER_CDI)));
     }
+    return application(step, jars, Application.class);
+  }
+
+  private Response application(Step step, List<Path> jars, Class<?> main)
+      throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("holdfast.config.startup-timeout=60s"));
     arguments.addAll(step.arguments());
-    return processes.java(jars, Application.class, arguments, step.values("env")).awaitExit();
+    return processes.java(jars, main, arguments, step.values("env")).awaitExit();
   }
 
   private Response sql(Step step) throws IOException, InterruptedException {

@@ -53,7 +53,7 @@ final class Signatures {
     Files.createDirectories(file.getParent());
     StringWriter report = new StringWriter();
     Setup setup = new Setup();
-    List<String> arguments = arguments(build, build.jar(library), packages, file);
+    List<String> arguments = arguments(build, library, "", packages, file);
     setup.run(arguments.toArray(String[]::new), new PrintWriter(report, true), null);
     if (!setup.isPassed()) {
       throw new IllegalStateException("SigTest cannot record " + library.id() + ":\n" + report);
@@ -73,8 +73,7 @@ final class Signatures {
     Set<String> breaks = new LinkedHashSet<>();
     for (String suffix : library.jarSuffixes()) {
       for (String mode : List.of("src", "bin")) {
-        List<String> arguments =
-            arguments(build, build.jar(library, suffix), recordedPackages(file), file);
+        List<String> arguments = arguments(build, library, suffix, recordedPackages(file), file);
         arguments.addAll(List.of("-Backward", "-CheckValue", "-Mode", mode));
         breaks.addAll(check(arguments));
       }
@@ -117,9 +116,16 @@ final class Signatures {
   }
 
   private static List<String> arguments(
-      Build build, Path jar, Collection<String> packages, Path file) throws IOException {
+      Build build, Artifact library, String suffix, Collection<String> packages, Path file)
+      throws IOException {
+    Path jar = build.jar(library, suffix);
+    // The starter has its own copies of classes of the other libraries, which would hide their
+    // loss.
     List<Path> jars =
-        List.of(jar, build.jar(Artifact.DRIVER), build.jar(Artifact.CONFIG_SOURCE), plainJunit());
+        library == Artifact.SPRING_BOOT_STARTER
+            ? List.of(jar)
+            : List.of(
+                jar, build.jar(Artifact.DRIVER), build.jar(Artifact.CONFIG_SOURCE), plainJunit());
     List<String> arguments = new ArrayList<>(List.of("-Static", "-BootCP", "17"));
     arguments.addAll(List.of("-Classpath", Build.classPathWith(jars)));
     arguments.addAll(List.of("-FileName", file.toString()));
