@@ -3,6 +3,8 @@ package io.holdfast.server.audit;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.holdfast.api.holdfastpb.FiringAlert;
+import io.holdfast.api.holdfastpb.JoinRequest;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,10 @@ final class RequestSubject {
   }
 
   private void look(Message message) {
+    if (message instanceof FiringAlert || message instanceof JoinRequest) {
+      // Their names are free text, which is encrypted with the application.
+      return;
+    }
     ByteString key = null;
     ByteString end = ByteString.EMPTY;
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {

@@ -406,7 +406,10 @@ final class RolloutDriver {
       return logged(
           steps.rollBack(reader, starter(rollout, "RollBack"), stored, back),
           System.Logger.Level.WARNING,
-          "rollout " + rollout.name() + " was rolled back: " + back.reason());
+          // The reason quotes instance reports, which can quote values.
+          "rollout "
+              + rollout.name()
+              + " was rolled back; holdfast rollout status shows the reason");
     }
     return steps.nothing(reader, rollout);
   }

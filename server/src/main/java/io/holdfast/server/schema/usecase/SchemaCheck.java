@@ -19,6 +19,7 @@ import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.Catalog;
 import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.QuickCheck;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Checks writes against the schemas before they are proposed (docs/adr/0059). Applying checks
@@ -110,7 +112,16 @@ public final class SchemaCheck implements WriteCheck {
                   .rollbackWarning()
                   .ifPresent(
                       text ->
-                          rollbacks.say(() -> "a write by " + author.describe() + " was " + text));
+                          rollbacks.say(
+                              () ->
+                                  "a write by "
+                                      + author.describe()
+                                      + " to "
+                                      + names(
+                                          writes.stream()
+                                              .flatMap(Write::ranges)
+                                              .map(range -> Key.of(range.start()).toString()))
+                                      + " was accepted, but the previous version would no longer start"));
               return work.joinBatch()
                   .thenCompose(released -> next.proceed(request.by(author)))
                   .thenApply(
@@ -172,7 +183,10 @@ public final class SchemaCheck implements WriteCheck {
       if (!tolerated.isEmpty()) {
         warnings.say(
             () ->
-                "schema violation in warn mode, by " + caller.describe() + ": " + text(tolerated));
+                "schema violation in warn mode, by "
+                    + caller.describe()
+                    + ": "
+                    + names(tolerated.stream().map(Finding::key)));
       }
       return caller;
     }
@@ -211,12 +225,21 @@ public final class SchemaCheck implements WriteCheck {
     }
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "schema override by " + caller.describe() + ": " + text(refusing));
+        "schema override by "
+            + caller.describe()
+            + ": "
+            + names(refusing.stream().map(Finding::key)));
     Origin origin = caller.origin();
     return origin.equals(Origin.UNKNOWN)
         ? caller
         : caller.from(
             new Origin(origin.address(), origin.call() + "+override-schema", origin.timeMillis()));
+  }
+
+  /** For the server log. The text of a finding quotes documents and schemas, so it stays out. */
+  private static String names(Stream<String> keys) {
+    return Finding.shortened(
+        String.join(", ", keys.distinct().limit(FINDING_CHARS_MAX).toList()), FINDING_CHARS_MAX);
   }
 
   private static String text(List<Finding> findings) {
