@@ -1,0 +1,357 @@
+package io.holdfast.scenarios.markers;
+
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.harness.Await;
+import io.holdfast.harness.Cluster;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.MemberProcess;
+import io.holdfast.harness.Programs;
+import io.holdfast.scenarios.markers.Apis.Transport;
+import io.holdfast.scenarios.markers.Markers.Marker;
+import io.holdfast.scenarios.markers.Script.Response;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Writes unique markers by every way that text enters an application, and searches for them in all
+ * that three members write or return. The requests are in {@code requests.txt}.
+ */
+@Tag("process")
+class MarkersIT {
+  private static final long SEED = Long.getLong("holdfast.seed", 1);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int LEAKS_SHOWN_MAX = 60;
+
+  /** Never encrypted; its text is removed and purged. */
+  private static final String PURGED = "leaked";
+
+  /** Written unencrypted, which shows that the search works, and then encrypted. */
+  private static final String ENCRYPTED_LATER = "billing";
+
+  /** Encrypted before anything is written. */
+  private static final String ENCRYPTED = "orders";
+
+  @TempDir Path directory;
+  private final Random random = new Random(SEED);
+  private final Markers markers = new Markers(random);
+  private final Set<String> leaks = new TreeSet<>();
+  private final Map<String, Long> firstRevisions = new HashMap<>();
+  private Cluster cluster;
+  private Apis apis;
+  private Connection root;
+
+  @Test
+  void textIsFoundOnlyWhereItMayBe() throws Exception {
+    try (Cluster started = startCluster();
+        Apis all = new Apis(started.member(0).endpoint());
+        Connection admin = enableAuthentication(started)) {
+      cluster = started;
+      apis = all;
+      root = admin;
+      feed(PURGED);
+      feed(ENCRYPTED_LATER);
+      assertUnencryptedTextIsFound();
+
+      script(Transport.GRPC, PURGED).write("removal");
+      asRoot("config", "purge-history", PURGED);
+      for (Transport transport : Transport.values()) {
+        forbid("root's response", script(transport, PURGED).read("root"), of(PURGED));
+      }
+      eraseAndForbid(PURGED);
+
+      asRoot("encryption", "add", "--application", ENCRYPTED);
+      feed(ENCRYPTED);
+      awaitCopies();
+      forbid(directory, of(ENCRYPTED));
+
+      Script billing = script(Transport.GRPC, ENCRYPTED_LATER);
+      billing.write("before the rewrite");
+      asRoot("encryption", "add", "--application", ENCRYPTED_LATER);
+      billing.write("after the rewrite");
+      eraseAndForbid(ENCRYPTED_LATER);
+      forbid(directory, of(ENCRYPTED));
+      forbidInDiagnostics();
+
+      assertAll(
+          () ->
+              assertTrue(
+                  leaks.isEmpty(),
+                  () ->
+                      "seed %d, %d leaks:%n%s"
+                          .formatted(
+                              SEED,
+                              leaks.size(),
+                              String.join("\n", leaks.stream().limit(LEAKS_SHOWN_MAX).toList()))),
+          () ->
+              assertEquals(
+                  new TreeSet<>(Script.section("without text")),
+                  apis.unused(),
+                  "add a request for each new operation to requests.txt, or list it there"));
+    }
+  }
+
+  private Cluster startCluster() throws IOException {
+    byte[] key = new byte[32];
+    random.nextBytes(key);
+    Path keyFile = Files.writeString(directory.resolve("key"), HexFormat.of().formatHex(key));
+    return new Cluster.Plan(Flavor.HOLDFAST, 3, directory)
+        .flags(
+            "--encryption-key-file=" + keyFile,
+            "--log-level=debug",
+            "--bcrypt-cost=4",
+            "--election-timeout=5000",
+            "--backup-interval=5s",
+            "--backup-keep=1000",
+            "--archive=" + directory.resolve("archive"),
+            "--archive-interval=1s")
+        .ownFlags(
+            index ->
+                List.of(
+                    "--audit-log=" + directory.resolve("audit-" + index + ".log"),
+                    "--backup-dir=" + directory.resolve("scheduled").resolve("m" + index)))
+        .start();
+  }
+
+  /** A user's password is their name. */
+  private static Connection enableAuthentication(Cluster cluster) {
+    String url =
+        "etcd://" + cluster.member(0).endpoint() + "?connectTimeout=60s&requestTimeout=60s";
+    try (Connection open = Drivers.connect(url)) {
+      Administration admin = Administration.of(open);
+      for (String user : Script.USERS) {
+        admin.users().add(user, user.toCharArray());
+        admin.roles().add(user);
+        admin.users().grantRole(user, user);
+      }
+      admin.users().enableAuthentication();
+    }
+    Properties login = new Properties();
+    login.putAll(Map.of("user", "root", "password", "root"));
+    return Drivers.connect(url, login);
+  }
+
+  private Script script(Transport transport, String application) throws Exception {
+    String endpoint = cluster.member(random.nextInt(3)).endpoint();
+    long first = firstRevisions.computeIfAbsent(application, absent -> revision());
+    return new Script(apis, markers, endpoint, transport, application)
+        .with("FIRST", Long.toString(first));
+  }
+
+  private long revision() {
+    return root.range(RangeRequest.of(KeyRange.single("none"))).revision();
+  }
+
+  /** The other team tries every request too, and then reads all it can. */
+  private void feed(String application) throws Exception {
+    script(Transport.GRPC, application).write("teams");
+    List<Response> ofOtherTeam = new ArrayList<>();
+    for (Transport transport : Transport.values()) {
+      ofOtherTeam.addAll(script(transport, application).write("rpcs"));
+    }
+    ofOtherTeam.addAll(script(Transport.GATEWAY, application).write("rest"));
+    for (Transport transport : Transport.values()) {
+      Script script = script(transport, application);
+      script.write("before reads");
+      ofOtherTeam.addAll(script.read("eve"));
+      if (application.equals(ENCRYPTED)) {
+        List<Response> ofRoot = script.read("root");
+        assertEquals(
+            List.of(),
+            ofRoot.stream().filter(one -> !one.text().startsWith("ok")).toList(),
+            "a reading request is invalid, so it could not show a leak");
+        assertTrue(ofRoot.stream().anyMatch(one -> !one.revealed().isEmpty()));
+      }
+    }
+    forbid("the other team's response", ofOtherTeam, any -> true);
+  }
+
+  /** Each request has reached each member, and each kind of file can be searched. */
+  private void assertUnencryptedTextIsFound() throws IOException {
+    awaitCopies();
+    for (MemberProcess member : cluster.members()) {
+      Set<Marker> found = markersIn(dataOf(member));
+      assertEquals(
+          List.of(),
+          markers.all().stream().filter(one -> one.stored() && !found.contains(one)).toList());
+    }
+    Path files = dataOf(cluster.member(0)).resolve("member");
+    for (Path place :
+        List.of(
+            files.resolve("wal"),
+            files.resolve("snap"),
+            directory.resolve("archive"),
+            directory.resolve("scheduled"),
+            newBackup())) {
+      Await.until(
+          () -> markersIn(place).stream().anyMatch(of(ENCRYPTED_LATER)),
+          PATIENCE,
+          () -> "no marker in " + place);
+    }
+  }
+
+  /** Waits until each member has archived all revisions, and has taken a backup since. */
+  private void awaitCopies() {
+    long revision = revision();
+    double now = System.currentTimeMillis() / 1000.0;
+    for (MemberProcess member : cluster.members()) {
+      Await.until(
+          () ->
+              member.metric("holdfast_archive_revision") >= revision
+                  && member.metric("holdfast_backup_last_success_timestamp_seconds") > now,
+          PATIENCE,
+          cluster::logTails);
+    }
+  }
+
+  /** The archive and earlier backups keep what was written unencrypted. */
+  private void eraseAndForbid(String application) throws IOException {
+    asRoot("defrag", "--erase");
+    cluster.members().forEach(member -> forbid(dataOf(member), of(application)));
+    forbid(newBackup(), of(application));
+  }
+
+  /** These have the text of no application, whether it is encrypted or not. */
+  private void forbidInDiagnostics() throws IOException {
+    Path bundle = directory.resolve("bundle.zip");
+    MemberProcess first = cluster.member(0);
+    List<String> debug = new ArrayList<>(List.of("debug", "--output", bundle.toString()));
+    debug.addAll(List.of("--log", dataOf(first).resolveSibling("log-1.txt").toString()));
+    debug.addAll(first.flags());
+    run(debug);
+    forbid(bundle, any -> true);
+    for (int index = 0; index < 3; index++) {
+      MemberProcess member = cluster.member(index);
+      forbid(directory.resolve("audit-" + index + ".log"), any -> true);
+      forbid("the server log", markers.in(member.log().getBytes(UTF_8)), any -> true);
+      for (String path : List.of("/metrics", "/health", "/readyz?verbose", "/livez?verbose")) {
+        forbid(path, markers.in(member.get(path).orElseThrow().getBytes(UTF_8)), any -> true);
+      }
+    }
+  }
+
+  private static Predicate<Marker> of(String application) {
+    return marker -> marker.application().equals(application);
+  }
+
+  private static Path dataOf(MemberProcess member) {
+    return Path.of(member.flag("data-dir").orElseThrow());
+  }
+
+  private Set<Marker> markersIn(Path place) {
+    Set<Marker> found = new HashSet<>();
+    markers.inFiles(place).values().forEach(found::addAll);
+    return found;
+  }
+
+  private void forbid(Path place, Predicate<Marker> forbidden) {
+    markers
+        .inFiles(place)
+        .forEach((file, found) -> forbid(directory.relativize(file).toString(), found, forbidden));
+  }
+
+  private void forbid(String whose, List<Response> responses, Predicate<Marker> forbidden) {
+    responses.forEach(one -> forbid(whose + " to " + one.request(), one.revealed(), forbidden));
+  }
+
+  private void forbid(String place, Set<Marker> found, Predicate<Marker> forbidden) {
+    found.stream()
+        .filter(forbidden)
+        .forEach(one -> leaks.add(place + " has text of " + one.application() + ": " + one.way()));
+  }
+
+  private Path newBackup() throws IOException {
+    Path file = Files.createTempDirectory(directory, "backup").resolve("backup.db");
+    Administration.of(root).maintenance().snapshot(cluster.member(0).endpoint(), file);
+    return file;
+  }
+
+  private void asRoot(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(
+        List.of(
+            "--endpoints=" + cluster.endpoints(),
+            "--user=root:root",
+            "--dial-timeout=60s",
+            "--command-timeout=60s"));
+    run(words);
+  }
+
+  private static void run(List<String> arguments) {
+    List<String> command = new ArrayList<>(List.of(Flavor.launcher().toString()));
+    command.addAll(arguments);
+    Programs.Outcome outcome = Programs.run(command, Flavor.HOLDFAST.environment(), PATIENCE);
+    assertEquals(0, outcome.exitCode(), () -> arguments + ": " + outcome);
+  }
+
+  @Test
+  void theSearchFindsEncodedAndCompressedText() throws IOException {
+    Marker marker = markers.next(ENCRYPTED, "test", true);
+    markers.next(ENCRYPTED, "absent", true);
+    for (String before : List.of("", "a", "ab")) {
+      String text = before + marker.text() + "!";
+      byte[] plain = text.getBytes(UTF_8);
+      byte[] base64 = Base64.getEncoder().encode(plain);
+      ByteArrayOutputStream gzip = new ByteArrayOutputStream();
+      gzip.writeBytes(before.getBytes(UTF_8));
+      pack(new GZIPOutputStream(gzip), base64);
+      ByteArrayOutputStream zlib = new ByteArrayOutputStream();
+      pack(new DeflaterOutputStream(zlib), plain);
+      ByteArrayOutputStream zip = new ByteArrayOutputStream();
+      ZipOutputStream entries = new ZipOutputStream(zip);
+      entries.putNextEntry(new ZipEntry("first"));
+      entries.putNextEntry(new ZipEntry("second"));
+      pack(entries, plain);
+
+      for (byte[] form :
+          List.of(
+              plain,
+              base64,
+              HexFormat.of().formatHex(plain).getBytes(UTF_8),
+              text.getBytes(UTF_16LE),
+              gzip.toByteArray(),
+              zlib.toByteArray(),
+              zip.toByteArray())) {
+        assertEquals(Set.of(marker), markers.in(form));
+      }
+    }
+  }
+
+  private static void pack(OutputStream packer, byte[] content) throws IOException {
+    try (packer) {
+      packer.write(content);
+    }
+  }
+}
