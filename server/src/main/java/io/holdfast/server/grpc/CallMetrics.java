@@ -30,7 +30,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
   /** A lock and an office are waited for, and hashing a password is made to take long. */
   private static final Set<String> LONG =
-      Set.of("Lock", "Campaign", "Authenticate", "UserAdd", "UserChangePassword");
+      Set.of("Lock", "Campaign", "Authenticate", "UserAdd", "UserChangePassword", "Erase");
 
   /** How gRPC's transport describes the end of a call whose connection was closed or broke. */
   private static final Set<String> CONNECTION_ENDED =

@@ -9,6 +9,10 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.Operation;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.TxnRequest;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
@@ -19,6 +23,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,11 +49,11 @@ class ErasureIT {
   private static final String SIZE_PROPERTY = "holdfast.erase.megabytes";
   private static final long DATA_BYTES = Long.getLong(SIZE_PROPERTY, 16) * 1_000_000;
   private static final int VALUE_BYTES = 50_000;
-  private static final int VALUES = (int) (DATA_BYTES / VALUE_BYTES);
-  private static final int VALUES_PER_SECRET = 20;
+  private static final int VALUES_PER_BATCH = 20;
+  private static final int BATCHES = (int) (DATA_BYTES / VALUE_BYTES / VALUES_PER_BATCH);
   private static final String SECRET = "a-leaked-secret";
   private static final Duration PATIENCE = Duration.ofMinutes(10);
-  private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
+  private static final Duration WRITE_PAUSE = Duration.ofMillis(20);
 
   @TempDir Path directory;
 
@@ -87,11 +94,11 @@ class ErasureIT {
   }
 
   private static void fillAndRemoveSecrets(Connection store) {
-    for (int number = 0; number < VALUES; number++) {
-      store.put(Bytes.utf8("data/" + number), value(number));
-      if (number % VALUES_PER_SECRET == 0) {
-        store.put(Bytes.utf8("password"), Bytes.utf8(SECRET + number));
-      }
+    for (int batch = 0; batch < BATCHES; batch++) {
+      List<Operation> puts = new ArrayList<>();
+      values(batch).forEach((key, value) -> puts.add(PutRequest.of(key, value)));
+      puts.add(PutRequest.of(Bytes.utf8("password"), Bytes.utf8(SECRET + batch)));
+      store.txn(TxnRequest.of(puts.toArray(Operation[]::new)));
     }
     store.compact(store.put(Bytes.utf8("password"), Bytes.utf8("changed")).revision());
   }
@@ -159,17 +166,24 @@ class ErasureIT {
           .keyValues()
           .forEach(found -> missing.remove(found.value().asUtf8()));
       assertEquals(Set.of(), missing, member.name());
-      for (int number = 0; number < VALUES; number++) {
-        Bytes found = store.get(Bytes.utf8("data/" + number)).orElseThrow().value();
-        assertTrue(value(number).equals(found), member.name() + ", value " + number);
+      for (int batch = 0; batch < BATCHES; batch++) {
+        Map<Bytes, Bytes> found =
+            store.range(KeyRange.prefix("data/" + batch + "/")).keyValues().stream()
+                .collect(Collectors.toMap(KeyValue::key, KeyValue::value));
+        assertTrue(values(batch).equals(found), member.name() + ", batch " + batch);
       }
     }
   }
 
-  private static Bytes value(int number) {
-    byte[] value = new byte[VALUE_BYTES];
-    new SplittableRandom(number).nextBytes(value);
-    return Bytes.of(value);
+  private static Map<Bytes, Bytes> values(int batch) {
+    SplittableRandom random = new SplittableRandom(batch);
+    Map<Bytes, Bytes> values = new HashMap<>();
+    for (int number = 0; number < VALUES_PER_BATCH; number++) {
+      byte[] value = new byte[VALUE_BYTES];
+      random.nextBytes(value);
+      values.put(Bytes.utf8("data/" + batch + "/" + number), Bytes.of(value));
+    }
+    return values;
   }
 
   private static Connection connect(String endpoints) {
