@@ -14,6 +14,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.node.port.PreparedState;
 import io.holdfast.server.node.port.ReceivedSnapshot;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -380,8 +382,9 @@ public final class Applier implements StateMachine {
         new UndoLog(
             newBackend.bucket(Backend.UNDO_BUCKET),
             newStore.seal(),
+            newStore,
             UndoBounds.DEFAULT,
-            newStore::progressed,
+            layer -> auth().tenants().ownerOf(KeyRange.prefix(layer.bytes())).map(Tenant::prefix),
             this::describeWriter);
     backend = newBackend;
     store = newStore;
@@ -587,9 +590,14 @@ public final class Applier implements StateMachine {
   }
 
   private void setLevel(Command.SetClusterLevel change) {
-    if (change.level().features().includes(FeatureLevel.HISTORY)
-        && !members.featureLevel().includes(FeatureLevel.HISTORY)) {
+    Predicate<FeatureLevel> reaches =
+        level ->
+            change.level().features().includes(level) && !members.featureLevel().includes(level);
+    if (reaches.test(FeatureLevel.HISTORY)) {
       undo.begin(store.currentRevision());
+    }
+    if (reaches.test(FeatureLevel.SECRETS)) {
+      undo.evictByOwner();
     }
     members.apply(change);
     encryptRecordsIfSupported();
@@ -611,6 +619,7 @@ public final class Applier implements StateMachine {
             && before.owner().equals(after.owner());
     if (!kept) {
       Stream.of(before, after).filter(Objects::nonNull).forEach(one -> undo.purge(one.prefix()));
+      undo.tenantsChanged();
     }
   }
 

@@ -2,10 +2,16 @@ package io.holdfast.server.undo;
 
 import io.holdfast.server.mvcc.Key;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.function.ToLongFunction;
 
-/** The account of one layer. Changed by the loop thread, through {@link Ledgers#update}. */
+/** The figures of one layer. Changed by the loop thread, through {@link Ledgers#update}. */
 final class Ledger {
   private static final int BYTES = 7 * Long.BYTES + 1;
+
+  static final Comparator<Ledger> BY_SIZE = orderedBy(ledger -> ledger.bytes);
+  static final Comparator<Ledger> BY_CREATION = orderedBy(ledger -> ledger.created);
+  static final Comparator<Ledger> BY_LAST_ENTRY = orderedBy(ledger -> ledger.newestLast);
 
   final Key layer;
   final long created;
@@ -27,10 +33,17 @@ final class Ledger {
   /** Whether keys were deleted since the layer was last seen to have some. */
   boolean mayBeEmpty;
 
+  /** Not stored. */
+  Account account;
+
   Ledger(Key layer, long created, long floor) {
     this.layer = layer;
     this.created = created;
     this.floor = floor;
+  }
+
+  private static Comparator<Ledger> orderedBy(ToLongFunction<Ledger> figure) {
+    return Comparator.comparingLong(figure).thenComparing(ledger -> ledger.layer);
   }
 
   static Ledger decode(Key layer, byte[] record) {

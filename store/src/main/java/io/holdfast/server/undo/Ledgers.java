@@ -2,17 +2,19 @@ package io.holdfast.server.undo;
 
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /**
  * Keeps the undo log within its bounds. Every choice follows from the stored ledgers, so a member
@@ -23,22 +25,26 @@ final class Ledgers {
   private final UndoBounds bounds;
   private final Runnable progress;
   private final NavigableMap<Key, Ledger> byLayer = new TreeMap<>();
-  private final NavigableSet<Ledger> bySize = orderedBy(ledger -> ledger.bytes);
-  private final NavigableSet<Ledger> byCreation = orderedBy(ledger -> ledger.created);
-  private final NavigableSet<Ledger> possiblyEmpty = orderedBy(ledger -> ledger.newestLast);
-  private final NavigableSet<Ledger> unsaved = orderedBy(ledger -> 0);
+  private final Accounts accounts;
+  private final NavigableSet<Ledger> unsaved =
+      new TreeSet<>(Comparator.comparing(ledger -> ledger.layer));
   private final AtomicLong totalBytes = new AtomicLong();
 
-  Ledgers(UndoTable table, UndoBounds bounds, Runnable progress) {
+  Ledgers(
+      UndoTable table,
+      UndoBounds bounds,
+      Function<Key, Optional<Key>> tenantOf,
+      Runnable progress) {
     this.table = table;
     this.bounds = bounds;
     this.progress = progress;
+    this.accounts = new Accounts(table, tenantOf);
     table.forEach(
         UndoTable.LEDGER, UndoTable.NO_NAME, (layer, record) -> add(Ledger.decode(layer, record)));
   }
 
-  private static NavigableSet<Ledger> orderedBy(ToLongFunction<Ledger> figure) {
-    return new TreeSet<>(Comparator.comparingLong(figure).thenComparing(ledger -> ledger.layer));
+  Accounts accounts() {
+    return accounts;
   }
 
   /** Any thread. */
@@ -47,13 +53,14 @@ final class Ledgers {
   }
 
   /** Returns the ledger of a layer, for which another layer may have to make room. */
-  Ledger open(Key layer, long revision, Predicate<Key> hasKeys) {
+  Ledger open(Key layer, long revision, WriteTxn txn) {
     Ledger ledger = byLayer.get(layer);
     if (ledger != null) {
       return ledger;
     }
     if (byLayer.size() >= bounds.layers()) {
-      drop(leastValuable(hasKeys));
+      accounts.findDeleted(application -> exists(txn, application));
+      drop(leastValuable(accounts.yieldingTo(layer), txn), txn, revision);
     }
     Key application = RecordedLayers.applicationOf(layer);
     long floor = table.inheritedFloor(application);
@@ -65,31 +72,61 @@ final class Ledgers {
   }
 
   /** A deleted layer, or else the newest, so that a flood of names displaces only itself. */
-  private Ledger leastValuable(Predicate<Key> hasKeys) {
-    while (!possiblyEmpty.isEmpty()) {
-      Ledger oldest = possiblyEmpty.first();
-      if (!hasKeys.test(oldest.layer)) {
+  private Ledger leastValuable(Account account, WriteTxn txn) {
+    while (!account.possiblyEmpty.isEmpty()) {
+      Ledger oldest = account.possiblyEmpty.first();
+      if (!hasKeys(txn, oldest.layer)) {
         return oldest;
       }
       update(oldest, ledger -> ledger.mayBeEmpty = false);
     }
-    return byCreation.last();
+    return account.byCreation.last();
   }
 
-  private void drop(Ledger ledger) {
+  private static boolean hasKeys(WriteTxn txn, Key prefix) {
+    return txn.hasKeys(KeyRange.prefix(prefix.bytes()));
+  }
+
+  private static boolean exists(WriteTxn txn, Key application) {
+    return hasKeys(txn, application) || hasKeys(txn, RecordedLayers.profilesOf(application));
+  }
+
+  private void drop(Ledger ledger, WriteTxn txn, long revision) {
     empty(ledger);
     Key application = RecordedLayers.applicationOf(ledger.layer);
     long floor = Math.max(ledger.floor, table.inheritedFloor(application));
     table.putRevision(UndoTable.APPLICATION, application, floor);
     table.remove(UndoTable.LEDGER, ledger.layer);
     unindex(ledger);
+    accounts.remove(ledger);
     byLayer.remove(ledger.layer);
-    byCreation.remove(ledger);
     unsaved.remove(ledger);
-    if (!hasLayers(application)) {
-      long all = table.revision(UndoTable.FLOOR, UndoTable.NO_NAME).orElseThrow();
-      table.putRevision(UndoTable.FLOOR, UndoTable.NO_NAME, Math.max(all, floor));
-      table.remove(UndoTable.APPLICATION, application);
+    if (hasLayers(application)) {
+      return;
+    }
+    if (!accounts.evictsByOwner()) {
+      forget(application, UndoTable.FLOOR, floor);
+    } else if (!exists(txn, application)) {
+      // Readers still see the keys that the running transaction has deleted.
+      boolean visible = table.creationOfAKey(application).isPresent();
+      forget(application, UndoTable.FORGOTTEN, visible ? revision : floor);
+    }
+  }
+
+  /** Replaces the floor of an application by one that it shares with others. */
+  private void forget(Key application, byte sharedFloor, long floor) {
+    long before = table.revision(sharedFloor, UndoTable.NO_NAME).orElseThrow();
+    table.putRevision(sharedFloor, UndoTable.NO_NAME, Math.max(before, floor));
+    table.remove(UndoTable.APPLICATION, application);
+  }
+
+  /** Finds the deleted applications of a log that has begun to evict by owner. */
+  void markPossiblyDeleted() {
+    for (Ledger ledger : byLayer.values()) {
+      if (ledger.mayBeEmpty) {
+        accounts.markUnchecked(RecordedLayers.applicationOf(ledger.layer), ledger.lastChange);
+        progress.run();
+      }
     }
   }
 
@@ -112,13 +149,14 @@ final class Ledgers {
     return false;
   }
 
-  /** Removes the oldest entries of a layer that is too large, and then of the largest layers. */
-  void trim(Ledger grown) {
+  /** Removes the oldest entries of a layer that is too large, and then of the largest owners. */
+  void trim(Ledger grown, WriteTxn txn) {
     while (grown.entries > bounds.layerEntries() || grown.bytes > bounds.layerBytes()) {
       evictOldest(grown);
     }
     while (totalBytes.get() > bounds.totalBytes()) {
-      evictOldest(bySize.last());
+      accounts.findDeleted(application -> exists(txn, application));
+      evictOldest(accounts.largest());
     }
   }
 
@@ -151,9 +189,11 @@ final class Ledgers {
   }
 
   void update(Ledger ledger, Consumer<Ledger> change) {
+    long before = ledger.bytes;
     unindex(ledger);
     change.accept(ledger);
     index(ledger);
+    charge(ledger, ledger.bytes - before);
     unsaved.add(ledger);
   }
 
@@ -165,21 +205,27 @@ final class Ledgers {
 
   private void add(Ledger ledger) {
     byLayer.put(ledger.layer, ledger);
-    byCreation.add(ledger);
+    accounts.add(ledger);
     index(ledger);
+    charge(ledger, ledger.bytes);
   }
 
-  private void index(Ledger ledger) {
-    totalBytes.addAndGet(ledger.bytes);
-    bySize.add(ledger);
-    if (ledger.mayBeEmpty) {
-      possiblyEmpty.add(ledger);
+  private void charge(Ledger ledger, long bytes) {
+    if (bytes != 0) {
+      totalBytes.addAndGet(bytes);
+      ledger.account.charge(bytes, 0);
     }
   }
 
-  private void unindex(Ledger ledger) {
-    totalBytes.addAndGet(-ledger.bytes);
-    bySize.remove(ledger);
-    possiblyEmpty.remove(ledger);
+  private static void index(Ledger ledger) {
+    ledger.account.bySize.add(ledger);
+    if (ledger.mayBeEmpty) {
+      ledger.account.possiblyEmpty.add(ledger);
+    }
+  }
+
+  private static void unindex(Ledger ledger) {
+    ledger.account.bySize.remove(ledger);
+    ledger.account.possiblyEmpty.remove(ledger);
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.ValueSeal;
 import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
@@ -13,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
@@ -25,11 +29,15 @@ public final class UndoLog {
 
   private final UndoTable table;
   private final UndoBounds bounds;
+  private final Function<Key, Optional<Key>> tenantOf;
   private final Runnable progress;
   private final LongFunction<UndoEntry> writer;
 
   /** By layer, the keys that the transaction has written with the values that they had. */
   private final SortedMap<Key, SortedMap<Key, Undo>> rewritten = new TreeMap<>();
+
+  /** The layers in which the transaction has deleted keys. */
+  private final SortedSet<Key> shrunk = new TreeSet<>();
 
   private volatile Ledgers ledgers;
   private volatile RecordedLayers layers;
@@ -41,25 +49,27 @@ public final class UndoLog {
   /**
    * Reads what the bucket holds.
    *
-   * @param progress runs after each small step of long work
+   * @param tenantOf returns the prefix of the tenant that owns a layer
    * @param writer describes the command that is being applied, as the given revision
    */
   public UndoLog(
       Bucket bucket,
       ValueSeal seal,
+      MvccStore store,
       UndoBounds bounds,
-      Runnable progress,
+      Function<Key, Optional<Key>> tenantOf,
       LongFunction<UndoEntry> writer) {
-    this.table = new UndoTable(bucket, seal);
+    this.table = new UndoTable(bucket, seal, store);
     this.bounds = bounds;
-    this.progress = progress;
+    this.tenantOf = tenantOf;
+    this.progress = store::progressed;
     this.writer = writer;
     load();
   }
 
   private void load() {
     recording = table.revision(UndoTable.FLOOR, UndoTable.NO_NAME).isPresent();
-    ledgers = new Ledgers(table, bounds, progress);
+    ledgers = new Ledgers(table, bounds, tenantOf, progress);
     loadRoots();
   }
 
@@ -94,6 +104,18 @@ public final class UndoLog {
     load();
   }
 
+  /** Makes room at the expense of the largest owner from now on, instead of the largest layer. */
+  public void evictByOwner() {
+    table.putRevision(UndoTable.FORGOTTEN, UndoTable.NO_NAME, 0);
+    load();
+    ledgers.markPossiblyDeleted();
+  }
+
+  /** To be called when a tenant was created or deleted, or its prefix has changed. */
+  public void tenantsChanged() {
+    load();
+  }
+
   /**
    * To be called after each put or delete of a key.
    *
@@ -109,6 +131,11 @@ public final class UndoLog {
   private void written(WriteTxn txn, Key layer, Key key, byte[] value) {
     if (entry == null) {
       entry = writer.apply(txn.revision());
+    }
+    if (value == null) {
+      shrunk.add(layer);
+    } else {
+      ledgers.accounts().markPresent(RecordedLayers.applicationOf(layer));
     }
     Ledger ledger = ledgerOf(txn, layer);
     if (isLost(ledger)) {
@@ -128,7 +155,7 @@ public final class UndoLog {
     if (ledger.newestLast != entry.lastRevision()) {
       startEntry(ledger);
     }
-    add(ledger, key, undo);
+    add(txn, ledger, key, undo);
   }
 
   private static Undo undoOf(KeyValue before, byte[] value) {
@@ -139,8 +166,7 @@ public final class UndoLog {
   }
 
   private Ledger ledgerOf(WriteTxn txn, Key layer) {
-    return ledgers.open(
-        layer, entry.lastRevision(), other -> txn.hasKeys(KeyRange.prefix(other.bytes())));
+    return ledgers.open(layer, entry.lastRevision(), txn);
   }
 
   /** Whether the running transaction has turned out too large to keep for this layer. */
@@ -160,11 +186,11 @@ public final class UndoLog {
         });
   }
 
-  private void add(Ledger ledger, Key key, Undo undo) {
+  private void add(WriteTxn txn, Ledger ledger, Key key, Undo undo) {
     if (!isLost(ledger)) {
       long bytes = table.add(ledger.layer, ledger.newestFirst, key, undo);
       ledgers.update(ledger, one -> one.bytes += bytes);
-      ledgers.trim(ledger);
+      ledgers.trim(ledger, txn);
     }
   }
 
@@ -179,9 +205,13 @@ public final class UndoLog {
           if (!isLost(ledger) && ledger.newestLast != entry.lastRevision() && !extend(ledger)) {
             startEntry(ledger);
           }
-          keys.forEach((key, undo) -> add(ledger, key, undo));
+          keys.forEach((key, undo) -> add(txn, ledger, key, undo));
         });
     rewritten.clear();
+    for (Key layer : shrunk) {
+      ledgers.accounts().markUnchecked(RecordedLayers.applicationOf(layer), entry.lastRevision());
+    }
+    shrunk.clear();
     ledgers.save();
     entry = null;
   }

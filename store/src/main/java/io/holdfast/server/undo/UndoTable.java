@@ -3,6 +3,9 @@ package io.holdfast.server.undo;
 import io.holdfast.server.backend.Bucket;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ValueSeal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The stored form of the undo log. Its version is the feature level.
  *
  * <pre>
  * f                                 the floor of applications without a record
+ * g                                 the same for those without keys; exists from feature level 7 on
+ * d APPLICATION                     when it lost its last key; negative while that is unchecked
  * r ROOT                            an added root, and since when
  * a APPLICATION                     the floor of its layers without a ledger
  * l LAYER                           a {@link Ledger}
@@ -31,6 +37,8 @@ import java.util.function.Consumer;
  */
 public final class UndoTable {
   static final byte FLOOR = 'f';
+  static final byte FORGOTTEN = 'g';
+  static final byte DELETED = 'd';
   static final byte ROOT = 'r';
   static final byte APPLICATION = 'a';
   static final byte LEDGER = 'l';
@@ -50,8 +58,10 @@ public final class UndoTable {
 
   private final Bucket bucket;
   private final ValueSeal seal;
+  private final MvccStore store;
 
-  UndoTable(Bucket bucket, ValueSeal seal) {
+  UndoTable(Bucket bucket, ValueSeal seal, MvccStore store) {
+    this.store = store;
     this.bucket = bucket;
     this.seal = seal;
   }
@@ -92,9 +102,33 @@ public final class UndoTable {
   }
 
   long inheritedFloor(Key application) {
-    return revision(APPLICATION, application)
-        .or(() -> revision(FLOOR, NO_NAME))
-        .orElse(Long.MAX_VALUE);
+    return revision(APPLICATION, application).orElseGet(() -> floorWithoutRecord(application));
+  }
+
+  /**
+   * An application loses its record only while it has no keys. So it has not changed since any of
+   * its keys was created, whatever has happened to the records of others.
+   */
+  private long floorWithoutRecord(Key application) {
+    long all = revision(FLOOR, NO_NAME).orElse(Long.MAX_VALUE);
+    long forgotten = revision(FORGOTTEN, NO_NAME).orElse(0L);
+    if (forgotten <= all || forgotten > store.currentRevision()) {
+      return Math.max(all, forgotten);
+    }
+    return Math.max(all, Math.min(forgotten, creationOfAKey(application).orElse(forgotten)));
+  }
+
+  /** When the first key of an application was created, as of the published revision. */
+  Optional<Long> creationOfAKey(Key application) {
+    return Stream.of(application, RecordedLayers.profilesOf(application))
+        .map(start -> RangeQuery.builder(KeyRange.prefix(start.bytes())).limit(1).keysOnly(true))
+        .flatMap(query -> store.inspect(query.build(), bytes -> {}).keyValues().stream())
+        .map(KeyValue::createRevision)
+        .findFirst();
+  }
+
+  boolean evictsByOwner() {
+    return revision(FORGOTTEN, NO_NAME).isPresent();
   }
 
   private long since(Key layer) {

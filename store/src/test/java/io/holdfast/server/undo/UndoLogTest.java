@@ -21,16 +21,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
@@ -39,6 +44,9 @@ class UndoLogTest {
   private static final String PROD = "config/shop,prod/";
   private static final String FIRST_KEY = "ab".repeat(32);
   private static final String SECOND_KEY = "cd".repeat(32);
+
+  /** What a change of one key takes besides the value that it replaces. */
+  private static final int CHANGE_BYTES_MAX = 300;
 
   @TempDir Path directory;
 
@@ -49,9 +57,18 @@ class UndoLogTest {
     final SealedValues seal = new SealedValues(ring(FIRST_KEY + "\n" + SECOND_KEY));
     final Backend backend;
     final MvccStore store;
+    final UndoBounds bounds;
     UndoLog log;
 
+    /** At the latest feature level. */
     Fixture(String name) {
+      this(name, SMALL);
+      log.evictByOwner();
+    }
+
+    /** At feature level 6. */
+    Fixture(String name, UndoBounds bounds) {
+      this.bounds = bounds;
       backend = Backend.open(directory.resolve(name), new BackendOptions(1 << 20, 0));
       store = MvccStore.open(backend, new MvccOptions(1 << 20));
       reload();
@@ -63,8 +80,9 @@ class UndoLogTest {
           new UndoLog(
               backend.bucket(Backend.UNDO_BUCKET),
               seal,
-              SMALL,
-              () -> {},
+              store,
+              bounds,
+              layer -> tenantOf(layer.toString()).map(Key::of),
               at -> new UndoEntry(at, at, "ann", new Annotation(at, "the reason", "")));
     }
 
@@ -126,6 +144,16 @@ class UndoLogTest {
       return log.table().floor(Key.of(layer));
     }
 
+    Map<String, Ledger> ledgers() {
+      Map<String, Ledger> all = new TreeMap<>();
+      log.table()
+          .forEach(
+              UndoTable.LEDGER,
+              UndoTable.NO_NAME,
+              (layer, record) -> all.put(layer.toString(), Ledger.decode(layer, record)));
+      return all;
+    }
+
     String records() {
       StringBuilder all = new StringBuilder();
       backend
@@ -138,6 +166,12 @@ class UndoLogTest {
     public void close() {
       backend.close();
     }
+  }
+
+  /** Each first folder but config/ is a tenant. */
+  private static Optional<String> tenantOf(String layer) {
+    return Optional.of(layer.substring(0, layer.indexOf('/') + 1))
+        .filter(folder -> !folder.equals("config/"));
   }
 
   private static KeyRing ring(String keys) {
@@ -178,7 +212,7 @@ class UndoLogTest {
   void belowFeatureLevel7TheRecordsAreThoseOfLevel6() {
     Random random = new Random(6);
     CRC32 digest = new CRC32();
-    try (Fixture state = new Fixture("store")) {
+    try (Fixture state = new Fixture("store", SMALL)) {
       for (int round = 0; round < 1_000; round++) {
         state.write(writes(random, layers(), round));
         digest.update(state.records().getBytes(StandardCharsets.ISO_8859_1));
@@ -192,9 +226,13 @@ class UndoLogTest {
   void everyRetainedStateIsExactAndARestartChangesNothing(long seed) {
     List<String> layers = layers();
     Random random = new Random(seed);
-    try (Fixture steady = new Fixture("steady");
-        Fixture restarted = new Fixture("restarted")) {
-      for (int round = 0; round < 300; round++) {
+    try (Fixture steady = new Fixture("steady", SMALL);
+        Fixture restarted = new Fixture("restarted", SMALL)) {
+      for (int round = 0; round < 600; round++) {
+        if (round == 200) {
+          steady.log.evictByOwner();
+          restarted.log.evictByOwner();
+        }
         String[] writes = writes(random, layers, round);
         steady.write(writes);
         restarted.reload();
@@ -207,6 +245,167 @@ class UndoLogTest {
       steady.log.purge(Key.of(""));
       assertEquals(0, steady.log.totalBytes());
       layers.forEach(steady::verify);
+    }
+  }
+
+  /** The owners of a layer from the tenant down, as the manual defines them. */
+  private static List<String> ownersOf(String layer, Set<String> existing) {
+    String application = applicationOf(layer);
+    List<String> owners = new ArrayList<>(tenantOf(layer).stream().toList());
+    if (!existing.contains(application)) {
+      owners.add("deleted");
+    }
+    owners.addAll(List.of(application, "layer " + layer));
+    return owners;
+  }
+
+  private static String applicationOf(String layer) {
+    return RecordedLayers.applicationOf(Key.of(layer)).toString();
+  }
+
+  /** Asserts that each owner of a layer that has lost history had its equal share or more. */
+  private static void assertAtShare(
+      List<String> loser, Map<List<String>, Long> usage, long bound, int levels) {
+    long share = bound;
+    for (int level = 0; level < levels; level++) {
+      List<String> above = loser.subList(0, level);
+      Map<String, Long> siblings = new TreeMap<>();
+      usage.forEach(
+          (owners, used) -> {
+            if (owners.size() > above.size() && owners.subList(0, above.size()).equals(above)) {
+              siblings.merge(owners.get(above.size()), used, Long::sum);
+            }
+          });
+      share /= siblings.size();
+      assertTrue(siblings.get(loser.get(level)) >= share, loser + " in " + siblings);
+    }
+  }
+
+  /** A few small applications, and one kind of flood after the other. */
+  private static String randomLayer(Random random, int round) {
+    return switch (random.nextInt(8)) {
+      case 0 -> "config/steady" + random.nextInt(3) + (random.nextBoolean() ? "/" : ",prod/");
+      case 1 -> "small/config/steady/";
+      case 2 -> "lab/config/steady/";
+      default ->
+          switch (round / 120 % 4) {
+            case 0 -> "lab/config/job" + random.nextInt(60) + "/";
+            case 1 -> "config/branches,pr" + random.nextInt(60) + "/";
+            case 2 -> "config/job" + random.nextInt(60) + "/";
+            default -> "team" + random.nextInt(12) + "/config/app" + random.nextInt(4) + "/";
+          };
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 30, 1000000",
+    "2, 60, 1000000",
+    "3, 1000, 20000",
+    "4, 1000, 20000",
+    "5, 40, 30000"
+  })
+  void anOwnerBelowItsEqualShareLosesNothing(long seed, int layersMax, long bytesMax) {
+    Random random = new Random(seed);
+    UndoBounds bounds = new UndoBounds(10_000, 1 << 20, layersMax, bytesMax);
+    try (Fixture state = new Fixture("store", bounds)) {
+      state.write("config/unchanged/a=1");
+      state.log.begin(state.store.currentRevision());
+      state.log.evictByOwner();
+      Set<String> existing = new TreeSet<>(Set.of("config/unchanged/"));
+      Set<String> layers = new TreeSet<>(existing);
+      int losses = 0;
+      for (int round = 0; round < 600; round++) {
+        String layer = randomLayer(random, round);
+        String value = round + "x".repeat(layer.contains("steady") ? 5 : random.nextInt(900));
+        boolean deletes = !state.stored(layer, 0).isEmpty() && random.nextInt(3) > 0;
+        existing.add(applicationOf(layer));
+        layers.add(layer);
+        losses += writeFairly(state, layers, existing, layer, deletes ? "" : "a=" + value);
+        String application = applicationOf(layer);
+        if (layers.stream()
+            .noneMatch(
+                one -> applicationOf(one).equals(application) && !state.stored(one, 0).isEmpty())) {
+          existing.remove(application);
+        }
+        if (round % 50 == 0) {
+          state.reload();
+          layers.forEach(state::verify);
+        }
+      }
+      assertTrue(losses > 50, "the bounds were reached");
+      assertTrue(state.log.totalBytes() <= bytesMax && state.ledgers().size() <= layersMax);
+    }
+  }
+
+  /** Returns how many layers have lost history. */
+  private static int writeFairly(
+      Fixture state, Set<String> layers, Set<String> existing, String layer, String write) {
+    Map<String, Long> floors = new TreeMap<>();
+    layers.forEach(one -> floors.put(one, state.floor(one)));
+    Map<String, Ledger> before = state.ledgers();
+    Map<List<String>, Long> counts = new HashMap<>();
+    Map<List<String>, Long> bytes = new HashMap<>();
+    before.forEach((one, ledger) -> counts.put(ownersOf(one, existing), 1L));
+    before.forEach((one, ledger) -> bytes.put(ownersOf(one, existing), ledger.bytes));
+    long replaced =
+        state.stored(layer, 0).values().stream().mapToInt(old -> old.value().length()).sum();
+    bytes.merge(ownersOf(layer, existing), replaced + CHANGE_BYTES_MAX, Long::sum);
+
+    state.write(layer + write);
+
+    Map<String, Ledger> after = state.ledgers();
+    Set<String> losers = new TreeSet<>();
+    for (String one : before.keySet()) {
+      List<String> owners = ownersOf(one, existing);
+      if (!after.containsKey(one)) {
+        int levels = owners.contains("deleted") ? owners.indexOf("deleted") + 1 : owners.size() - 1;
+        assertAtShare(owners, counts, state.bounds.layers(), levels);
+        losers.add(applicationOf(one));
+      } else if (state.floor(one) > floors.get(one)) {
+        assertAtShare(owners, bytes, state.bounds.totalBytes(), owners.size());
+        losers.add(applicationOf(one));
+      }
+    }
+    for (String one : layers) {
+      String application = applicationOf(one);
+      boolean isNew = !before.containsKey(one) && application.equals(applicationOf(layer));
+      if (existing.contains(application) && !losers.contains(application) && !isNew) {
+        assertEquals(floors.get(one), state.floor(one), one);
+      }
+    }
+    return losers.size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFloodOfApplicationsWithoutATenantLeavesTheProfilesOfAnother(boolean deleted) {
+    try (Fixture state = new Fixture("store", new UndoBounds(10, 2_000, 400, 150_000))) {
+      state.log.evictByOwner();
+      List<String> shop = List.of("config/shop/", "config/shop,dev/", PROD);
+      for (int i = 0; i < 2; i++) {
+        for (String layer : shop) {
+          state.write(layer + "text=" + i + "x".repeat(1_000));
+        }
+      }
+      for (int i = 0; i < 600; i++) {
+        state.write("config/job-" + i + "/text=" + "x".repeat(500));
+        state.write(deleted ? "config/job-" + i + "/" : "plain=" + i);
+      }
+      shop.forEach(layer -> assertEquals(1, state.floor(layer), layer));
+    }
+  }
+
+  @Test
+  void theOwnerWithTheMostLayersYieldsBeforeANewerOne() {
+    try (Fixture state = new Fixture("store", new UndoBounds(10, 2_000, 80, 1 << 20))) {
+      state.log.evictByOwner();
+      for (int i = 0; i < 85; i++) {
+        String root = i < 60 ? "lab/config/" : i < 75 ? "team/config/" : "config/";
+        state.write(root + "app" + i + "/a=1");
+      }
+      assertEquals(
+          25, state.ledgers().keySet().stream().filter(one -> !one.startsWith("lab/")).count());
     }
   }
 

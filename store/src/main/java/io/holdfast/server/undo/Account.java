@@ -1,0 +1,107 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.mvcc.Key;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * What an owner has in the undo log. Accounts form a tree: the whole log, tenants, the deleted
+ * applications of each, and applications, which hold the ledgers. Loop thread only.
+ */
+final class Account {
+  /** Accounts of different kinds can have the same prefix. */
+  enum Kind {
+    LOG,
+    TENANT,
+    DELETED,
+    APPLICATION
+  }
+
+  /** Identifies an account among the children of another. */
+  record Name(Kind kind, Key prefix) {
+    static final Name LOG = new Name(Kind.LOG, UndoTable.NO_NAME);
+    static final Name DELETED = new Name(Kind.DELETED, UndoTable.NO_NAME);
+  }
+
+  private static final Comparator<Account> BY_NAME =
+      Comparator.comparing((Account one) -> one.name.kind())
+          .thenComparing(one -> one.name.prefix());
+  private static final Comparator<Account> BY_BYTES =
+      Comparator.comparingLong((Account one) -> one.bytes).thenComparing(BY_NAME);
+  private static final Comparator<Account> BY_LAYERS =
+      Comparator.comparingInt((Account one) -> one.layers).thenComparing(BY_NAME);
+  private static final Comparator<Account> OLDEST_DELETION_LAST =
+      Comparator.comparingLong((Account one) -> -one.deletedAt).thenComparing(BY_NAME);
+
+  final Name name;
+  final Map<Name, Account> children = new HashMap<>();
+
+  /** The children; the last is the first to lose bytes. */
+  final NavigableSet<Account> byBytes = new TreeSet<>(BY_BYTES);
+
+  /** The children; the last is the first to lose a layer. */
+  final NavigableSet<Account> byLayers;
+
+  final NavigableSet<Ledger> bySize = new TreeSet<>(Ledger.BY_SIZE);
+  final NavigableSet<Ledger> byCreation = new TreeSet<>(Ledger.BY_CREATION);
+  final NavigableSet<Ledger> possiblyEmpty = new TreeSet<>(Ledger.BY_LAST_ENTRY);
+
+  /** Null for the whole log, and while the account has no layers. */
+  Account parent;
+
+  long bytes;
+  int layers;
+
+  /** Of a deleted application. Changed only while it has no parent. */
+  long deletedAt;
+
+  Account(Name name) {
+    this.name = name;
+    this.byLayers = new TreeSet<>(name.kind() == Kind.DELETED ? OLDEST_DELETION_LAST : BY_LAYERS);
+  }
+
+  /** Finds or creates a child, which must then be charged with a layer. */
+  Account child(Name childName) {
+    Account child = children.computeIfAbsent(childName, Account::new);
+    child.parent = this;
+    return child;
+  }
+
+  /** Adds to this account and to those above it. One that is left without layers is removed. */
+  void charge(long moreBytes, int moreLayers) {
+    if (parent == null) {
+      bytes += moreBytes;
+      layers += moreLayers;
+      return;
+    }
+    Account above = parent;
+    above.byBytes.remove(this);
+    bytes += moreBytes;
+    if (moreLayers != 0) {
+      above.byLayers.remove(this);
+      layers += moreLayers;
+    }
+    if (layers == 0) {
+      above.children.remove(name);
+      parent = null;
+    } else {
+      above.byBytes.add(this);
+      if (moreLayers != 0) {
+        above.byLayers.add(this);
+      }
+    }
+    above.charge(moreBytes, moreLayers);
+  }
+
+  /** The child of an ancestor that contains this account; null if it is no ancestor. */
+  Account below(Account ancestor) {
+    Account one = this;
+    while (one != null && one.parent != ancestor) {
+      one = one.parent;
+    }
+    return one;
+  }
+}

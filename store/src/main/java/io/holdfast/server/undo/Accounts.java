@@ -1,0 +1,211 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Assigns each ledger to an {@link Account}, and chooses whose history makes room (docs/adr/0073).
+ * Below feature level 7, the account of the whole log holds all ledgers. Loop thread only.
+ */
+final class Accounts {
+  /** The store's own keys contain the prefixes of applications, and so are recorded too. */
+  private static final Key RESERVED = Key.of("holdfast/");
+
+  /** An ordinary application has no more, so it is not singled out as the largest owner. */
+  private static final int FEW_LAYERS = 32;
+
+  private final UndoTable table;
+  private final Function<Key, Optional<Key>> tenantOf;
+  private final boolean byOwner;
+  private final Account log = new Account(Account.Name.LOG);
+  private final NavigableSet<Ledger> byCreation = new TreeSet<>(Ledger.BY_CREATION);
+
+  /** By application; there are several if a tenant owns only some of its layers. */
+  private final Map<Key, Map<Optional<Key>, Account>> applications = new HashMap<>();
+
+  /** The applications without keys, with the revision of the last delete. */
+  private final Map<Key, Long> deleted = new HashMap<>();
+
+  /** The same for those that may have none. They are checked only when room is needed. */
+  private final NavigableMap<Key, Long> unchecked = new TreeMap<>();
+
+  Accounts(UndoTable table, Function<Key, Optional<Key>> tenantOf) {
+    this.table = table;
+    this.tenantOf = tenantOf;
+    this.byOwner = table.evictsByOwner();
+    table.forEach(
+        UndoTable.DELETED,
+        UndoTable.NO_NAME,
+        (application, record) -> {
+          long revision = ByteBuffer.wrap(record).getLong();
+          (revision > 0 ? deleted : unchecked).put(application, Math.abs(revision));
+        });
+  }
+
+  boolean evictsByOwner() {
+    return byOwner;
+  }
+
+  /** Sets the ledger's account. Its bytes are charged separately. */
+  void add(Ledger ledger) {
+    ledger.account = byOwner ? accountOf(ledger.layer) : log;
+    ledger.account.byCreation.add(ledger);
+    ledger.account.charge(0, 1);
+    byCreation.add(ledger);
+  }
+
+  private Account accountOf(Key layer) {
+    Key application = RecordedLayers.applicationOf(layer);
+    return applications
+        .computeIfAbsent(application, first -> new HashMap<>())
+        .computeIfAbsent(
+            ownerOf(layer),
+            tenant -> {
+              Account account =
+                  new Account(new Account.Name(Account.Kind.APPLICATION, application));
+              attach(account, tenant);
+              return account;
+            });
+  }
+
+  private Optional<Key> ownerOf(Key layer) {
+    return tenantOf
+        .apply(layer)
+        .or(
+            () ->
+                Optional.of(RESERVED)
+                    .filter(start -> RecordedLayers.startsWith(layer.bytes(), 0, start.bytes())));
+  }
+
+  private void attach(Account application, Optional<Key> tenant) {
+    Account above =
+        tenant.map(prefix -> log.child(new Account.Name(Account.Kind.TENANT, prefix))).orElse(log);
+    application.deletedAt = deleted.getOrDefault(application.name.prefix(), 0L);
+    application.parent = application.deletedAt == 0 ? above : above.child(Account.Name.DELETED);
+    application.parent.children.put(application.name, application);
+  }
+
+  /** For a ledger without entries. */
+  void remove(Ledger ledger) {
+    byCreation.remove(ledger);
+    ledger.account.byCreation.remove(ledger);
+    ledger.account.charge(0, -1);
+    if (byOwner && ledger.account.layers == 0) {
+      Key application = ledger.account.name.prefix();
+      applications.get(application).remove(ownerOf(ledger.layer));
+      if (applications.remove(application, Map.of())) {
+        markPresent(application);
+      }
+    }
+  }
+
+  /** Notes that an application may have lost its last key. */
+  void markUnchecked(Key application, long revision) {
+    if (applications.containsKey(application) && !deleted.containsKey(application)) {
+      unchecked.put(application, revision);
+      table.putRevision(UndoTable.DELETED, application, -revision);
+    }
+  }
+
+  /** Notes that an application has a key. */
+  void markPresent(Key application) {
+    boolean wasDeleted = deleted.remove(application) != null;
+    if (unchecked.remove(application) != null || wasDeleted) {
+      table.remove(UndoTable.DELETED, application);
+    }
+    if (wasDeleted) {
+      move(application);
+    }
+  }
+
+  /** To be called before an owner is chosen. */
+  void findDeleted(Predicate<Key> hasKeys) {
+    while (!unchecked.isEmpty()) {
+      Key application = unchecked.firstKey();
+      if (hasKeys.test(application)) {
+        markPresent(application);
+      } else {
+        long revision = unchecked.remove(application);
+        deleted.put(application, revision);
+        table.putRevision(UndoTable.DELETED, application, revision);
+        move(application);
+      }
+    }
+  }
+
+  private void move(Key application) {
+    applications
+        .getOrDefault(application, Map.of())
+        .forEach(
+            (tenant, account) -> {
+              long bytes = account.bytes;
+              int layers = account.layers;
+              account.charge(-bytes, -layers);
+              attach(account, tenant);
+              account.charge(bytes, layers);
+            });
+  }
+
+  /** The largest layer of the largest application of the largest owner. */
+  Ledger largest() {
+    Account account = log;
+    while (!account.children.isEmpty()) {
+      account = account.byBytes.last();
+    }
+    return account.bySize.last();
+  }
+
+  /** The application that gives up a layer for a new one. */
+  Account yieldingTo(Key layer) {
+    List<Account.Name> path = new ArrayList<>();
+    ownerOf(layer).ifPresent(prefix -> path.add(new Account.Name(Account.Kind.TENANT, prefix)));
+    Key application = RecordedLayers.applicationOf(layer);
+    path.add(new Account.Name(Account.Kind.APPLICATION, application));
+    Account account = log;
+    boolean onPath = true;
+    for (int depth = 0; !account.children.isEmpty(); depth++) {
+      Account own = onPath ? account.children.get(path.get(depth)) : null;
+      account = yielding(account, own);
+      onPath = account.equals(own);
+    }
+    return account;
+  }
+
+  /** Never chooses a child with fewer layers than an equal share. The writer's may be null. */
+  private Account yielding(Account above, Account own) {
+    Account largest = above.byLayers.last();
+    if (own != null && own.layers + 1 >= largest.layers && own.layers >= share(above)) {
+      return own;
+    } else if (above.name.kind() == Account.Kind.DELETED
+        || largest.layers > Math.max(share(above), FEW_LAYERS)) {
+      return largest;
+    }
+    // All are small, as after a flood of names. The newest yields, so the flood displaces itself.
+    Account unused = above.children.get(Account.Name.DELETED);
+    if (unused != null && unused.layers >= share(above)) {
+      return unused;
+    }
+    for (Ledger ledger : byCreation.descendingSet()) {
+      Account child = ledger.account.below(above);
+      if (child != null && child.layers >= share(above)) {
+        return child;
+      }
+    }
+    return largest;
+  }
+
+  private static int share(Account above) {
+    return above.layers / above.children.size();
+  }
+}
