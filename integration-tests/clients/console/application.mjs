@@ -1,7 +1,7 @@
 // The page of an application with 500 imported properties, a schema and 50 instances.
 import assert from 'node:assert/strict';
 import {
-  DESK, PHONE, addUser, button, call, code, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, see, signIn, stored, textbox,
+  DESK, PHONE, addUser, button, call, code, confirm, dialog, entries, link, look, lookAtBothSizes, main, open, page, play, put, see, signIn, stored, textbox,
   turnUsersOn, type,
 } from './visitor.mjs';
 
@@ -214,6 +214,34 @@ await play({
     await button('Sort by Property').click();
     await button('Sort by Property').click();
     assert.deepEqual(await main.locator('td:first-child').allTextContents(), ['mail.host', 'label.carrier', 'db.pool.size', 'days']);
+  },
+
+  async 'a password is stored literally'() {
+    const typeOf = async key => (await entries(key))[0].contentType;
+    const literal = page.getByLabel('Literal value for db.password');
+    await button('Add property').click();
+    await textbox('Name').fill('db.password');
+    await confirm('Add');
+    await textbox('db.password').fill('pa$$word');
+    assert.ok(await literal.isChecked());
+    await look('application-literal');
+    await button('Review changes').click();
+    await confirm('Save');
+    assert.equal((await stored('config/returns/'))['db/password'], 'pa$$word');
+    assert.match(await typeOf('config/returns/db/password'), /literal=true/);
+    await button('Edit db.password').click();
+    assert.equal(await textbox('db.password').inputValue(), 'pa$$word');
+    await literal.uncheck();
+    await button('Review changes').click();
+    await see('To give them exactly this text, select “Literal”.', dialog);
+    await confirm('Save');
+    assert.doesNotMatch(await typeOf('config/returns/db/password'), /literal/);
+    await open('edit/config/returns/db/password');
+    await page.getByLabel('Content type').selectOption('Literal text');
+    await button('Review changes').click();
+    await look('editor-literal');
+    await confirm('Save');
+    assert.match(await typeOf('config/returns/db/password'), /literal=true/);
   },
 
   async 'in the dark, on a phone, and for a reader'() {

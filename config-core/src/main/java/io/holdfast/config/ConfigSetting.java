@@ -86,6 +86,13 @@ enum ConfigSetting {
       "true",
       "Whether injected values are updated at run time. If `false`, a bean keeps the"
           + " values it was created with. Programmatic lookups are always live."),
+  /** The stored values that Spring may evaluate. */
+  ALLOW_EXPRESSIONS(
+      "holdfast.config.allow-expressions",
+      "",
+      "Spring Boot only. Comma-separated names of the properties whose stored values may"
+          + " [contain SpEL](stored-text.md), or `true` for all. Whoever can write one of them can"
+          + " run code in the application."),
   /** Whether the store is told what runs here. */
   REPORT(
       "holdfast.config.report",

@@ -29,8 +29,8 @@ public record PropertyChange(
         isSecret(name)
             || Stream.concat(before.stream(), after.stream()).anyMatch(PropertyChange::holdsSecret);
     return new PropertyChange(
-        before.map(StoredProperty::value).filter(value -> !hidden),
-        after.map(StoredProperty::value).filter(value -> !hidden),
+        before.map(StoredProperty::text).filter(value -> !hidden),
+        after.map(StoredProperty::text).filter(value -> !hidden),
         after.or(() -> before).map(StoredProperty::provenance).orElse(""),
         hidden);
   }

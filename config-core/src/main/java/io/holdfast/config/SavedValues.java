@@ -31,7 +31,10 @@ import java.util.Optional;
  */
 final class SavedValues {
   private static final byte[] MARK = "holdfast-config".getBytes(StandardCharsets.US_ASCII);
-  private static final int VERSION = 2;
+  private static final int VERSION = 3;
+
+  /** Format 2 has no literal values. It is written while there are none. */
+  private static final int VERSION_WITHOUT_LITERALS = 2;
 
   /** Format 1 has no visibility: each property is listed. */
   private static final int VERSION_WITHOUT_VISIBILITY = 1;
@@ -83,7 +86,7 @@ final class SavedValues {
         throw new UnusableException("not a saved values file");
       }
       int version = in.read();
-      if (version != VERSION && version != VERSION_WITHOUT_VISIBILITY) {
+      if (version < VERSION_WITHOUT_VISIBILITY || version > VERSION) {
         throw new UnusableException(
             "unsupported format version " + version + "; supported versions are 1 to " + VERSION);
       }
@@ -108,6 +111,9 @@ final class SavedValues {
       for (int index = 0; index < count; index++) {
         String name = readText(in);
         StoredProperty property = new StoredProperty(readText(in), readText(in), in.readLong());
+        if (version == VERSION && in.readBoolean()) {
+          property = property.asLiteral(readText(in));
+        }
         properties.put(
             name,
             Optional.of(
@@ -125,7 +131,11 @@ final class SavedValues {
 
   /** Takes the place of what was saved before, or leaves it as it is. */
   void write(ConfigSnapshot snapshot) throws IOException {
-    byte[] sealed = seal.close(content(snapshot));
+    int version =
+        snapshot.properties().values().stream().anyMatch(StoredProperty::isLiteral)
+            ? VERSION
+            : VERSION_WITHOUT_LITERALS;
+    byte[] sealed = seal.close(content(snapshot, version));
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     Path next =
@@ -134,7 +144,7 @@ final class SavedValues {
       try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.write(MARK);
-        all.write(VERSION);
+        all.write(version);
         all.write(seal.encrypts() ? 1 : 0);
         all.write(sealed);
         ByteBuffer buffer = ByteBuffer.wrap(all.toByteArray());
@@ -149,7 +159,7 @@ final class SavedValues {
     }
   }
 
-  private byte[] content(ConfigSnapshot snapshot) throws IOException {
+  private byte[] content(ConfigSnapshot snapshot, int version) throws IOException {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(content);
     writeText(out, owner);
@@ -161,6 +171,12 @@ final class SavedValues {
       writeText(out, entry.getValue().value());
       writeText(out, entry.getValue().key());
       out.writeLong(entry.getValue().modRevision());
+      if (version == VERSION) {
+        out.writeBoolean(entry.getValue().isLiteral());
+        if (entry.getValue().isLiteral()) {
+          writeText(out, entry.getValue().text());
+        }
+      }
       out.writeByte(VISIBILITIES.indexOf(entry.getValue().visibility()));
     }
     return content.toByteArray();

@@ -7,6 +7,7 @@ import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.ref.Cleaner;
 import java.time.Duration;
@@ -232,7 +233,14 @@ class HoldfastConfigSource
   @Override
   public String getValue(String propertyName) {
     StoredProperty property = property(propertyName);
-    return property != null ? property.value() : builtIn(propertyName);
+    return property != null ? valueOf(property) : builtIn(propertyName);
+  }
+
+  /** Implementations of MicroProfile Config differ in their escapes. */
+  String valueOf(StoredProperty property) {
+    return property.isLiteral() && !RuntimeKind.expandsAsSmallRye()
+        ? Literals.escapeAsSpecified(property.text())
+        : property.value();
   }
 
   /** The value of a property that the store does not have, or null. */
@@ -248,7 +256,7 @@ class HoldfastConfigSource
   @Override
   public Map<String, String> getProperties() {
     Map<String, String> values = new HashMap<>();
-    forEachListed((name, property) -> values.put(name, property.value()));
+    forEachListed((name, property) -> values.put(name, valueOf(property)));
     return values;
   }
 

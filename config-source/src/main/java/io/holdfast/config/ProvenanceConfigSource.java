@@ -6,6 +6,7 @@ import io.smallrye.config.ConfigValue;
 import io.smallrye.config.ConfigValueConfigSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The source for runtimes built on SmallRye Config: each value also says which key it stands under,
@@ -25,6 +26,19 @@ final class ProvenanceConfigSource extends HoldfastConfigSource
   @Override
   public boolean hasList(String list) {
     return snapshot().hasList(list);
+  }
+
+  @Override
+  String valueOf(StoredProperty property) {
+    return property.value();
+  }
+
+  @Override
+  public Optional<String> literalOf(String name, String escaped) {
+    return snapshot()
+        .property(name)
+        .filter(property -> property.isLiteral() && property.value().equals(escaped))
+        .map(StoredProperty::text);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import java.util.Optional;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 
 /**
  * Finds out what the runtime is and what it is doing, without a dependency on it.
@@ -41,6 +42,18 @@ final class RuntimeKind {
   /** Whether the classes of SmallRye Config are visible to this library. */
   static boolean hasSmallRye() {
     return find("io.smallrye.config.ConfigValueConfigSource").isPresent();
+  }
+
+  /** Open Liberty uses SmallRye Config, but hides its classes from applications. */
+  static boolean expandsAsSmallRye() {
+    for (Class<?> type = ConfigProviderResolver.instance().getClass();
+        type != null;
+        type = type.getSuperclass()) {
+      if (type.getName().contains("SmallRye")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static boolean isQuarkus() {

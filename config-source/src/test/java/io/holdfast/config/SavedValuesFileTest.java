@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +98,19 @@ class SavedValuesFileTest {
                     + "L3Bhc3N3b3JkAAAAAAAAAAcAAAAIZ3JlZXRpbmcAAAAFZ3LDvG4AAAAUY29uZmlnL2RlbW8vZ3JlZXRp"
                     + "bmcAAAAAAAAABQ=="));
     assertEquals(SNAPSHOT, file("demo", "").read().orElseThrow().snapshot());
+  }
+
+  @Test
+  void onlyALiteralValueNeedsFormatThree() throws Exception {
+    StoredProperty literal = new StoredProperty("\\$\\$", "config/demo/a", 8).asLiteral("$$");
+    for (ConfigSnapshot snapshot :
+        List.of(SNAPSHOT, SNAPSHOT.with(8, Map.of("a", Optional.of(literal))))) {
+      file("demo", "").write(snapshot);
+      assertEquals(snapshot, file("demo", "").read().orElseThrow().snapshot());
+      assertEquals(
+          snapshot.equals(SNAPSHOT) ? 2 : 3,
+          Files.readAllBytes(directory.resolve("new/config.saved"))["holdfast-config".length()]);
+    }
   }
 
   @Test

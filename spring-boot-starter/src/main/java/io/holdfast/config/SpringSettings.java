@@ -128,6 +128,11 @@ public final class SpringSettings {
     return reader.flag(ConfigSetting.FOLLOW);
   }
 
+  /** The properties whose stored values may contain SpEL. Call it before the store is attached. */
+  public List<String> allowedExpressions() {
+    return SettingReader.list(reader.given(ConfigSetting.ALLOW_EXPRESSIONS.key()).orElse(""));
+  }
+
   public Optional<SchemaOutput> schemaFile() {
     return SourceSettings.schemaFile(reader, profiles, Dialect.SPRING);
   }

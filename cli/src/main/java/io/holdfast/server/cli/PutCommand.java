@@ -2,14 +2,22 @@ package io.holdfast.server.cli;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.Operation;
 import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.PutResult;
+import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.TxnResult;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.access.Terminal;
+import io.holdfast.server.cli.content.ExpandedSecrets;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.Notes;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +37,8 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  holdfast put greeting hello",
       "  holdfast put -- temperature -3         # a value that starts with a dash",
-      "  holdfast put motd < motd.txt           # read the value from standard input"
+      "  holdfast put motd < motd.txt           # read the value from standard input",
+      "  holdfast put --literal config/shop/db/password 'pa$$$$word'"
     })
 public final class PutCommand implements Callable<Integer>, Step {
   private static final int VALUE_BYTES_MAX = 64 << 20;
@@ -65,6 +74,13 @@ public final class PutCommand implements Callable<Integer>, Step {
   @Option(names = "--ignore-lease", description = "Keep the current lease. The key must exist.")
   private boolean keepLease;
 
+  @Option(
+      names = "--literal",
+      description =
+          "Give applications exactly this text, without expanding references or escapes. Use it"
+              + " for passwords.")
+  private boolean literal;
+
   /** To be filled by the library that reads command lines. */
   public PutCommand() {}
 
@@ -88,6 +104,32 @@ public final class PutCommand implements Callable<Integer>, Step {
         new Action("write", key, "write " + key), override, store -> put(store, request));
   }
 
+  @Override
+  public void warn(Connection store) {
+    if (value != null) {
+      warn(store, Bytes.utf8(value));
+    }
+  }
+
+  private void warn(Connection store, Bytes content) {
+    if (!literal) {
+      ExpandedSecrets.check(store, key, content, "put --literal", this::note);
+    } else if (value == null && content.asUtf8().endsWith("\n")) {
+      note(
+          "warning: the line break at the end of the input is part of the literal value; to leave"
+              + " it out, use printf instead of echo");
+    }
+  }
+
+  /** A plain command line has no {@code spec}. */
+  private void note(String text) {
+    if (spec == null) {
+      System.err.println("holdfast: " + TerminalText.line(text));
+    } else {
+      Notes.print(spec, text);
+    }
+  }
+
   private PutRequest request(Bytes content, long leaseId) {
     if (keepValue && value != null) {
       throw new ParameterException(
@@ -97,19 +139,44 @@ public final class PutCommand implements Callable<Integer>, Step {
       throw new ParameterException(
           spec.commandLine(), "specify only one of --lease and --ignore-lease");
     }
+    if (literal && Octets.of(content.toByteArray()).text().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--literal needs text in UTF-8; convert the value, or omit the option");
+    }
+    if (literal && keepLease) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--literal needs the ID of the lease; use --lease instead of --ignore-lease");
+    }
     return new PutRequest(Bytes.utf8(key), content, leaseId, previous, keepValue, keepLease);
   }
 
   @Override
-  public PutRequest operation() {
+  public Operation operation() {
     if (key.isEmpty() || (value == null && !keepValue)) {
       throw new ParameterException(spec.commandLine(), "specify a KEY and a VALUE");
     }
-    return request(keepValue ? Bytes.EMPTY : Bytes.utf8(value), lease == null ? 0 : leaseId());
+    PutRequest request =
+        request(keepValue ? Bytes.EMPTY : Bytes.utf8(value), lease == null ? 0 : leaseId());
+    return literal ? withLiteralType(request) : request;
+  }
+
+  /** A content type applies to the value that is written in the same revision. */
+  private static TxnRequest withLiteralType(PutRequest request) {
+    return TxnRequest.of(
+        request,
+        PutRequest.of(Folder.typeKey(request.key()), Bytes.utf8(StoredValue.LITERAL))
+            .withLease(request.leaseId()));
+  }
+
+  private static PutResult putIn(OperationResult result) {
+    return (PutResult) (result instanceof TxnResult typed ? typed.results().get(0) : result);
   }
 
   private int put(Connection store, PutRequest request) {
-    PutResult result = store.put(request);
+    PutResult result = literal ? putIn(store.txn(withLiteralType(request))) : store.put(request);
+    warn(store, request.value());
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));
@@ -123,7 +190,7 @@ public final class PutCommand implements Callable<Integer>, Step {
   @Override
   public void print(OperationResult result, Output output) {
     output.line("OK");
-    ((PutResult) result).previous().ifPresent(output::lines);
+    putIn(result).previous().ifPresent(output::lines);
   }
 
   private Bytes valueToWrite() throws IOException {

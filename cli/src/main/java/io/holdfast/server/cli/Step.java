@@ -1,5 +1,6 @@
 package io.holdfast.server.cli;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.OperationResult;
 
@@ -7,6 +8,9 @@ import io.holdfast.driver.OperationResult;
 interface Step {
   /** What it asks of the store. */
   Operation operation();
+
+  /** Prints the warnings about what it has written, on standard error. */
+  default void warn(Connection store) {}
 
   /**
    * Shows what came of it, for people.

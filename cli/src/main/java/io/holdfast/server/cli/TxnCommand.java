@@ -134,6 +134,7 @@ public final class TxnCommand implements Callable<Integer> {
   private int run(Connection store, TxnRequest request, List<Step> success, List<Step> failure) {
     TxnResult result = store.txn(request);
     List<Step> steps = result.succeeded() ? success : failure;
+    steps.forEach(step -> step.warn(store));
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));

@@ -12,14 +12,16 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
- * Changes two rules of SmallRye Config for the values of a store, and nothing for other sources.
+ * Changes three rules of SmallRye Config for the values of a store, and nothing for other sources.
  *
  * <ul>
  *   <li>A list in the store hides the elements of the same list in weaker sources. SmallRye would
  *       merge them by index.
  *   <li>A property in the store that no mapping knows does not fail the application's start.
+ *   <li>A literal value loses its escapes also if the application has disabled expressions.
  * </ul>
  *
  * <p>SmallRye creates one for each Config, through the service loader. Thread-safe.
@@ -48,6 +50,9 @@ public final class StoreInterceptor implements ConfigSourceInterceptor {
 
     /** Whether the store has this list as a whole. */
     boolean hasList(String list);
+
+    /** The text of a literal value, if that is what the store has escaped in this way. */
+    Optional<String> literalOf(String name, String escaped);
 
     /** Whether a CDI container may report unknown properties, so that this class need not. */
     boolean mayHaveContainer();
@@ -81,13 +86,31 @@ public final class StoreInterceptor implements ConfigSourceInterceptor {
       }
       return context.proceed(name);
     }
-    ConfigValue value = context.proceed(name);
+    ConfigValue value = unescaped(name, context.proceed(name));
     if (VALIDATE_UNKNOWN.equals(name)) {
       validating = Thread.currentThread();
     } else if (value != null && validating != null && isReportedAsUnknown()) {
       return exemptIfStored(name, value);
     }
     return value == null || name.indexOf('[') < 0 ? value : withoutHidden(context, name, value);
+  }
+
+  /**
+   * Code that turns expansion off for one lookup expands the result later, and keeps the escapes.
+   */
+  private ConfigValue unescaped(String name, ConfigValue value) {
+    if (value == null
+        || value.getValue() == null
+        || value.getValue().indexOf('$') < 0
+        || !Expressions.isEnabled()) {
+      return value;
+    }
+    return stores.stream()
+        .filter(store -> Objects.toString(value.getSourceName(), "").startsWith(store.getName()))
+        .flatMap(store -> store.literalOf(name, value.getValue()).stream())
+        .findFirst()
+        .map(value::withValue)
+        .orElse(value);
   }
 
   /** A hidden value leaves the mapping's default, which has a wildcard for the index. */

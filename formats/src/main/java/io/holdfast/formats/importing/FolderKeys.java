@@ -70,6 +70,13 @@ final class FolderKeys {
     return spelled;
   }
 
+  static SortedMap<Octets, StoredValue> asLiterals(SortedMap<Octets, StoredValue> keys) {
+    SortedMap<Octets, StoredValue> literals = new TreeMap<>(keys);
+    literals.replaceAll(
+        (key, value) -> StoredValue.of(value.value(), Optional.of(StoredValue.LITERAL)));
+    return literals;
+  }
+
   /** With their content types, and with revisions that order them. */
   SortedMap<Octets, StoredValue> keys() {
     return keys;
@@ -90,7 +97,7 @@ final class FolderKeys {
   private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
     StoredValue after =
-        file.kind() == Kind.TYPED_KEYS || file.kind() == Kind.CONDITIONAL
+        file.kind() == Kind.TYPED_KEYS || file.kind() == Kind.CONDITIONAL || value.isLiteral()
             ? value
             : StoredValue.of(value.value(), contentType(key.toString(), value.value(), before));
     return ordered ? after : before.filter(after::sameAs).orElse(after.at(NEWEST));
@@ -106,6 +113,11 @@ final class FolderKeys {
     }
     kept = wasText ? kept : Optional.empty();
     boolean unchanged = before.map(StoredValue::value).equals(Optional.of(value));
+    // A new value from a file may have references and escapes.
+    kept = kept.filter(type -> unchanged || !type.equals(StoredValue.LITERAL));
+    if (kept.equals(Optional.of(StoredValue.LITERAL))) {
+      return kept;
+    }
     boolean mayMark =
         (file.kind() == Kind.PROPERTIES || (file.kind() == Kind.FLAT && !unchanged))
             && kept.filter(type -> !type.startsWith("text/plain")).isEmpty();

@@ -51,6 +51,7 @@ public final class ImportOptions {
   private Optional<String> root = Optional.empty();
   private Optional<Dialect> dialect = Optional.empty();
   private boolean storedSpellings;
+  private boolean literal;
   private boolean document;
   private boolean inlineProfiles;
   private boolean replace;
@@ -165,6 +166,16 @@ public final class ImportOptions {
   public ImportOptions withStoredSpellings(boolean value) {
     storedSpellings = value;
     return this;
+  }
+
+  /** Whether applications get the values without expanding them. */
+  public ImportOptions withLiteral(boolean value) {
+    literal = value;
+    return this;
+  }
+
+  boolean literal() {
+    return literal;
   }
 
   boolean storedSpellings() {

@@ -233,7 +233,14 @@ public final class ImportPlan {
           options.storedSpellings()
               ? FolderKeys.inStoredSpellings(target.getValue(), present)
               : target.getValue();
-      FolderKeys own = new FolderKeys(file, given, present, replace, dialect, warnings);
+      FolderKeys own =
+          new FolderKeys(
+              file,
+              options.literal() ? FolderKeys.asLiterals(given) : given,
+              present,
+              replace,
+              dialect,
+              warnings);
       own.keys().forEach((name, value) -> source.put(prefix.concat(name), value));
       own.listRemainders().forEach(name -> listRemainders.add(prefix.concat(name)));
       if (replace) {

@@ -28,6 +28,11 @@ final class SpringChecks {
       Pattern.compile(
           "spring\\.(?:profiles\\.(?:active|default|include|group)|config\\.import)(?![\\w-])");
 
+  private static final String EXPRESSION =
+      "warning: Spring Boot does not run a stored #{...} expression, and rejects it in @Value;"
+          + " replace it with its result, or list the property in the application's"
+          + " holdfast.config.allow-expressions";
+
   private SpringChecks() {}
 
   /**
@@ -47,6 +52,11 @@ final class SpringChecks {
                 warnings.add(
                     entry.position(),
                     "warning: the store does not decrypt {cipher} values; replace them with their plain text, unless the application has the key"));
+    if (!dialect.equals(Optional.of(Dialect.SMALLRYE))) {
+      entries(read)
+          .filter(entry -> entry.value().toString().contains("#{"))
+          .forEach(entry -> warnings.add(entry.position(), EXPRESSION));
+    }
     if (dialect.isEmpty()) {
       WorkMeter.part(() -> firstDifference(syntax, file.text(), read))
           .ifPresent(

@@ -32,9 +32,7 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
    * @return empty for a plain value
    */
   public static Optional<StoredDocument> of(String path, Optional<String> contentType) {
-    if (contentType.isEmpty()
-        ? path.indexOf('.') < 0
-        : contentType.get().equals(StoredValue.VERBATIM)) {
+    if (contentType.isEmpty() ? path.indexOf('.') < 0 : StoredValue.isVerbatim(contentType.get())) {
       return Optional.empty();
     }
     String file = path.substring(path.lastIndexOf('/') + 1);

@@ -141,7 +141,7 @@ public final class StoredKey {
     }
     Claims claims = new Claims(profiles.names(), dialect == Dialect.SPRING);
     Rank rank = Rank.ofKey(layer);
-    StoredProperty property = new StoredProperty(value.get(), key.toString(), stored.modRevision());
+    StoredProperty property = property(value.get());
     int fileProfile =
         document
             .flatMap(StoredDocument::profile)
@@ -172,6 +172,13 @@ public final class StoredKey {
     PropertyName.withEscapes(path.get())
         .ifPresent(alias -> claims.add(rank, alias, property.with(Visibility.UNLISTED)));
     return Reading.of(claims.all);
+  }
+
+  private StoredProperty property(String text) {
+    return stored.isLiteral()
+        ? new StoredProperty(Literals.escape(text, dialect), key.toString(), stored.modRevision())
+            .asLiteral(text)
+        : new StoredProperty(text, key.toString(), stored.modRevision());
   }
 
   /** Whether it holds a document, and not a value whose key only looks like one. */

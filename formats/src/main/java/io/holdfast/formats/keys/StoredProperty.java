@@ -1,6 +1,7 @@
 package io.holdfast.formats.keys;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /** A value with the key that it comes from. Immutable. */
 public final class StoredProperty {
@@ -15,6 +16,7 @@ public final class StoredProperty {
   }
 
   private final String value;
+  private final Optional<String> literal;
   private final String key;
   private final long modRevision;
   private final Visibility visibility;
@@ -30,10 +32,12 @@ public final class StoredProperty {
    * @param modRevision the revision that last changed it
    */
   public StoredProperty(String value, String key, long modRevision) {
-    this(value, key, modRevision, Visibility.LISTED);
+    this(value, Optional.empty(), key, modRevision, Visibility.LISTED);
   }
 
-  private StoredProperty(String value, String key, long modRevision, Visibility visibility) {
+  private StoredProperty(
+      String value, Optional<String> literal, String key, long modRevision, Visibility visibility) {
+    this.literal = literal;
     this.value = value;
     this.key = key;
     this.modRevision = modRevision;
@@ -41,11 +45,31 @@ public final class StoredProperty {
   }
 
   public StoredProperty with(Visibility other) {
-    return other == visibility ? this : new StoredProperty(value, key, modRevision, other);
+    return other == visibility ? this : new StoredProperty(value, literal, key, modRevision, other);
   }
 
+  /** The same as a literal value, whose {@link #value} is the escaped form of this text. */
+  public StoredProperty asLiteral(String text) {
+    return new StoredProperty(value, Optional.of(text), key, modRevision, visibility);
+  }
+
+  /** The same with another revision. */
+  public StoredProperty at(long revision) {
+    return new StoredProperty(value, literal, key, revision, visibility);
+  }
+
+  /** What a framework expands. A literal value is escaped for it. */
   public String value() {
     return value;
+  }
+
+  /** The value as it was written. */
+  public String text() {
+    return literal.orElse(value);
+  }
+
+  public boolean isLiteral() {
+    return literal.isPresent();
   }
 
   public String key() {
@@ -83,6 +107,7 @@ public final class StoredProperty {
   public boolean equals(Object other) {
     return other instanceof StoredProperty that
         && value.equals(that.value)
+        && literal.equals(that.literal)
         && key.equals(that.key)
         && modRevision == that.modRevision
         && visibility == that.visibility;
@@ -90,7 +115,7 @@ public final class StoredProperty {
 
   @Override
   public int hashCode() {
-    return Objects.hash(value, key, modRevision, visibility);
+    return Objects.hash(value, literal, key, modRevision, visibility);
   }
 
   /** Without the value: it may be a secret. */

@@ -16,6 +16,14 @@ public record StoredValue(Octets value, Optional<String> contentType, long modRe
    */
   public static final String VERBATIM = "text/plain; charset=utf-8; verbatim=true";
 
+  /** The same, and an application gets the value without expanding or evaluating it. */
+  public static final String LITERAL = "text/plain; charset=utf-8; literal=true";
+
+  /** Whether a content type is {@link #VERBATIM} or {@link #LITERAL}. */
+  public static boolean isVerbatim(String contentType) {
+    return contentType.equals(VERBATIM) || contentType.equals(LITERAL);
+  }
+
   public static StoredValue of(Octets value, Optional<String> contentType) {
     return new StoredValue(value, contentType, 0);
   }
@@ -26,7 +34,11 @@ public record StoredValue(Octets value, Optional<String> contentType, long modRe
   }
 
   public boolean isVerbatim() {
-    return contentType.filter(VERBATIM::equals).isPresent();
+    return contentType.filter(type -> isVerbatim(type)).isPresent();
+  }
+
+  public boolean isLiteral() {
+    return contentType.filter(LITERAL::equals).isPresent();
   }
 
   /** What an application reads if it is not a document; empty if it is not text. */

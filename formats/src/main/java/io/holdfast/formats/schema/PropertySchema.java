@@ -50,7 +50,15 @@ public record PropertySchema(
     /** Only metadata describes it, so the application may never convert it. */
     ADVISORY("advisory"),
     /** Its version of Spring does not read {@code +0x10}. */
-    NO_PLUS_HEX("noPlusHex");
+    NO_PLUS_HEX("noPlusHex"),
+    /** The application rejects a stored value that contains a SpEL expression. */
+    NO_EXPRESSION("noExpression"),
+    /** It is an operand in the application's SpEL expression, and must be a literal. */
+    OPERAND("operand"),
+    /** It is between single quotes in such an expression, and must not end that string. */
+    SINGLE_QUOTED("singleQuoted"),
+    /** The same with double quotes. */
+    DOUBLE_QUOTED("doubleQuoted");
 
     private final String label;
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class QuarkusRecipesIT extends WithApplication {
   private static final Path PAGE = Path.of("../../docs/java/config-recipes.md");
   private static final Path SOURCES = Path.of("quarkus/src/main");
-  private static final Pattern PUT = Pattern.compile("holdfast put config/shop/(\\S+) (\\S+)");
+  private static final Pattern PUT =
+      Pattern.compile("holdfast put (?:--literal )?config/shop/(\\S+) (\\S+)");
 
   QuarkusRecipesIT() {
     super(ServerRuntime.QUARKUS);

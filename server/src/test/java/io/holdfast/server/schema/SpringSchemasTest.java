@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
@@ -130,6 +132,32 @@ class SpringSchemasTest {
             .filter(one -> one.source().isPresent())
             .map(one -> one.name() + "=" + one.source().get().value().get() + one.hidden())
             .toList());
+  }
+
+  @Test
+  void whatTheApplicationWouldNotEvaluateIsRefused() {
+    String read = "'placeholder':true,'type':'string','name':";
+    declare(
+        read + "'text','noExpression':true,'default':'${other:#{null}}'",
+        read + "'list','singleQuoted':true",
+        read + "'map','operand':true",
+        read + "'allowed'",
+        "'name':'bound','type':'string'");
+    assertRefused("shop/text", "#{1}", "text contains a SpEL expression");
+    assertRefused("shop/other", "#{1}", "holdfast.config.allow-expressions");
+    assertRefused("shop/application.yaml", "text: '#{1}'", "contains a SpEL expression");
+    assertRefused("shop/list", "a'+b+'", "has a quote");
+    assertRefused("shop/map", "{a: b()}", "is not a literal");
+    store.put(root + "shop/list", "it''s,#{1}");
+    store.put(root + "shop/map", "{a: 'b()'}");
+    store.put(root + "shop/allowed", "#{1}");
+    store.put(root + "shop/bound", "#{1}");
+    List<Operation> literal =
+        List.of(
+            PutRequest.of(root + "shop/text", "#{1}${nowhere}"),
+            PutRequest.of(root + "shop/text\0content-type", StoredValue.LITERAL));
+    assertTrue(store.schemas().check(literal).isValid());
+    assertFalse(store.schemas().check(literal.subList(0, 1)).isValid());
   }
 
   @Test

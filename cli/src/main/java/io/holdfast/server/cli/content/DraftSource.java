@@ -37,6 +37,11 @@ public final class DraftSource {
   @Option(names = "--set", paramLabel = "name=value", description = "Set a property. Repeatable.")
   private List<String> set = new ArrayList<>();
 
+  @Option(
+      names = "--literal",
+      description = "Give applications exactly the values of --set, as put --literal does.")
+  private boolean literal;
+
   @Option(names = "--unset", paramLabel = "name", description = "Delete a property. Repeatable.")
   private List<String> unset = new ArrayList<>();
 
@@ -66,6 +71,9 @@ public final class DraftSource {
       throw CommandFailure.usage(
           prune ? "--prune needs --file" : "no changes given", "Specify --set, --unset or --file.");
     }
+    if (literal && set.isEmpty()) {
+      throw CommandFailure.usage("--literal needs --set", "It does not apply to a file.");
+    }
     List<ImportPlan> plans = new ArrayList<>();
     if (file != null) {
       plans.add(
@@ -86,6 +94,11 @@ public final class DraftSource {
         plans.get(0).notes().forEach(text -> note(ImportedFile.label(file) + ": " + text));
       }
       Folder layer = layer(target);
+      for (String assignment : literal ? List.<String>of() : set) {
+        String[] parts = assignment.split("=", 2);
+        ExpandedSecrets.check(
+            store, layer.path() + parts[0], Bytes.utf8(parts[1]), "--literal", this::note);
+      }
       Map<Bytes, KeyContent> stored = unset.isEmpty() ? Map.of() : layer.read(store, 0);
       Dialect dialect =
           unset.isEmpty()
@@ -161,6 +174,7 @@ public final class DraftSource {
               .withProfile(fileOptions.profile().orElse(""))
               .withRoot(root(target))
               .withDialect(fileOptions.dialect().orElse(null))
+              .withLiteral(literal)
               .withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -138,7 +138,7 @@ public record Folder(String path, KeyRange range) {
   }
 
   /** The key that says what the value of another one is. */
-  static Bytes typeKey(Bytes key) {
+  public static Bytes typeKey(Bytes key) {
     return key.concat(Bytes.of(CompanionKey.suffix()));
   }
 }

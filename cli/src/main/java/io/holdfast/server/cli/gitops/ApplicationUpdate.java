@@ -6,6 +6,7 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredKey;
@@ -217,12 +218,18 @@ final class ApplicationUpdate {
   }
 
   /** The stored value if an application reads the same from it; {@code held} may be null. */
-  private static StoredValue value(Octets key, Octets value, StoredValue held) {
+  private StoredValue value(Octets key, Octets value, StoredValue held) {
     Optional<String> text = value.text();
     if (text.isEmpty()) {
       return held != null && held.value().equals(value)
           ? held.at(0)
           : StoredValue.of(value, Optional.empty());
+    }
+    if (held != null && held.isLiteral()) {
+      // A file has a literal value in its escaped form.
+      return held.plainText().map(one -> Literals.escape(one, dialect)).equals(text)
+          ? held.at(0)
+          : value(key, value, null);
     }
     if (held != null && StoredLayer.valueOf(key, held).equals(text)) {
       return held.at(0);

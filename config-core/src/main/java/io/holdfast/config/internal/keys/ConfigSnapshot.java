@@ -62,7 +62,15 @@ public record ConfigSnapshot(
     return isListed(name) != other.isListed(name)
         || !property(name)
             .map(StoredProperty::value)
-            .equals(other.property(name).map(StoredProperty::value));
+            .equals(other.property(name).map(StoredProperty::value))
+        || !property(name)
+            .map(ConfigSnapshot::isExpression)
+            .equals(other.property(name).map(ConfigSnapshot::isExpression));
+  }
+
+  /** Spring has no escape for this, so a literal value differs only in its mark. */
+  private static boolean isExpression(StoredProperty property) {
+    return !property.isLiteral() && property.value().contains("#{");
   }
 
   public Optional<StoredProperty> property(String name) {

@@ -175,14 +175,17 @@ public final class Overlays {
   /** The name and the value of each claim. */
   private static Set<List<String>> entries(List<StoredClaim> claims) {
     return claims.stream()
-        .map(claim -> List.of(claim.name(), claim.property().value()))
+        .map(
+            claim ->
+                List.of(
+                    claim.name(),
+                    claim.property().value(),
+                    String.valueOf(claim.property().isLiteral())))
         .collect(Collectors.toSet());
   }
 
   /** A value that is not stored yet has the revision 0. */
   private static StoredProperty withoutRevision(StoredProperty property) {
-    return property.modRevision() == LATEST
-        ? new StoredProperty(property.value(), property.key(), 0).with(property.visibility())
-        : property;
+    return property.modRevision() == LATEST ? property.at(0) : property;
   }
 }

@@ -287,6 +287,9 @@ class Shop {
 
     @Value("#{'${value.spel:a}'.length()}")
     int spel;
+
+    @Value("#{${value.operand:1}}")
+    Object operand;
   }
 
   static class Jobs {

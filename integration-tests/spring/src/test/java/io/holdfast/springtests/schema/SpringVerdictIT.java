@@ -18,6 +18,7 @@ import io.holdfast.driver.admin.Schemas;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
+import io.holdfast.spring.HoldfastConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,6 +120,67 @@ class SpringVerdictIT {
     assertTrue(accepted > count / 4 && accepted < count * 3 / 4, "accepted: " + accepted);
   }
 
+  /** Plain Spring runs expressions, so an instance with the starter and no schema is the judge. */
+  @Test
+  void expressionsGetTheStartersVerdict() {
+    String layer = "config/judge/";
+    String url = "etcd://" + store.endpoints();
+    REQUIRED.forEach((name, value) -> connection.put(layer + name, value));
+    List<String> values =
+        List.of(
+            "1",
+            "#{1}",
+            "1#{",
+            "#${nowhere:}{1}",
+            "${nowhere:#}{1}",
+            "${random.int(1)}#{1}",
+            "it's",
+            "it''s",
+            "'a'",
+            "'+1+'",
+            "1+1",
+            "{a:{1,-2}}",
+            "{a:b}",
+            "T(String)",
+            "1}#{2");
+    int rejected = 0;
+    try (ConfigurableApplicationContext judge =
+        new SpringApplicationBuilder(Shop.class)
+            .web(WebApplicationType.NONE)
+            .environment(Judge.environment())
+            .initializers(context -> Judge.addFile(context.getEnvironment()))
+            .run(
+                "--spring.application.name=judge",
+                "--holdfast.config.url=" + url,
+                "--holdfast.config.startup-timeout=2m",
+                "--logging.level.root=ERROR")) {
+      HoldfastConfig config = judge.getBean(HoldfastConfig.class);
+      for (String name :
+          List.of(
+              "value.text",
+              "value.an-int",
+              "other.ref",
+              "value.spel",
+              "value.operand",
+              "one.text")) {
+        for (String value : values) {
+          long revision = connection.put(layer + name, value).revision();
+          Await.until(
+              () -> config.revision() >= revision && config.isIdle(),
+              Duration.ofMinutes(2),
+              () -> name);
+          boolean valid = config.rejected().isEmpty();
+          rejected += valid ? 0 : 1;
+          String change = name + "=" + value + " " + config.rejected();
+          assertEquals(valid, check(name, value).isValid(), change);
+          assertEquals(valid, isWritten(Map.of(name, Optional.of(value))), change);
+        }
+        connection.delete(layer + name);
+      }
+    }
+    assertTrue(rejected > values.size() * 2, "rejected: " + rejected);
+  }
+
   private static List<Operation> operations(Map<String, Optional<String>> changes) {
     List<Operation> operations = new ArrayList<>();
     changes.forEach(
@@ -166,7 +228,7 @@ class SpringVerdictIT {
     for (String expected :
         List.of(
             "the value of custom.color: only the application has the converter",
-            "the value of value.spel: it is part of an expression",
+            "value.spel: it is part of an expression",
             "@Email on custom.mail",
             "db.hidden-word")) {
       assertTrue(file.contains(expected), expected);

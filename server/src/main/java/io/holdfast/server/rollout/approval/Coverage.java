@@ -253,12 +253,10 @@ public final class Coverage {
    */
   static Optional<StoredDocument> document(String path, Octets type) {
     return StoredDocument.of(
-        path, Optional.of(type.toString()).filter(one -> !one.equals(StoredValue.VERBATIM)));
+        path, Optional.of(type.toString()).filter(one -> !StoredValue.isVerbatim(one)));
   }
 
   private static boolean isVerbatim(Optional<Value> value) {
-    return value
-        .filter(one -> one.contentType().toString().equals(StoredValue.VERBATIM))
-        .isPresent();
+    return value.filter(one -> StoredValue.isVerbatim(one.contentType().toString())).isPresent();
   }
 }

@@ -111,7 +111,7 @@ public final class DocumentWrite {
             ? Syntax.JSON.mediaType()
             : new String(put.value(), StandardCharsets.UTF_8);
     return Octets.utf8(
-        type.equals(StoredValue.VERBATIM)
+        StoredValue.isVerbatim(type)
             ? type
             : Syntax.ofType(type).map(Syntax::mediaType).orElse(""));
   }

@@ -177,7 +177,7 @@ public record PropertyTable(
           config.layers().get(claim.rank().layer()),
           claim.property().modRevision(),
           claim.rank().inDocument(),
-          claim.property().value(),
+          claim.property().text(),
           tied);
     }
   }

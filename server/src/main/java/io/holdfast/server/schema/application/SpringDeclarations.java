@@ -196,7 +196,10 @@ final class SpringDeclarations extends Declarations {
                     text ->
                         !text.isBlank()
                             && all.stream()
-                                .allMatch(rule -> SpringProblems.check(rule, text, true).isEmpty()))
+                                .allMatch(
+                                    rule ->
+                                        SpringProblems.codeIn(rule, text).isEmpty()
+                                            && SpringProblems.check(rule, text, true).isEmpty()))
                 .isPresent());
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.Expansion.Result;
@@ -19,6 +20,8 @@ final class SpringExpansion {
   enum Mode {
     /** It fails, as for {@code @Value}. */
     STRICT,
+    /** The same, but only a stored value that is not literal can open a SpEL expression. */
+    STORED_EXPRESSIONS,
     /** It stays as it is, as in the binder. */
     LENIENT,
     /** It stays, and so does one whose value is not known. */
@@ -116,7 +119,7 @@ final class SpringExpansion {
         .or(() -> placeholder.fallback().map(fallback -> expand(fallback, depth)))
         .orElseGet(
             () ->
-                mode == Mode.STRICT
+                mode == Mode.STRICT || mode == Mode.STORED_EXPRESSIONS
                     ? new Expansion.Undefined(name.value())
                     : new Text("${" + name.value() + "}", name.secret()));
   }
@@ -137,12 +140,13 @@ final class SpringExpansion {
         declarations.isProvided(name)
             || (mode != Mode.PLAN && (!complete || declarations.schema().provided().isEmpty()));
     return stored
-        .map(claim -> claim.property().value())
+        .map(claim -> textOf(claim.property()))
         .or(
             () ->
                 declarations
                     .packaged(name)
-                    .filter(any -> complete && SpringNames.isCanonical(name)))
+                    .filter(any -> complete && SpringNames.isCanonical(name))
+                    .map(this::harmless))
         .map(raw -> expand(raw, depth))
         .map(
             result ->
@@ -150,6 +154,16 @@ final class SpringExpansion {
                     ? new Text(text.value(), true)
                     : result)
         .or(() -> elsewhere ? Optional.of(new Expansion.Unknown()) : Optional.empty());
+  }
+
+  /** The unexpanded value for this mode. */
+  String textOf(StoredProperty property) {
+    return property.isLiteral() ? harmless(property.value()) : property.value();
+  }
+
+  /** For a text in which an expression is no violation. */
+  String harmless(String text) {
+    return mode == Mode.STORED_EXPRESSIONS ? text.replace("#{", "# {") : text;
   }
 
   /** Of numbers, the one nearest to 1, which most types accept. */

@@ -2,9 +2,11 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
@@ -23,6 +25,14 @@ import java.util.stream.Stream;
 final class SpringProblems {
   private static final long NODE_BYTES = 300;
   private static final long ELEMENT_BYTES = 64;
+
+  /** What stands before and after a placeholder with each trait. A list takes any operand. */
+  private static final Map<Trait, List<String>> SURROUNDINGS =
+      Map.of(
+          Trait.NO_EXPRESSION, List.of("", ""),
+          Trait.OPERAND, List.of("#{{", "}}"),
+          Trait.SINGLE_QUOTED, List.of("#{' ", " '}"),
+          Trait.DOUBLE_QUOTED, List.of("#{\" ", " \"}"));
 
   /** A stored name, or the start of some. */
   private static final class Node {
@@ -68,6 +78,7 @@ final class SpringProblems {
   private final boolean complete;
   private final SpringExpansion strict;
   private final SpringExpansion lenient;
+  private final SpringExpansion expressions;
   private final Map<String, Node> roots = new LinkedHashMap<>();
   private final Set<Problem> problems = new LinkedHashSet<>();
 
@@ -78,6 +89,9 @@ final class SpringProblems {
     strict =
         new SpringExpansion(
             config, declarations, SpringExpansion.Mode.STRICT, complete, name -> false);
+    expressions =
+        new SpringExpansion(
+            config, declarations, SpringExpansion.Mode.STORED_EXPRESSIONS, complete, name -> false);
     lenient =
         new SpringExpansion(
             config, declarations, SpringExpansion.Mode.LENIENT, complete, name -> false);
@@ -133,15 +147,58 @@ final class SpringProblems {
     }
     List<StoredClaim> stored = placeholder ? config.candidatesFor(name) : List.of();
     if (!stored.isEmpty()) {
-      stored.forEach(one -> checkValue(one.name(), one.property().value(), rule, true));
+      stored.forEach(one -> checkStored(one, rule));
     } else if (complete && property.is(Trait.REQUIRED) && property.group().isEmpty()) {
       addIfWhole(name, PropertyProblems.REQUIRED);
     } else if (complete && config.isWhole()) {
       property
           .defaultValue()
           .filter(value -> placeholder || property.is(Trait.PACKAGED))
+          .filter(
+              value ->
+                  !property.is(Trait.NO_EXPRESSION)
+                      || !hasCode(name, expressions.harmless(value), rule))
           .ifPresent(value -> checkValue(name, value, rule, true));
     }
+  }
+
+  /** Checks the stored value of a placeholder. */
+  private void checkStored(StoredClaim claim, ValueRule rule) {
+    StoredProperty stored = claim.property();
+    boolean isWhole = rule.property().is(Trait.NO_EXPRESSION);
+    if (isWhole && stored.isLiteral()) {
+      checkText(rule, stored.text(), true)
+          .ifPresent(broken -> problems.add(new Problem(claim.name(), broken, stored.text())));
+    } else if (!hasCode(claim.name(), expressions.textOf(stored), rule)) {
+      checkValue(claim.name(), stored.value(), rule, true);
+    }
+  }
+
+  /** Adds a problem if the application would refuse to evaluate the value. */
+  private boolean hasCode(String name, String raw, ValueRule rule) {
+    if (SURROUNDINGS.keySet().stream().noneMatch(rule.property()::is)) {
+      return false;
+    }
+    Expansion.Result result = expressions.expand(raw);
+    Optional<String> problem = Optional.empty();
+    if (result instanceof Expansion.Text text) {
+      problem = codeIn(rule, text.value());
+    } else if (result instanceof Expansion.Sample sample) {
+      problem = codeIn(rule, sample.value());
+    }
+    problem.ifPresent(one -> problems.add(new Problem(name, one, raw)));
+    return problem.isPresent();
+  }
+
+  /** Why the application would refuse to evaluate an expanded value that is not literal. */
+  static Optional<String> codeIn(ValueRule rule, String value) {
+    return SURROUNDINGS.entrySet().stream()
+        .filter(one -> rule.property().is(one.getKey()))
+        .flatMap(
+            one -> SpelText.check(one.getValue().get(0), value, one.getValue().get(1)).stream())
+        .sorted()
+        .findFirst()
+        .map(SpelText.Cause::message);
   }
 
   /** For a problem that a value in an unread layer may solve. */
@@ -314,10 +371,13 @@ final class SpringProblems {
    * @param constrained false to check only its type
    */
   static Optional<String> check(ValueRule rule, String value, boolean constrained) {
+    return rule.property().is(Trait.PLACEHOLDER) && value.contains("#{")
+        ? Optional.empty()
+        : checkText(rule, value, constrained);
+  }
+
+  private static Optional<String> checkText(ValueRule rule, String value, boolean constrained) {
     PropertySchema property = rule.property();
-    if (property.is(Trait.PLACEHOLDER) && value.contains("#{")) {
-      return Optional.empty();
-    }
     Function<String, Optional<String>> single =
         one -> constrained ? rule.checkElement(one, true) : rule.checkType(one, true);
     if (!property.is(Trait.LIST)) {

@@ -4,12 +4,15 @@ import {codeEditor} from './code.js';
 import {address, bar, button, count, element, field, fill, form, input, note, select, submit} from './dom.js';
 import {heading} from './heading.js';
 import {creating} from './layers.js';
+import {LITERAL, expansionWarning} from './literal.js';
 import {throttled} from './live.js';
 import {APPLIED, review, sameEntry} from './review.js';
+import {isSecretKey} from './secrets.js';
 import {hasInvisible} from './text.js';
 
 const TYPES = {
   'text/plain; charset=utf-8': 'Text',
+  [LITERAL]: 'Literal text',
   'application/json': 'JSON',
   'application/yaml': 'YAML',
   'text/x-java-properties': 'Properties',
@@ -116,9 +119,11 @@ function validation(area, verdict, typed) {
 const withLineEndsOf = (before, text) =>
   (before?.value.includes('\r\n') && !/(?<!\r)\n/.test(before.value) ? text.replaceAll('\n', '\r\n') : text);
 
+const mayBeDocument = ({key, contentType}) => /json|ya?ml|properties/i.test(key + contentType);
+
 /** The member decides whether the value is a document, and reads it as applications do. */
 async function syntaxProblems({key, value, contentType}) {
-  if (!/json|ya?ml|properties/i.test(key + contentType)) {
+  if (!mayBeDocument({key, contentType})) {
     return [];
   }
   try {
@@ -140,5 +145,6 @@ async function schemaProblems({key, value, contentType}) {
 
 const warningAbout = async entry => [
   ...(hasInvisible(entry.key) ? ['The key has leading, trailing or invisible whitespace.'] : []),
+  ...(isSecretKey(entry.key) && entry.contentType !== LITERAL && !mayBeDocument(entry) ? [expansionWarning(entry.value, 'choose the content type “Literal text”')] : []),
   ...(await syntaxProblems(entry)).map(({message}) => message),
-].join(' — ') || undefined;
+].filter(Boolean).join(' — ') || undefined;

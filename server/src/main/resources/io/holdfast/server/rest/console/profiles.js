@@ -1,6 +1,6 @@
 // The profiles of an application side by side, and the promotion of properties from one to another.
 import {bar, button, checkbox, count, element, field, fill, input, note, say, table} from './dom.js';
-import {inOrder, listOf, removing, setting, sourcesOf} from './edits.js';
+import {inOrder, isLiteralNow, listOf, removing, setting, sourcesOf} from './edits.js';
 import {creating} from './layers.js';
 import {livePart} from './live.js';
 import {concerns, layerOf, profileTitle, readProperties} from './places.js';
@@ -129,7 +129,8 @@ function replacing(present, offered, layer) {
   }
   const targets = new Map(present.map(property => [property.name, property]));
   return Promise.all([
-    ...offered.map(({name, path, value, secret}) => setting({name, path, ...targets.get(name), secret}, layer, value)),
+    ...offered.map(async ({name, path, value, secret, source}) =>
+      setting({name, path, ...targets.get(name), secret}, layer, value, await isLiteralNow({source, value}))),
     ...left.map(property => removing(property, layer)),
   ]);
 }

@@ -2,9 +2,10 @@
 import * as api from './api.js';
 import {prefixRange, toWire} from './bytes.js';
 import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow, time} from './dom.js';
-import {changedEdits, changesOf, editsOf, plainKeysIn, sourcesOf, writableLayers} from './edits.js';
+import {changedEdits, changesOf, editsOf, isLiteralNow, plainKeysIn, sourcesOf, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
+import {isExpanded} from './literal.js';
 import {onChange, throttled} from './live.js';
 import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties} from './places.js';
 import {review} from './review.js';
@@ -298,14 +299,17 @@ class PropertyTable {
       () => showInstances(this.#current(name)), {class: 'plain', title: 'List the instances'});
   }
 
-  #begin(property, isNew = false) {
+  async #begin(property, isNew = false) {
     const start = property.value ?? property.declared?.default ?? '';
     const [layer] = writableLayers(property, this.#state.layers);
     if (!layer) {
       throw new Error(`You do not have permission to change ${property.name}.`);
     }
+    const {revision} = this.#state;
+    // A secret is literal unless it is a reference already.
+    const isLiteral = isExpanded(start) ? await isLiteralNow(property) : Boolean(property.secret);
     if (!this.#edits.has(property.name)) {
-      this.#edits.set(property.name, {property, revision: this.#state.revision, start, value: start, layer, isNew});
+      this.#edits.set(property.name, {property, revision, start, value: start, layer, isNew, isLiteral, wasLiteral: isLiteral});
     }
     this.#render();
     this.#controls.get(property.name)?.focus();
@@ -329,8 +333,19 @@ class PropertyTable {
     }
     const control = inputFor(edit.property, edit.value, edit.isFreeText);
     this.#controls.set(name, control);
+    const literal = element('label', {class: 'check', hidden: !isExpanded(edit.value), title: 'Applications get exactly this text, and expand no references in it.'},
+      element('input', {
+        type: 'checkbox',
+        checked: edit.isLiteral,
+        'aria-label': `Literal value for ${name}`,
+        onchange: ({target}) => {
+          edit.isLiteral = target.checked;
+          this.#renderPending();
+        },
+      }), 'Literal');
     control.addEventListener('input', () => {
       edit.value = control.value;
+      literal.hidden = !isExpanded(edit.value);
       this.#renderPending();
     });
     control.addEventListener('keydown', event => event.key === 'Escape' && cancel.click());
@@ -340,7 +355,7 @@ class PropertyTable {
       reveal.ariaLabel = `${reveal.textContent} ${name}`;
     });
     return [control, bar(cancel, reveal, plainKeysIn(edit.property, edit.layer).length > 0 && small('Remove', change({isRemoved: true})),
-      ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`))];
+      ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
 
   #discard(names) {
@@ -357,7 +372,7 @@ class PropertyTable {
       const known = this.#current(name);
       this.#filter.value = known ? name : this.#filter.value;
       this.#view.value = known ? 'all' : this.#view.value;
-      this.#begin(known ?? {name, path, secret: isSecretKey(folderOf(this.#place) + path), instances: {}}, !known);
+      await this.#begin(known ?? {name, path, secret: isSecretKey(folderOf(this.#place) + path), instances: {}}, !known);
     }
   }
 

@@ -6,6 +6,8 @@ import io.holdfast.config.internal.schema.SchemaOutput;
 import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.spring.internal.live.BeanTracker;
+import io.holdfast.spring.internal.live.ExpressionGuard;
+import io.holdfast.spring.internal.live.Provenance;
 import io.holdfast.spring.internal.live.Updater;
 import io.holdfast.spring.internal.schema.SpringSchema;
 import java.util.List;
@@ -64,6 +66,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
             "several stores are imported; using the one with the highest precedence");
       }
       Updater updater = new Updater(environment);
+      updater.source().provenance().allow(settings.allowedExpressions());
       Optional<SchemaOutput> schemaFile = settings.schemaFile();
       boolean follows = settings.follows();
       Optional<SpringStore> store = settings.open(updater);
@@ -99,8 +102,12 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
     }
     if (event instanceof ApplicationStartingEvent) {
       mayOpen = true;
-    } else {
-      run.ifPresent(one -> advance(one, event));
+      return;
+    }
+    run.ifPresent(one -> advance(one, event));
+    if (event instanceof ApplicationContextInitializedEvent initialized
+        && run.flatMap(Run::store).isEmpty()) {
+      ExpressionGuard.installInChild(initialized.getApplicationContext());
     }
   }
 
@@ -134,17 +141,22 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
       tracker.install();
     }
     current.store.ifPresent(
-        store -> context.getBeanFactory().registerSingleton("holdfastConfig", store));
+        store -> {
+          ExpressionGuard.install(context, current.updater.source());
+          context.getBeanFactory().registerSingleton("holdfastConfig", store);
+        });
   }
 
   private static void started(Run current, BeanTracker tracker) {
     ConfigurableApplicationContext context = tracker.context();
+    Provenance provenance = current.updater.source().provenance();
     Function<SchemaTarget, ApplicationSchema> schema =
         target ->
             current
                 .updater
                 .source()
-                .unrecorded(() -> SpringSchema.build(context, target, tracker.declarations()));
+                .unrecorded(
+                    () -> SpringSchema.build(context, target, tracker.declarations(), provenance));
     current.schemaFile.ifPresent(
         file ->
             file.write(
@@ -154,7 +166,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
                     .unrecorded(
                         () ->
                             SpringSchema.buildForFile(
-                                context, file.target(), tracker.declarations()))));
+                                context, file.target(), tracker.declarations(), provenance))));
     current.store.ifPresent(
         store -> store.started(context, () -> Readiness.checks(context), schema::apply));
   }

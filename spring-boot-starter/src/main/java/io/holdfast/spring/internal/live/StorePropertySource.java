@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /**
@@ -31,8 +32,15 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   final Lookups lookups = new Lookups();
   private volatile Values values = new Values(ConfigSnapshot.EMPTY);
 
-  StorePropertySource() {
+  private final Provenance provenance;
+
+  StorePropertySource(ConfigurableEnvironment environment) {
     super("holdfast");
+    provenance = new Provenance(this, environment);
+  }
+
+  public Provenance provenance() {
+    return provenance;
   }
 
   Values current() {
@@ -66,7 +74,7 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
     return Optional.ofNullable(ATTEMPT.get()).filter(one -> one.owner.equals(lookups));
   }
 
-  private Values visible() {
+  Values visible() {
     return attempt().map(Attempt::values).orElse(values);
   }
 
@@ -87,7 +95,9 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
     attempt()
         .ifPresentOrElse(
             one -> one.names.add(SpringNames.uniform(name)), () -> lookups.record(name, visible));
-    return visible.find(name).map(StoredProperty::value).orElse(null);
+    Optional<StoredProperty> found = visible.find(name);
+    found.ifPresent(property -> provenance.read(name, property, attempt().isEmpty()));
+    return found.map(StoredProperty::value).orElse(null);
   }
 
   @Override

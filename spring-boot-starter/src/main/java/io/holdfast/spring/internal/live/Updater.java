@@ -29,7 +29,7 @@ public final class Updater {
   /** A target that may have missed the changes since these values. */
   private record Late(Target target, Values values) {}
 
-  private final StorePropertySource source = new StorePropertySource();
+  private final StorePropertySource source;
   private final PropertyEvidence evidence;
   private final Queue<Late> late = new ConcurrentLinkedQueue<>();
   final Listeners listeners = new Listeners();
@@ -40,9 +40,11 @@ public final class Updater {
 
   // Those of the thread that applies changes.
   private final List<Rejection> rejections = new ArrayList<>();
-  private Values offered = source.current();
+  private Values offered;
 
   public Updater(ConfigurableEnvironment environment) {
+    source = new StorePropertySource(environment);
+    offered = source.current();
     sources = new Sources(environment, source);
     evidence = new PropertyEvidence(source, name -> sources.overriding(name, source));
   }
@@ -77,6 +79,7 @@ public final class Updater {
   public BeanTracker attach(
       ConfigurableApplicationContext context, Set<Object> applicationSources, boolean follows) {
     sources = new Sources(context.getEnvironment(), source);
+    source.provenance().attach(context.getEnvironment());
     BeanTracker tracker =
         new BeanTracker(
             context, this, new StartupCode(applicationSources, source.lookups), follows);

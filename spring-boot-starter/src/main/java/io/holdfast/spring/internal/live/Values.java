@@ -93,7 +93,10 @@ final class Values {
   }
 
   Optional<String> valueOf(String name) {
-    return find(bySpelling.getOrDefault(SpringNames.visible(name), name))
-        .map(StoredProperty::value);
+    return propertyOf(name).map(StoredProperty::value);
+  }
+
+  Optional<StoredProperty> propertyOf(String name) {
+    return find(bySpelling.getOrDefault(SpringNames.visible(name), name));
   }
 }

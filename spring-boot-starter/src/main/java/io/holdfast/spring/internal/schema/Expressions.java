@@ -3,14 +3,17 @@ package io.holdfast.spring.internal.schema;
 import io.holdfast.config.internal.schema.Unchecked;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.spring.internal.Declaration;
 import java.lang.annotation.Annotation;
+import java.util.Optional;
 import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -71,8 +74,24 @@ final class Expressions {
       draft.set(Trait.PLACEHOLDER, true);
       draft.set(Trait.REQUIRED, placeholder.fallback().isEmpty());
       draft.set(Trait.RESTART_REQUIRED, !live);
+      guardOf(expression, placeholder).ifPresent(draft.traits::add);
       found.accept(draft);
     }
+  }
+
+  /** How the starter restricts a stored value at this position, found by trying some. */
+  private static Optional<Trait> guardOf(String expression, Placeholder placeholder) {
+    String before = expression.substring(0, placeholder.start());
+    String after = expression.substring(placeholder.end());
+    Predicate<String> rejects = value -> SpelText.check(before, value, after).isPresent();
+    if (rejects.test("(")) {
+      // The key of a map may be a word.
+      return Optional.of(Trait.OPERAND).filter(any -> rejects.test("word"));
+    }
+    return Optional.of(
+        rejects.test("'")
+            ? Trait.SINGLE_QUOTED
+            : rejects.test("\"") ? Trait.DOUBLE_QUOTED : Trait.NO_EXPRESSION);
   }
 
   /** Adds none unless scheduling is enabled. */

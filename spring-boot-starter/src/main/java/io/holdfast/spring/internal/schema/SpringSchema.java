@@ -13,6 +13,7 @@ import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.spring.internal.Declaration;
+import io.holdfast.spring.internal.live.Provenance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,6 +41,7 @@ public final class SpringSchema {
 
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
+  private final Provenance provenance;
   private final Unchecked unchecked = new Unchecked();
   private final Conversions conversions;
   private final Metadata metadata;
@@ -47,8 +49,12 @@ public final class SpringSchema {
   private final List<Setting> settings = new ArrayList<>();
   private final Set<String> mappings = new TreeSet<>();
 
-  private SpringSchema(ConfigurableApplicationContext context, List<Declaration> declarations) {
+  private SpringSchema(
+      ConfigurableApplicationContext context,
+      List<Declaration> declarations,
+      Provenance provenance) {
     this.context = context;
+    this.provenance = provenance;
     beans = context.getBeanFactory();
     conversions = new Conversions(beans);
     metadata = new Metadata(context, unchecked);
@@ -81,14 +87,20 @@ public final class SpringSchema {
 
   /** The schema of a running instance. */
   public static ApplicationSchema build(
-      ConfigurableApplicationContext context, SchemaTarget target, List<Declaration> declarations) {
-    return new SpringSchema(context, declarations).finish(target, false);
+      ConfigurableApplicationContext context,
+      SchemaTarget target,
+      List<Declaration> declarations,
+      Provenance provenance) {
+    return new SpringSchema(context, declarations, provenance).finish(target, false);
   }
 
   /** The schema for any deployment: of the other property sources, only files count. */
   public static ApplicationSchema buildForFile(
-      ConfigurableApplicationContext context, SchemaTarget target, List<Declaration> declarations) {
-    return new SpringSchema(context, declarations).finish(target, true);
+      ConfigurableApplicationContext context,
+      SchemaTarget target,
+      List<Declaration> declarations,
+      Provenance provenance) {
+    return new SpringSchema(context, declarations, provenance).finish(target, true);
   }
 
   private void add(Declaration.Group group) {
@@ -130,6 +142,10 @@ public final class SpringSchema {
         sources.overridden().stream().map(SpringNames::letters).collect(Collectors.toSet());
     for (Draft draft : own) {
       sources.complete(draft);
+      if (mayContainCode(draft)) {
+        draft.traits.removeAll(
+            Set.of(Trait.NO_EXPRESSION, Trait.OPERAND, Trait.SINGLE_QUOTED, Trait.DOUBLE_QUOTED));
+      }
       draft.set(Trait.SECRET, secrets.containsKey(SpringNames.uniform(draft.name)));
     }
     Stream.concat(own.stream().map(Draft::property), settings.stream().map(Setting::property))
@@ -167,6 +183,12 @@ public final class SpringSchema {
         target.application(),
         String.join("; ", schema.unchecked()));
     return schema;
+  }
+
+  /** Its default may refer to a property in which the application allows expressions. */
+  private boolean mayContainCode(Draft draft) {
+    return provenance.allows(draft.name)
+        || (provenance.allowsAny() && draft.defaultValue.orElse("").contains("${"));
   }
 
   private ApplicationSchema schema(

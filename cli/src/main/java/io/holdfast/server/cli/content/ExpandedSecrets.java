@@ -1,0 +1,40 @@
+package io.holdfast.server.cli.content;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.rollout.Value;
+import io.holdfast.formats.keys.Literals;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.server.cli.plan.SecretKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Warns of a secret that an application would not get as it was typed. */
+public final class ExpandedSecrets {
+  private ExpandedSecrets() {}
+
+  /**
+   * Checks a value that is not stored literally. The warning never contains the value.
+   *
+   * @param option what stores it literally
+   */
+  public static void check(
+      Connection store, String key, Bytes value, String option, Consumer<String> notes) {
+    if (!Literals.isExpanded(value.asUtf8())
+        || StoredDocument.of(key, Optional.empty()).isPresent()) {
+      return;
+    }
+    SecretKeys.Shown written =
+        new SecretKeys.Shown(Bytes.utf8(key), List.of(new Value(value, Optional.empty())));
+    if (SecretKeys.among(store, List.of(written), Optional.empty(), Optional.empty(), notes)
+        .contains(key)) {
+      notes.accept(
+          "warning: "
+              + key
+              + " looks like a secret, and applications treat the $ or # in its value as a"
+              + " reference, an escape or an expression; to give them exactly this text, use "
+              + option);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.holdfast.formats.keys;
+
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+
+/** Escapes text so that a framework's expansion of {@code ${...}} gives exactly that text. */
+public final class Literals {
+  private Literals() {}
+
+  /** Whether SmallRye Config or Spring could change or reject a value that is not literal. */
+  public static boolean isExpanded(String value) {
+    return value.contains("$$")
+        || value.contains("\\$")
+        || value.contains("${")
+        || value.contains("#{");
+  }
+
+  /** The text as one would write it in a file of this dialect. */
+  public static String escape(String text, Dialect dialect) {
+    if (dialect == Dialect.SPRING) {
+      return escapeForSpring(text);
+    }
+    return isExpanded(text) ? text.replace("$", "\\$") : text;
+  }
+
+  /** For the other implementations of MicroProfile Config, which know no escape but this one. */
+  public static String escapeAsSpecified(String text) {
+    return text.replace("${", "\\${");
+  }
+
+  /** Spring removes the backslash only from a placeholder that is closed. */
+  private static String escapeForSpring(String text) {
+    if (!text.contains("${")) {
+      return text;
+    }
+    Deque<Integer> open = new ArrayDeque<>();
+    BitSet closed = new BitSet();
+    for (int at = 0; at < text.length(); at++) {
+      if (text.charAt(at) == '{') {
+        open.push(at);
+      } else if (text.charAt(at) == '}' && !open.isEmpty()) {
+        closed.set(open.pop());
+      }
+    }
+    StringBuilder escaped = new StringBuilder();
+    for (int at = 0; at < text.length(); at++) {
+      if (text.charAt(at) == '$' && closed.get(at + 1)) {
+        escaped.append('\\');
+      }
+      escaped.append(text.charAt(at));
+    }
+    return escaped.toString();
+  }
+}

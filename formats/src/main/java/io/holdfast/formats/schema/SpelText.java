@@ -1,0 +1,212 @@
+package io.holdfast.formats.schema;
+
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Decides whether Spring would run the stored parts of a text in which it evaluates {@code #{...}}.
+ * They may be plain text outside an expression. Inside one, they may be the content of a string, or
+ * literals and lists and maps of literals. The starter and the server's write check share this
+ * rule, so it needs no class of Spring.
+ */
+public final class SpelText {
+  /** Why a stored part is not only data. */
+  public enum Cause {
+    EXPRESSION("contains a SpEL expression"),
+    QUOTE("has a quote that ends a string in the application's SpEL expression"),
+    CODE(
+        "is inserted into the application's SpEL expression, and is not a literal or a list or map"
+            + " of literals");
+
+    private final String text;
+
+    Cause(String text) {
+      this.text = text;
+    }
+
+    /** The cause and the remedy, to follow the name of a property. */
+    public String message() {
+      return text
+          + ", and stored text is not run; "
+          + switch (this) {
+            case EXPRESSION -> "store it with put --literal if it is plain text";
+            case QUOTE -> "write the quote twice";
+            case CODE -> "store a number, a boolean or a quoted string";
+          }
+          + ", or list the property in the application's holdfast.config.allow-expressions";
+    }
+  }
+
+  /** {@code position} is that of a stored character. */
+  public record Violation(int position, Cause cause) {}
+
+  /** {@code template} is what to evaluate: literal values in it open no expression. */
+  public record Verdict(String template, Optional<Violation> violation) {}
+
+  private static final Pattern NUMBER =
+      Pattern.compile("0[xX]\\p{XDigit}++[lL]?|\\d++(?:\\.\\d++)?(?:[eE][+-]?\\d++)?[lLfFdD]?");
+  private static final Pattern WORD = Pattern.compile("[\\p{L}_$][\\p{L}\\p{Nd}_$]*+");
+  private static final Pattern CONSTANT = Pattern.compile("(?i)true|false|null");
+  private static final String BLANKS = " \t\r\n";
+
+  private final String text;
+  private final BitSet stored;
+  private final Deque<Integer> brackets = new ArrayDeque<>();
+  private Optional<Violation> violation = Optional.empty();
+
+  /** The last character of the previous token. */
+  private int previous;
+
+  private SpelText(String text, BitSet stored) {
+    this.text = text;
+    this.stored = stored;
+  }
+
+  /** Examines a text that has one stored value between two parts of the application. */
+  public static Optional<Cause> check(String before, String value, String after) {
+    BitSet stored = new BitSet();
+    stored.set(before.length(), before.length() + value.length());
+    return examine(before + value + after, stored, new BitSet(), "#{", "}")
+        .violation()
+        .map(Violation::cause);
+  }
+
+  /**
+   * Examines a text whose placeholders are resolved.
+   *
+   * @param stored the characters that must not be run
+   * @param literal the characters of literal values
+   * @param prefix what opens an expression
+   */
+  public static Verdict examine(
+      String text, BitSet stored, BitSet literal, String prefix, String suffix) {
+    SpelText scan = new SpelText(text, stored);
+    StringBuilder template = new StringBuilder();
+    int copied = 0;
+    int start = text.indexOf(prefix);
+    while (start >= 0 && scan.violation.isEmpty()) {
+      int end = start + prefix.length();
+      if (literal.get(start) || literal.get(end - 1)) {
+        template.append(text, copied, start).append(prefix + "'" + prefix + "'" + suffix);
+        copied = end;
+      } else {
+        scan.refuse(start, end, Cause.EXPRESSION);
+        end = scan.expression(end, suffix);
+      }
+      start = text.indexOf(prefix, end);
+    }
+    return new Verdict(template.append(text, copied, text.length()).toString(), scan.violation);
+  }
+
+  /** Returns the position after its suffix. */
+  private int expression(int from, String suffix) {
+    previous = from - 1;
+    int at = from;
+    while (at < text.length() && violation.isEmpty()) {
+      if (brackets.isEmpty() && text.startsWith(suffix, at)) {
+        refuse(at, at + suffix.length(), Cause.CODE);
+        return at + suffix.length();
+      } else if (BLANKS.indexOf(text.charAt(at)) >= 0) {
+        at++;
+      } else {
+        at = token(at);
+        previous = at - 1;
+      }
+    }
+    return at;
+  }
+
+  /** Returns the position after it. */
+  private int token(int at) {
+    char first = text.charAt(at);
+    if (first == '\'' || first == '"') {
+      if (isName()) {
+        refuse(at, at + 1, Cause.CODE);
+      }
+      return string(at);
+    }
+    Matcher number = NUMBER.matcher(text).region(at, text.length());
+    if (number.lookingAt()) {
+      return number.end();
+    }
+    Matcher word = WORD.matcher(text).region(at, text.length());
+    if (word.lookingAt()) {
+      boolean isConstant = CONSTANT.matcher(word.group()).matches() && !isName();
+      if (!isConstant && !(follows("{,") && nextIs(word.end(), ":"))) {
+        refuse(at, word.end(), Cause.CODE);
+      }
+      return word.end();
+    }
+    symbol(at);
+    return at + 1;
+  }
+
+  private void symbol(int at) {
+    char symbol = text.charAt(at);
+    boolean isSign =
+        (symbol == '-' || symbol == '+')
+            && nextIs(at + 1, "0123456789")
+            && (!stored.get(previous) || follows("{,:"));
+    if (!isSign && "{},:".indexOf(symbol) < 0) {
+      refuse(at, at + 1, Cause.CODE);
+    }
+    if ("{[(".indexOf(symbol) >= 0) {
+      brackets.push(at);
+    } else if ("}])".indexOf(symbol) >= 0 && !brackets.isEmpty()) {
+      refuseIfMixed(brackets.pop(), at, Cause.CODE);
+    }
+  }
+
+  private int string(int open) {
+    char quote = text.charAt(open);
+    int close = text.indexOf(quote, open + 1);
+    while (close >= 0 && close + 1 < text.length() && text.charAt(close + 1) == quote) {
+      refuseIfMixed(close, close + 1, Cause.QUOTE);
+      close = text.indexOf(quote, close + 2);
+    }
+    if (stored.get(open)
+        && (close < 0 || stored.get(open, close + 1).cardinality() <= close - open)) {
+      refuse(open, open + 1, Cause.CODE);
+    } else if (close >= 0) {
+      refuseIfMixed(open, close, Cause.QUOTE);
+    }
+    return close < 0 ? text.length() : close + 1;
+  }
+
+  /** Whether the next token would name a bean, a variable or a member. */
+  private boolean isName() {
+    return follows("@#.") || (follows("&") && text.charAt(previous - 1) != '&');
+  }
+
+  private boolean follows(String symbols) {
+    return symbols.indexOf(text.charAt(previous)) >= 0;
+  }
+
+  private boolean nextIs(int from, String symbols) {
+    int at = from;
+    while (at < text.length() && BLANKS.indexOf(text.charAt(at)) >= 0) {
+      at++;
+    }
+    return at < text.length() && symbols.indexOf(text.charAt(at)) >= 0;
+  }
+
+  private void refuseIfMixed(int one, int other, Cause cause) {
+    if (stored.get(one) != stored.get(other)) {
+      refuse(one, one + 1, cause);
+      refuse(other, other + 1, cause);
+    }
+  }
+
+  /** Notes the first violation, if one of these characters is stored. */
+  private void refuse(int from, int to, Cause cause) {
+    for (int at = from; at < to && violation.isEmpty(); at++) {
+      if (stored.get(at)) {
+        violation = Optional.of(new Violation(at, cause));
+      }
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.schema.SpelText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.util.PlaceholderResolutionException;
+import org.springframework.util.PropertyPlaceholderHelper;
+
+/** A text with the positions of the stored values in it. Not thread-safe. */
+final class TracedText {
+  /**
+   * A stored value.
+   *
+   * @param text unexpanded; of a literal value, what the application gets
+   * @param allowed whether the application lets it contain code
+   */
+  record Origin(String name, String text, boolean literal, boolean allowed) {}
+
+  /** What the property sources have for a placeholder. */
+  record Found(String value, Optional<Origin> origin) {}
+
+  private record Span(Origin origin, int start, int end) {}
+
+  private static final PropertyPlaceholderHelper PLACEHOLDERS =
+      new PropertyPlaceholderHelper("${", "}", ":", '\\', true);
+
+  // Unicode noncharacters. The first two enclose the number of an origin, before its value.
+  private static final String NUMBER = "\ufdd0";
+  private static final String START = "\ufdd1";
+  private static final String END = "\ufdd2";
+  private static final String RANDOM = "\ufdd3";
+  private static final Pattern MARK =
+      Pattern.compile(NUMBER + "(\\d+)" + START + "|(" + END + ")|" + RANDOM);
+  private static final Pattern RESERVED = Pattern.compile("[" + NUMBER + "-" + RANDOM + "]");
+
+  /** Stands for a value that cannot be predicted. It is a violation at every position. */
+  private static final String ANYTHING = "#{'\"(";
+
+  private static final Pattern PLACEHOLDER_SYNTAX = Pattern.compile("\\$\\{|[}:\\\\]");
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{Nd}_$]++");
+
+  final String text;
+  private final List<Span> spans;
+
+  /** Occurrences that may be a coincidence, because they are only a part of a word. */
+  private final List<Span> inWords = new ArrayList<>();
+
+  TracedText(String text) {
+    this(text, new ArrayList<>());
+  }
+
+  private TracedText(String text, List<Span> spans) {
+    this.text = text;
+    this.spans = spans;
+  }
+
+  /** Resolves the placeholders of a template with Spring's parser; empty if they are circular. */
+  static Optional<TracedText> resolve(String template, Function<String, Optional<Found>> sources) {
+    Map<Origin, Integer> origins = new LinkedHashMap<>();
+    try {
+      String marked =
+          PLACEHOLDERS.replacePlaceholders(
+              unreserved(template), key -> marked(key, sources, origins).orElse(null));
+      return Optional.of(unmarked(marked, List.copyOf(origins.keySet())));
+    } catch (PlaceholderResolutionException circular) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> marked(
+      String key, Function<String, Optional<Found>> sources, Map<Origin, Integer> origins) {
+    if (key.contains(RANDOM)) {
+      return Optional.of(ANYTHING);
+    }
+    String name = MARK.matcher(key).replaceAll("");
+    return sources
+        .apply(name)
+        .map(
+            found -> {
+              String value = unreserved(found.value);
+              if (found.origin.isEmpty()) {
+                return name.startsWith("random.") ? RANDOM + value : value;
+              }
+              // Spring detects a cycle by its key, so an origin must always have the same number.
+              origins.putIfAbsent(found.origin.get(), origins.size());
+              return NUMBER + origins.get(found.origin.get()) + START + value + END;
+            });
+  }
+
+  private static String unreserved(String text) {
+    return RESERVED.matcher(text).replaceAll("?");
+  }
+
+  private static TracedText unmarked(String marked, List<Origin> origins) {
+    StringBuilder text = new StringBuilder();
+    List<Span> spans = new ArrayList<>();
+    Deque<Span> open = new ArrayDeque<>();
+    Matcher mark = MARK.matcher(marked);
+    while (mark.find()) {
+      mark.appendReplacement(text, "");
+      if (mark.group(1) != null) {
+        open.push(new Span(origins.get(Integer.parseInt(mark.group(1))), text.length(), 0));
+      } else if (mark.group(2) != null) {
+        Span span = open.pop();
+        spans.add(new Span(span.origin, span.start, text.length()));
+      }
+    }
+    return new TracedText(mark.appendTail(text).toString(), spans);
+  }
+
+  /** Whether a value of this property is in the text. */
+  boolean has(String name) {
+    return spans.stream().anyMatch(span -> span.origin.name.equals(name));
+  }
+
+  /** Counts all that a value could have put into the text as stored, wherever it occurs. */
+  void assume(Origin origin) {
+    if (origin.literal || !origin.text.contains("${")) {
+      assume(origin, origin.text);
+    } else {
+      PLACEHOLDER_SYNTAX.splitAsStream(origin.text).distinct().forEach(one -> assume(origin, one));
+    }
+  }
+
+  /** Counts each occurrence of a part as stored. */
+  void assume(Origin origin, String part) {
+    boolean isWord = WORD.matcher(part).matches();
+    int at = part.isEmpty() ? -1 : text.indexOf(part);
+    while (at >= 0) {
+      (isWord ? inWords : spans).add(new Span(origin, at, at + part.length()));
+      at = text.indexOf(part, at + 1);
+    }
+  }
+
+  /**
+   * The template that Spring may evaluate.
+   *
+   * @throws StoredCodeException if it would run stored text
+   */
+  String checked(String prefix, String suffix) {
+    BitSet stored = new BitSet();
+    BitSet literal = new BitSet();
+    BitSet letters = new BitSet();
+    for (Span span : spans) {
+      if (!span.origin.allowed) {
+        stored.set(span.start, span.end);
+      }
+      if (span.origin.literal) {
+        literal.set(span.start, span.end);
+      }
+    }
+    inWords.stream()
+        .filter(span -> !span.origin.allowed)
+        .forEach(span -> letters.set(span.start, span.end));
+    if (!letters.isEmpty()) {
+      WORD.matcher(text)
+          .results()
+          .filter(word -> letters.nextClearBit(word.start()) >= word.end())
+          .forEach(word -> stored.set(word.start(), word.end()));
+    }
+    SpelText.Verdict verdict = SpelText.examine(text, stored, literal, prefix, suffix);
+    if (verdict.violation().isPresent()) {
+      SpelText.Violation violation = verdict.violation().get();
+      throw new StoredCodeException(nameAt(violation.position()), violation.cause().message());
+    }
+    return verdict.template();
+  }
+
+  /** The innermost stored property. */
+  private String nameAt(int position) {
+    List<Span> all = new ArrayList<>(spans);
+    all.addAll(inWords);
+    return all.stream()
+        .filter(span -> !span.origin.allowed && span.start <= position && position < span.end)
+        .findFirst()
+        .orElseThrow()
+        .origin
+        .name;
+  }
+}
