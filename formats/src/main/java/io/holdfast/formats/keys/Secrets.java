@@ -10,9 +10,8 @@ import java.util.stream.Stream;
 
 /** Recognizes secrets by their names and by the form of values. */
 public final class Secrets {
-  /** The end of a name: that of the text, or the start of the name's value in a document. */
-  private static final String END =
-      "(?=(?:\\[\\d{1,9}])?(?:$|[\"']?[ \\t]{0,20}[:=][ \\t]{0,20}[^\\s{]))";
+  /** What follows the last word of a name in a document. */
+  private static final String VALUE = "[\"']?[ \\t]{0,20}[:=][ \\t]{0,20}[^\\s{]";
 
   /** A last word {@code key}, unless the word before it shows that it only identifies something. */
   private static final String KEY =
@@ -26,18 +25,30 @@ public final class Secrets {
   private static final String AUTH =
       "auth(?<!(?:smtp|smtps|client|require|enable|preemptive|(?:^|[^a-z])(?:o|no|use))[._/-]?auth)";
 
+  /** These make a secret of every name that contains them. */
+  private static final String WORDS =
+      "password|passwd|passphrase|pwd|secret|token(?![._/-]?(?:uri|url|endpoint)(?![a-z]))"
+          + "|credential|auth[._/-]?user[._/-]?info(?![._/-]?[a-z])|api.?key|private.?key|access.?key"
+          + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
+          + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])";
+
+  /** These do so only at the end of the name, before an index at most. */
+  private static final String LAST_WORDS =
+      "(?:%s|%s|salt|pepper|dsn|hmac|mnemonic|webhook(?:[._/-]?ur[li])?|(?:^|[._/-])(?:pw|psk|creds))"
+              .formatted(KEY, AUTH)
+          + "(?:\\[\\d{1,9}])?";
+
   private static final Pattern NAME =
+      Pattern.compile(WORDS + "|" + LAST_WORDS + "(?=$|" + VALUE + ")");
+
+  /** A name in a document. An entry named {@code key} alone counts only if its value is long. */
+  private static final Pattern IN_TEXT =
       Pattern.compile(
-          "password|passwd|passphrase|pwd|secret|token(?![._/-]?(?:uri|url|endpoint)(?![a-z]))"
-              + "|credential|auth[._/-]?user[._/-]?info(?![._/-]?[a-z])|api.?key|private.?key|access.?key"
-              + "|(?:sign|signing|encrypt|encryption|decrypt|account).?key|embedded\\.users\\."
-              + "|(?:^|[._/-])pass(?![a-z])|authorization(?![\\w.-])"
-              + ("|(?:" + KEY + "|" + AUTH + "|salt|pepper|dsn|hmac|mnemonic")
-              + ("|webhook(?:[._/-]?ur[li])?|(?:^|[._/-])(?:pw|psk|creds))" + END)
-              // In a document, an entry named key alone is a secret only if its value is long.
+          WORDS
+              + ("|" + LAST_WORDS + "(?=" + VALUE + ")")
               + "|key(?<![\\w./-]key)(?=[\"']?[ \\t]{0,20}[:=][ \\t\"']{0,20}[^\\s\"']{16})");
 
-  /** Each match of {@link #NAME} contains one of these, which are much faster to look for. */
+  /** Each name of a secret contains one of these, which are much faster to look for. */
   private static final List<String> STEMS =
       List.of(
           "pass pw psk secret token cred key embedded auth salt pepper dsn hmac mnemonic hook"
@@ -45,7 +56,7 @@ public final class Secrets {
 
   /** As in {@code "password": "..."} and {@code ?token=...}. */
   private static final Pattern ENTRY =
-      Pattern.compile("(?:" + NAME.pattern() + ")[\\w.\\[\\]\"' \\t-]{0,100}[:=]");
+      Pattern.compile("(?:" + IN_TEXT.pattern() + ")[\\w.\\[\\]\"' \\t-]{0,100}[:=]");
 
   /**
    * The user information of a URL, also of a malformed one whose password has blanks or slashes;
@@ -67,7 +78,10 @@ public final class Secrets {
               + "|\\b(?:[sr]k_(?:live|test)_|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abprs]-)[\\w-]{8}"
               + "|(?<![\\w-])eyj[\\w-]{10,2000}+\\.eyj|-----begin [a-z ]{0,30}private key");
 
-  private static final int TOKEN_CHARS_MIN = 12;
+  /** Each match of {@link #TOKEN} contains one of these. */
+  private static final List<String> TOKEN_STEMS =
+      List.of("hook telegram sig= signature= code= _ glpat- xox eyj -----".split(" ", -1));
+
   private static final Pattern BEYOND_ASCII = Pattern.compile("\\P{ASCII}++");
 
   private Secrets() {}
@@ -80,6 +94,8 @@ public final class Secrets {
     return Map.of(
         "name",
         NAME.pattern(),
+        "inText",
+        IN_TEXT.pattern(),
         "entry",
         ENTRY.pattern(),
         "userInfo",
@@ -94,9 +110,13 @@ public final class Secrets {
   }
 
   private static boolean hasName(String lowercase) {
-    for (String stem : STEMS) {
-      if (lowercase.contains(stem)) {
-        return NAME.matcher(lowercase).find();
+    return containsAny(lowercase, STEMS) && NAME.matcher(lowercase).find();
+  }
+
+  private static boolean containsAny(String text, List<String> parts) {
+    for (String part : parts) {
+      if (text.contains(part)) {
+        return true;
       }
     }
     return false;
@@ -109,12 +129,13 @@ public final class Secrets {
 
   private static boolean hasSecret(String text) {
     // In a document a blank is enough between a name and its value.
-    return (text.indexOf('\n') >= 0
-            ? NAME.matcher(text).find()
-            : (text.indexOf(':') >= 0 || text.indexOf('=') >= 0) && ENTRY.matcher(text).find())
+    boolean document = text.indexOf('\n') >= 0;
+    return ((document || text.indexOf(':') >= 0 || text.indexOf('=') >= 0)
+            && containsAny(text, STEMS)
+            && (document ? IN_TEXT : ENTRY).matcher(text).find())
         || text.startsWith("bearer ")
         || (text.indexOf('@') >= 0 && USER_INFO.matcher(text).find())
-        || (text.length() >= TOKEN_CHARS_MIN && TOKEN.matcher(text).find());
+        || (containsAny(text, TOKEN_STEMS) && TOKEN.matcher(text).find());
   }
 
   /**

@@ -47,6 +47,7 @@ class SecretsTest {
               assertFalse(Secrets.isIn("a=1\n" + name + "=x\nb=2"), name);
             });
     assertFalse(Secrets.isIn("auth:\n  enabled: true\n"));
+    assertFalse(Secrets.isIn("a: 1\norder: by-key\n"));
     assertTrue(Secrets.isIn("aes:\n  key: 0123456789abcdef\n"));
   }
 

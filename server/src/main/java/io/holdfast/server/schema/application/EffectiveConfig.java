@@ -11,6 +11,7 @@ import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class EffectiveConfig {
   /** For Spring: the winners by {@link #identity}, each in the spelling of its key. */
   private final Map<String, List<StoredClaim>> relaxed = new HashMap<>();
 
-  private final List<StoredClaim> bindable = new ArrayList<>();
+  private final Set<StoredClaim> bindable = new LinkedHashSet<>();
 
   EffectiveConfig(
       StoredLayers stored, StoredKey.Profiles active, boolean documents, Dialect dialect) {
@@ -90,13 +91,16 @@ final class EffectiveConfig {
   }
 
   /** For Spring: the winners, without the spellings that only repeat a stronger one. */
-  List<StoredClaim> bindable() {
+  Set<StoredClaim> bindable() {
     return bindable;
   }
 
   Optional<StoredClaim> anySpelling(String name) {
     Optional<StoredClaim> exact = winner(name);
     // Spring tells node-1-1 from node-11 if one source has both.
+    if (exact.filter(bindable::contains).isPresent()) {
+      return exact;
+    }
     List<StoredClaim> all = relaxed.getOrDefault(identity(name), List.of());
     WorkMeter.spend(all.size());
     return all.stream()

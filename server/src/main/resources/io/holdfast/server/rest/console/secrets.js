@@ -6,6 +6,7 @@ import patterns from './secret-patterns.js';
 
 export const MASK = '••••••••';
 const NAME = new RegExp(patterns.name, 'i');
+const IN_TEXT = new RegExp(patterns.inText, 'i');
 const ENTRY = new RegExp(patterns.entry, 'i');
 const USER_INFO = new RegExp(patterns.userInfo, 'gi');
 const TOKEN = new RegExp(patterns.token, 'i');
@@ -132,7 +133,7 @@ export function secretSpans(key, lines, isSecret = isSecretKey(key)) {
   if (isSecret || BEARER.test(lines[0] ?? '')) {
     return lines.map(line => rest(line, 0));
   }
-  const names = [NAME, ...declaredFor(key).map(({last}) => last)];
+  const names = [IN_TEXT, ...declaredFor(key).map(({last}) => last)];
   // A single line names a secret only before a colon or an equals sign.
   const hasEntries = lines.length > 1 || ENTRY.test(lines[0] ?? '') || (names.length > 1 && /[:=]/.test(lines[0] ?? ''));
   let continuedTo = -1;
