@@ -24,9 +24,13 @@ public final class Literals {
     return isExpanded(text) ? text.replace("$", "\\$") : text;
   }
 
-  /** For the other implementations of MicroProfile Config, which know no escape but this one. */
+  /**
+   * For the other implementations of MicroProfile Config, which know only the escape of a
+   * reference. Helidon keeps the backslash before one that is empty or not closed.
+   */
   public static String escapeAsSpecified(String text) {
-    return text.replace("${", "\\${");
+    int end = text.lastIndexOf('}') + 1;
+    return text.substring(0, end).replaceAll("(?=\\$\\{[^}])", "\\\\") + text.substring(end);
   }
 
   /** Spring removes the backslash only from a placeholder that is closed. */
