@@ -151,7 +151,8 @@ public class StoredTextIT extends WithStore {
     @Bean
     static BeanFactoryPostProcessor replaceResolver() {
       StandardBeanExpressionResolver other = new StandardBeanExpressionResolver();
-      return factory -> factory.setBeanExpressionResolver(other::evaluate);
+      return factory ->
+          factory.setBeanExpressionResolver((text, scope) -> other.evaluate(text, scope));
     }
   }
 
@@ -177,7 +178,7 @@ public class StoredTextIT extends WithStore {
   private void assertChangeRejected(String property, String... changes) {
     change(changes);
     assertExplains(property, config().rejected().toString());
-    change(Stream.of(changes).map(one -> one.split("=")[0]).toArray(String[]::new));
+    change(Stream.of(changes).map(one -> one.split("=", 2)[0]).toArray(String[]::new));
     assertEquals(Map.of(), config().rejected());
   }
 

@@ -23,6 +23,7 @@ import org.springframework.core.env.PropertySource;
  * template is unknown or gives another result, each occurrence of a value that the thread has just
  * read counts as stored. Thread-safe.
  */
+@SuppressWarnings("ThreadLocalUsage") // Each store of a JVM needs its own state.
 public final class Provenance {
   private static final StackWalker STACK = StackWalker.getInstance();
 
