@@ -65,8 +65,8 @@ on_server() {
 for name in "${names[@]}"; do
   case $name in
     quarkus-3.15) on_quarkus 3.15.3 ;;
-    quarkus-3.20) on_quarkus 3.20.5 ;;
-    quarkus-3.27) on_quarkus 3.27.3 ;;
+    quarkus-3.20) on_quarkus 3.20.3 ;;
+    quarkus-3.27) on_quarkus 3.27.2 ;;
     *) on_server "$name" ;;
   esac
 done

@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <properties>
-    <helidon.version>4.3.4</helidon.version>
+    <helidon.version>4.3.0</helidon.version>
   </properties>
 
   <dependencies>
