@@ -58,6 +58,7 @@ class ArchitectureTest {
                   "audit",
                   "backup",
                   "encryption",
+                  "erasure",
                   "history"))
           .or(assignableTo(ROOT + "member.ServerFeature"));
 
@@ -148,6 +149,7 @@ class ArchitectureTest {
                   "snapshot",
                   "backup",
                   "backupfile",
+                  "erasure",
                   "backend",
                   "transport.direct",
                   "member",

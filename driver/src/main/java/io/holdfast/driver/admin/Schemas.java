@@ -126,6 +126,12 @@ public interface Schemas {
     throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
   }
 
+  /** The same for output to people: the values that are encrypted at rest are secrets too. */
+  default ApplicationProperties propertiesToShow(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
+    return properties(prefix, application, profiles, reveal, dialect);
+  }
+
   /**
    * Returns the properties that changes would change if they were written in one revision. Writes
    * nothing, and ignores their conditions. They must fit in one request.

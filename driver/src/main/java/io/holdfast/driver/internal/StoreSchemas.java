@@ -224,17 +224,31 @@ final class StoreSchemas implements Schemas {
   @Override
   public ApplicationProperties properties(
       String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
+    return properties(request(prefix, application, profiles, dialect), reveal);
+  }
+
+  @Override
+  public ApplicationProperties propertiesToShow(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
+    return properties(
+        request(prefix, application, profiles, dialect).setMaskEncrypted(true), reveal);
+  }
+
+  private static PropertiesRequest.Builder request(
+      String prefix, String application, List<String> profiles, String dialect) {
+    return PropertiesRequest.newBuilder()
+        .setPrefix(prefix)
+        .setApplication(application)
+        .addAllProfiles(profiles)
+        .setDialect(dialect);
+  }
+
+  private ApplicationProperties properties(PropertiesRequest.Builder request, boolean reveal) {
     PropertiesResponse response =
         calls.read(
             "schemas.properties",
             SchemasGrpc.getPropertiesMethod(),
-            PropertiesRequest.newBuilder()
-                .setPrefix(prefix)
-                .setApplication(application)
-                .addAllProfiles(profiles)
-                .setReveal(reveal)
-                .setDialect(dialect)
-                .build());
+            request.setReveal(reveal).build());
     return new ApplicationProperties(
         response.getHeader().getRevision(),
         response.getLayersList(),

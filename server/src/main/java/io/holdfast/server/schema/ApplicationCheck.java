@@ -175,7 +175,7 @@ final class ApplicationCheck {
   }
 
   /** The effective properties, from the layers that the caller may read in full. */
-  PropertyTable table(List<String> active, Optional<Dialect> assumed) {
+  PropertyTable table(List<String> active, Optional<Dialect> assumed, boolean maskEncrypted) {
     Optional<Dialect> dialect =
         new KnownApplications(store, viewer).dialectOf(place, catalog).or(() -> assumed);
     List<String> profiles =
@@ -188,7 +188,9 @@ final class ApplicationCheck {
             place,
             read(readable.get(true)).values(),
             readable.get(false)::contains,
-            cache.markedSecrets(store, place)),
+            maskEncrypted
+                ? cache.markedSecrets(store, place)
+                : cache.declaredSecrets(store, place)),
         profiles,
         catalog.versions().stream()
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))

@@ -256,7 +256,11 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
 
   /** An application's effective properties; {@code profiles} has the strongest first. */
   public PropertyTable table(
-      Catalog catalog, ApplicationKeys place, List<String> profiles, Optional<Dialect> assumed) {
-    return application(catalog, place).table(profiles, assumed);
+      Catalog catalog,
+      ApplicationKeys place,
+      List<String> profiles,
+      Optional<Dialect> assumed,
+      boolean maskEncrypted) {
+    return application(catalog, place).table(profiles, assumed, maskEncrypted);
   }
 }

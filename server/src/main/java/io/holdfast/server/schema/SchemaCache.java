@@ -143,12 +143,16 @@ public final class SchemaCache {
    * first needed.
    */
   Predicate<StoredClaim> markedSecrets(StoreView store, ApplicationKeys place) {
+    return declaredSecrets(store, place).or(claim -> encrypted.test(claim.property().key()));
+  }
+
+  /** The same, whether or not a value is encrypted. */
+  Predicate<StoredClaim> declaredSecrets(StoreView store, ApplicationKeys place) {
     Supplier<Predicate<String>> own = Suppliers.memoize(() -> TeamSecrets.of(store, place));
     Supplier<Predicate<String>> shared = Suppliers.memoize(() -> secretsUnder(store, place.root()));
     return claim -> {
       String key = claim.property().key();
-      return encrypted.test(key)
-          || own.get().test(claim.name())
+      return own.get().test(claim.name())
           || ((place.application().equals(LayerNames.SHARED) || !place.isOwn(key))
               && shared.get().test(claim.name()));
     };

@@ -6,6 +6,7 @@ import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.admin.ApplicationProperties.Declaration;
 import io.holdfast.driver.admin.ApplicationProperties.Property;
 import io.holdfast.driver.admin.ApplicationProperties.Source;
+import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
@@ -87,16 +88,15 @@ public final class ConfigCommand extends Group {
         .use(
             new Action("read", "the keys under " + folder, "read " + folder + " --prefix"),
             connection -> {
+              Schemas schemas = Administration.of(connection).schemas();
+              List<String> active = CommaList.of(profiles);
               Function<Dialect, ApplicationProperties> read =
                   rules ->
-                      Administration.of(connection)
-                          .schemas()
-                          .properties(
-                              prefix,
-                              application,
-                              CommaList.of(profiles),
-                              reveal,
-                              rules.toString());
+                      store.isJson()
+                          ? schemas.properties(
+                              prefix, application, active, reveal, rules.toString())
+                          : schemas.propertiesToShow(
+                              prefix, application, active, reveal, rules.toString());
               Dialect first = option.given().orElse(Dialect.SMALLRYE);
               ApplicationProperties found = read.apply(first);
               Dialect dialect = dialectOf(connection, folder, option.given(), found, store);

@@ -149,6 +149,10 @@ final class StoreOptions {
     throw failure;
   }
 
+  boolean isJson() {
+    return form == Form.json;
+  }
+
   void print(CommandOutput answer) {
     Output.print(answer.in(form));
   }

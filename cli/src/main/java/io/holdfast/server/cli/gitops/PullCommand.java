@@ -185,7 +185,7 @@ public final class PullCommand implements Callable<Integer> {
       try {
         Administration.of(store)
             .schemas()
-            .properties(options.root(), stored.name(), active, true)
+            .propertiesToShow(options.root(), stored.name(), active, true, "")
             .properties()
             .stream()
             .filter(property -> property.secret())

@@ -103,7 +103,11 @@ public class PropertiesResource {
       @QueryParam("reveal")
           @DefaultValue("false")
           @Parameter(description = "Include the values of secrets.")
-          boolean reveal) {
+          boolean reveal,
+      @QueryParam("maskEncrypted")
+          @DefaultValue("false")
+          @Parameter(description = "Count the values that are encrypted at rest as secrets too.")
+          boolean maskEncrypted) {
     if (application == null) {
       throw Problem.invalidParameter("application", "is required");
     }
@@ -113,6 +117,7 @@ public class PropertiesResource {
             .setApplication(application)
             .addAllProfiles(CommaList.of(Objects.requireNonNullElse(profile, "")))
             .setReveal(reveal)
+            .setMaskEncrypted(maskEncrypted)
             .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
     return exchange

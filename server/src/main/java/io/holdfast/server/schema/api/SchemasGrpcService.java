@@ -299,7 +299,8 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                     caller(),
                     place(request),
                     reversed(request.getProfilesList()),
-                    PlanMessages.dialect(request.getDialect())),
+                    PlanMessages.dialect(request.getDialect()),
+                    request.getMaskEncrypted()),
         (header, found) ->
             PropertiesResponse.newBuilder()
                 .setHeader(header)

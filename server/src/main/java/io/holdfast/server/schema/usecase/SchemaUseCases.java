@@ -352,7 +352,11 @@ public record SchemaUseCases(
 
   /** The effective properties; {@code profiles} has the strongest first. */
   public CompletionStage<Response<Properties>> properties(
-      Caller caller, ApplicationKeys place, List<String> profiles, Optional<Dialect> assumed) {
+      Caller caller,
+      ApplicationKeys place,
+      List<String> profiles,
+      Optional<Dialect> assumed,
+      boolean maskEncrypted) {
     return read(
         caller,
         check -> {
@@ -361,7 +365,7 @@ public record SchemaUseCases(
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
           Catalog catalog = check.catalog(place.target());
-          PropertyTable table = check.table(catalog, place, profiles, assumed);
+          PropertyTable table = check.table(catalog, place, profiles, assumed, maskEncrypted);
           return new Properties(
               table,
               table.layers().stream()

@@ -53,7 +53,7 @@ export const readSchemas = async () => (await api.get('schemas')).schemas.filter
 
 /** With the values of secrets, which the pages mask themselves. */
 export const readProperties = ({prefix, application, profile}) =>
-  api.get('properties', {prefix, application, profile: profile || undefined, reveal: true});
+  api.get('properties', {prefix, application, profile: profile || undefined, reveal: true, maskEncrypted: true});
 
 /** Whether a key can affect the application's properties, whatever the profile. */
 export const concerns = ({prefix, application}) => key =>

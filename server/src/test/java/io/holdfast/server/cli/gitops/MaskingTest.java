@@ -85,6 +85,9 @@ class MaskingTest extends GitOpsFixture {
         .exits(0)
         .says("region", "host")
         .omits(SECRET);
+    run(new ConfigCommand(), "show", "orders", "--profile=prod", "-w", "json", root(), editor)
+        .exits(0)
+        .says("hunter1", "hunter3");
     importing("orders,prod", "a.properties", "host=hunter5", editor).says("host").omits(SECRET);
     run(new RollbackCommand(), prefix + "orders,prod/", "" + revision, "--dry-run", editor)
         .exits(0)
