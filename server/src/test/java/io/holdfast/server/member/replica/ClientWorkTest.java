@@ -184,7 +184,8 @@ class ClientWorkTest {
                     Caller.ANONYMOUS,
                     new ApplicationKeys("config/", "shop"),
                     List.of(),
-                    Optional.empty())));
+                    Optional.empty(),
+                    false)));
   }
 
   @Test
