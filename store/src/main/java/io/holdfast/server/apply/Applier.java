@@ -572,9 +572,13 @@ public final class Applier implements StateMachine {
       membershipApplied();
       return new CommandResult.MemberAttributes(store.currentRevision());
     } else if (command instanceof Command.EncryptionChange change) {
+      // Encrypting the undo log again with the same key would store the same bytes.
+      boolean sameKey = encryption.isEncryptingWith(change.keyId());
       encryption.change(change.marked(), change.unmarked(), change.keyId());
       encryptRecordsIfSupported();
-      undo.reseal();
+      if (!sameKey) {
+        undo.reseal();
+      }
       return new CommandResult.EncryptionChange(store.currentRevision());
     } else if (command instanceof Command.OrderedRewrite rewrite) {
       return keySpace.rewrite(rewrite);

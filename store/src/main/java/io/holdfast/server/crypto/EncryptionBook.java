@@ -91,6 +91,11 @@ public final class EncryptionBook {
     publish();
   }
 
+  /** Whether any prefix is encrypted, and with this key; an empty ID stands for the present one. */
+  public boolean isEncryptingWith(String id) {
+    return !prefixes.isEmpty() && (id.isEmpty() || id.equals(keyId));
+  }
+
   /**
    * From now on, all records are encrypted while any prefix is. Does nothing in a store that has
    * never used encryption.
