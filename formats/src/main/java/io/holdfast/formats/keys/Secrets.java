@@ -19,7 +19,8 @@ public final class Secrets {
           + "|range|shard|sharding|idempotency|message|record|group|object|project|lookup|unique"
           + "|business|correlation|attribute|label|header|metric|index|property|topology"
           + "|(?:^|[^a-z])(?:pub|site|lock|map|row|tag|my|hot))[._/-]?key)"
-          + "(?<!monkey|turkey|donkey|hockey|jockey|whiskey)";
+          + "(?<!monkey|turkey|donkey|hockey|jockey|whiskey)"
+          + "(?:s(?=\\[\\d)|[._/-]?(?:base64|b64|hex|pem))?";
 
   /** A last word {@code auth}, unless it is known to select a method or to be a switch. */
   private static final String AUTH =

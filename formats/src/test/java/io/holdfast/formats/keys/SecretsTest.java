@@ -21,7 +21,7 @@ class SecretsTest {
             stripe.key aes.key stripeKey STRIPE_KEY license-key common.key escrow.key jwt.key[0]
             redis.auth basic-auth app.salt hashSalt app.pepper sentry.dsn SENTRY_DSN ssl.passphrase
             vpn.psk db.pw cookie.hmac slack.webhook slack.webhook-url db.pass\u200bword
-            db.sec\u00adret stripe.key\u00a0
+            db.sec\u00adret stripe.key\u00a0 jwt.keys[0] aes.key.base64 aesKeyHex
             """)
         .forEach(
             name -> {
@@ -39,6 +39,7 @@ class SecretsTest {
             key mykey cache.key user-cache-key partitionKey routing-key jwt.public.key hot-key
             kafka.key.serializer key-prefix ssl.key-store chaos.monkey mail.smtp.auth
             ssl.client-auth auth.enabled oauth author salt.length webhook.timeout shutdown-hook
+            cache.keys[0] jwt.public.key.pem
             """)
         .forEach(
             name -> {

@@ -135,7 +135,8 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
   private static Scope scope(String prefix, String application, String profile) {
     String names = application + profile;
     if (application.isEmpty() || names.contains("/") || names.contains(",")) {
-      throw invalid("expected an application and at most one profile, without slashes or commas");
+      throw invalid(
+          "the name of an application or profile must not be empty, or have a slash or a comma");
     }
     Scope scope =
         new Scope(

@@ -3,6 +3,7 @@ package io.holdfast.server.encryption;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
@@ -90,6 +91,14 @@ class EncryptedApplicationTest {
     writeEverything();
 
     assertEquals(Set.of("marker-neighbour-end"), markersIn(directory.resolve("data")));
+  }
+
+  @Test
+  void anApplicationWithoutKeysGetsAWarning() {
+    store.put("lab/config/shop/password", "x");
+
+    assertTrue(run("add", "--application=shop").err().contains("no keys under config/shop/"));
+    assertFalse(run("add", "--application=shop", "--prefix=lab/config/").err().contains("warning"));
   }
 
   @Test

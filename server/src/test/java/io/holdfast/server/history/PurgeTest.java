@@ -112,6 +112,15 @@ class PurgeTest {
   }
 
   @Test
+  void warnsOfAWrongNameOrPrefix() {
+    store.put("lab/config/orders/password", LEAKED);
+
+    assertSays(purge(), "warning: there are no keys under config/orders/", "--prefix");
+    assertTrue(purge("-w", "json").out().contains("\"complete\":false"));
+    assertFalse(purge("--prefix=lab/config/").err().contains("warning"));
+  }
+
+  @Test
   void removesDiscardedAndReplacedDrafts() throws IOException {
     draft("discarded", PASSWORD, LEAKED);
     rollouts.delete("discarded");

@@ -1,10 +1,13 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.Plans;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Names an application's keys. */
@@ -37,6 +40,21 @@ final class ApplicationOptions {
       throw CommandFailure.usage("missing --application", "Example: --application shop");
     }
     return target();
+  }
+
+  /** A warning if no layer of the application has a key, as after a wrong name or prefix. */
+  static Optional<String> absence(Connection store, String prefix, String application) {
+    String start = ProfileLayers.asFolder(prefix) + application;
+    boolean hasKeys =
+        Stream.of("/", ",")
+            .map(end -> RangeRequest.of(KeyRange.prefix(start + end)).keysOnly().limit(1))
+            .anyMatch(first -> !store.range(first).keyValues().isEmpty());
+    return hasKeys
+        ? Optional.empty()
+        : Optional.of(
+            "there are no keys under "
+                + start
+                + "/ or its profiles; check the application's name and --prefix");
   }
 
   /** A warning if the name is probably a misspelling. */

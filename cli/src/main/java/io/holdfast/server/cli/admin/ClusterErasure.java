@@ -11,9 +11,11 @@ import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** {@code holdfast defrag --erase}: erases one member after the other, and reports what remains. */
@@ -63,9 +65,14 @@ final class ClusterErasure {
 
   private void erase(Member member, String name) {
     try {
-      Optional<String> endpoint = endpointOf(member);
+      Set<String> failures = new LinkedHashSet<>();
+      Optional<String> endpoint = endpointOf(member, failures);
       if (endpoint.isEmpty()) {
-        report(name, "", "it is unreachable; start it or add it to --endpoints, and erase again");
+        String cause = failures.isEmpty() ? "" : " (" + String.join("; ", failures) + ")";
+        report(
+            name,
+            "",
+            "it is unreachable" + cause + "; start it or add it to --endpoints, and erase again");
         return;
       }
       options.explain(TerminalText.line("Erasing member " + name + " ...") + "\n");
@@ -92,17 +99,17 @@ final class ClusterErasure {
   }
 
   /** The member's own URLs come first; behind a port forward, only a given endpoint reaches it. */
-  private Optional<String> endpointOf(Member member) {
+  private Optional<String> endpointOf(Member member, Set<String> failures) {
     return Stream.concat(member.clientUrls().stream(), store.endpoints().stream())
-        .filter(endpoint -> reaches(endpoint, member))
+        .filter(endpoint -> reaches(endpoint, member, failures))
         .findFirst();
   }
 
-  private boolean reaches(String endpoint, Member member) {
+  private boolean reaches(String endpoint, Member member, Set<String> failures) {
     try {
       return maintenance.status(endpoint).memberId() == member.id();
     } catch (HoldfastException failed) {
-      options.explain(TerminalText.line(failed.getMessage()) + "\n");
+      failures.add(failed.getMessage());
       return false;
     }
   }

@@ -13,6 +13,7 @@ import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,23 +159,31 @@ final class ConfigHistoryCommand implements Callable<Integer> {
     @Override
     public Integer call() {
       String target = ProfileLayers.asFolder(prefix) + application + "/";
-      return store.ask(
+      return store.use(
           "purge",
           "the history of " + target,
-          all -> {
-            History.Purged purged = all.history().purge(prefix, application, keepRevisions);
+          connection -> {
+            History.Purged purged =
+                Administration.of(connection).history().purge(prefix, application, keepRevisions);
+            List<String> remaining = new ArrayList<>(purged.remaining());
+            if (purged.removedDrafts() == 0 && purged.compactedRevision() == 0) {
+              ApplicationOptions.absence(connection, prefix, application).ifPresent(remaining::add);
+              Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
+                  .map(TerminalText::line)
+                  .ifPresent(store::complain);
+            }
             explain("note: ", purged.notes());
             explain("note: earlier values remain in ", purged.outOfReach());
-            purged.remaining().forEach(one -> store.complain(TerminalText.line("warning: " + one)));
+            remaining.forEach(one -> store.complain(TerminalText.line("warning: " + one)));
             return CommandOutput.line(
                 TerminalText.line("purged the history of " + target),
                 JsonText.object(
                     "target", target,
-                    "complete", purged.remaining().isEmpty(),
+                    "complete", remaining.isEmpty(),
                     "removed_drafts", purged.removedDrafts(),
                     "compacted_revision", purged.compactedRevision(),
                     "notes", purged.notes(),
-                    "remaining", purged.remaining(),
+                    "remaining", remaining,
                     "out_of_reach", purged.outOfReach()));
           });
     }

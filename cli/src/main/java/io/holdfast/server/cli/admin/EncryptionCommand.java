@@ -121,6 +121,10 @@ public final class EncryptionCommand extends Group {
     }
     application.prefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
     Plans.misspelling(connection, application.root(), application.name())
+        .or(
+            () ->
+                ApplicationOptions.absence(connection, application.root(), application.name())
+                    .map(text -> TerminalText.line("warning: " + text)))
         .ifPresent(store::complain);
     ValueRewrite.Result done = rewrite(connection, application);
     int exit =

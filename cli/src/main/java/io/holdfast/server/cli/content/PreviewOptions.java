@@ -70,6 +70,7 @@ public final class PreviewOptions {
       plan = plan.map(one -> copied.isEmpty() ? one : SecretKeys.masking(one, copied));
     }
     changes.show(one -> secrets.contains(one.key().asUtf8()));
+    warnOfLostEncryption(store, changes);
     changes.order().notes().forEach(note -> Notes.print(spec, note));
     if (plan.filter(
             one -> !one.applications().isEmpty() || !one.notes().isEmpty() || touchesLayer(changes))
@@ -77,6 +78,32 @@ public final class PreviewOptions {
       PrintWriter err = spec.commandLine().getErr();
       err.print(PlanText.of(plan.orElseThrow()));
       err.flush();
+    }
+  }
+
+  private void warnOfLostEncryption(Connection store, Changes changes) {
+    Map<Bytes, Bytes> sources = new HashMap<>();
+    changes.all().stream()
+        .filter(one -> one.after().isPresent())
+        .forEach(
+            one ->
+                origins
+                    .apply(one.key().asUtf8())
+                    .ifPresent(from -> sources.put(one.key(), Bytes.utf8(from))));
+    if (sources.isEmpty()) {
+      return;
+    }
+    Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
+    sources
+        .entrySet()
+        .removeIf(one -> encrypted.test(one.getKey()) || !encrypted.test(one.getValue()));
+    if (!sources.isEmpty()) {
+      Notes.print(
+          spec,
+          "warning: the target is not encrypted, so "
+              + sources.size()
+              + " encrypted value(s) would be stored there in plaintext; run `holdfast encryption add`"
+              + " for the target, and `holdfast defrag --erase` if they are copied already");
     }
   }
 

@@ -101,7 +101,7 @@ class MaskingTest extends GitOpsFixture {
             root(),
             editor)
         .exits(0)
-        .says("orders,dev/host")
+        .says("orders,dev/host", "the target is not encrypted, so 1 encrypted value")
         .omits(SECRET);
     run(
             new DraftCommand(),
