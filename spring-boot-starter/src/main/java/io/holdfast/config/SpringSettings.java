@@ -12,8 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
@@ -23,6 +26,8 @@ public final class SpringSettings {
   private static final System.Logger LOG = System.getLogger(SpringSettings.class.getName());
   private static final Set<ConfigSetting> UNSUPPORTED =
       EnumSet.of(ConfigSetting.MORE, ConfigSetting.ORDINAL);
+  private static final Pattern ALLOWED_ELEMENT =
+      Pattern.compile(SpringNames.letters(ConfigSetting.ALLOW_EXPRESSIONS.key()) + "\\d++");
 
   private final ConfigurableEnvironment environment;
   private final SettingReader reader;
@@ -116,6 +121,7 @@ public final class SpringSettings {
         Stream.of(listed.getPropertyNames())
             .filter(name -> name.regionMatches(true, 0, "holdfast", 0, "holdfast".length()))
             .filter(name -> !known.contains(SpringNames.letters(name)))
+            .filter(name -> !ALLOWED_ELEMENT.matcher(SpringNames.letters(name)).matches())
             .forEach(names::add);
       }
     }
@@ -130,7 +136,12 @@ public final class SpringSettings {
 
   /** The properties whose stored values may contain SpEL. Call it before the store is attached. */
   public List<String> allowedExpressions() {
-    return SettingReader.list(reader.given(ConfigSetting.ALLOW_EXPRESSIONS.key()).orElse(""));
+    return Binder.get(environment)
+        .bind(ConfigSetting.ALLOW_EXPRESSIONS.key(), Bindable.listOf(String.class))
+        .orElse(List.of())
+        .stream()
+        .flatMap(names -> SettingReader.list(names).stream())
+        .toList();
   }
 
   public Optional<SchemaOutput> schemaFile() {

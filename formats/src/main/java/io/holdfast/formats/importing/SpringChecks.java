@@ -28,10 +28,13 @@ final class SpringChecks {
       Pattern.compile(
           "spring\\.(?:profiles\\.(?:active|default|include|group)|config\\.import)(?![\\w-])");
 
+  /** The expression that the starter accepts, also as the default of references. */
+  private static final Pattern NULL = Pattern.compile("(?:\\$\\{[^{}:]++:)*+#\\{null\\}++");
+
   private static final String EXPRESSION =
-      "warning: Spring Boot does not run a stored #{...} expression, and rejects it in @Value;"
-          + " replace it with its result, or list the property in the application's"
-          + " holdfast.config.allow-expressions";
+      " contains #{, and Spring Boot rejects a stored expression in @Value; replace it with its"
+          + " result, store it with put --literal if it is plain text, or list the property in the"
+          + " application's holdfast.config.allow-expressions";
 
   private SpringChecks() {}
 
@@ -55,7 +58,9 @@ final class SpringChecks {
     if (!dialect.equals(Optional.of(Dialect.SMALLRYE))) {
       entries(read)
           .filter(entry -> entry.value().toString().contains("#{"))
-          .forEach(entry -> warnings.add(entry.position(), EXPRESSION));
+          .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
+          .forEach(
+              entry -> warnings.add(entry.position(), "warning: " + entry.name() + EXPRESSION));
     }
     if (dialect.isEmpty()) {
       WorkMeter.part(() -> firstDifference(syntax, file.text(), read))

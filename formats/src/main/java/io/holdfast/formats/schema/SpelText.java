@@ -3,24 +3,28 @@ package io.holdfast.formats.schema;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Decides whether Spring would run the stored parts of a text in which it evaluates {@code #{...}}.
  * They may be plain text outside an expression. Inside one, they may be the content of a string, or
- * literals and lists and maps of literals. The starter and the server's write check share this
+ * constants and lists and maps of constants. The starter and the server's write check share this
  * rule, so it needs no class of Spring.
  */
 public final class SpelText {
+  /** The only expression that may be stored. It must be the whole text. */
+  public static final String NULL = "#{null}";
+
   /** Why a stored part is not only data. */
   public enum Cause {
     EXPRESSION("contains a SpEL expression"),
     QUOTE("has a quote that ends a string in the application's SpEL expression"),
-    CODE(
-        "is inserted into the application's SpEL expression, and is not a literal or a list or map"
-            + " of literals");
+    CODE("is not a constant, list or map, but is inserted into the application's SpEL expression");
 
     private final String text;
 
@@ -31,10 +35,10 @@ public final class SpelText {
     /** The cause and the remedy, to follow the name of a property. */
     public String message() {
       return text
-          + ", and stored text is not run; "
+          + "; stored text is not run, so "
           + switch (this) {
             case EXPRESSION -> "store it with put --literal if it is plain text";
-            case QUOTE -> "write the quote twice";
+            case QUOTE -> "store it with put --literal";
             case CODE -> "store a number, a boolean or a quoted string";
           }
           + ", or list the property in the application's holdfast.config.allow-expressions";
@@ -44,7 +48,10 @@ public final class SpelText {
   /** {@code position} is that of a stored character. */
   public record Violation(int position, Cause cause) {}
 
-  /** {@code template} is what to evaluate: literal values in it open no expression. */
+  /**
+   * {@code template} is what to evaluate: literal values in it open no expression and end no
+   * string.
+   */
   public record Verdict(String template, Optional<Violation> violation) {}
 
   private static final Pattern NUMBER =
@@ -55,15 +62,21 @@ public final class SpelText {
 
   private final String text;
   private final BitSet stored;
+  private final BitSet literal;
+
+  /** What to evaluate in place of the character at a position. */
+  private final SortedMap<Integer, String> escapes = new TreeMap<>();
+
   private final Deque<Integer> brackets = new ArrayDeque<>();
   private Optional<Violation> violation = Optional.empty();
 
   /** The last character of the previous token. */
   private int previous;
 
-  private SpelText(String text, BitSet stored) {
+  private SpelText(String text, BitSet stored, BitSet literal) {
     this.text = text;
     this.stored = stored;
+    this.literal = literal;
   }
 
   /** Examines a text that has one stored value between two parts of the application. */
@@ -84,22 +97,29 @@ public final class SpelText {
    */
   public static Verdict examine(
       String text, BitSet stored, BitSet literal, String prefix, String suffix) {
-    SpelText scan = new SpelText(text, stored);
-    StringBuilder template = new StringBuilder();
-    int copied = 0;
+    SpelText scan = new SpelText(text, stored, literal);
     int start = text.indexOf(prefix);
     while (start >= 0 && scan.violation.isEmpty()) {
       int end = start + prefix.length();
       if (literal.get(start) || literal.get(end - 1)) {
-        template.append(text, copied, start).append(prefix + "'" + prefix + "'" + suffix);
-        copied = end;
-      } else {
+        scan.escapes.put(start, prefix + "'" + text.charAt(start) + "'" + suffix);
+      } else if (!text.equals(NULL)) {
         scan.refuse(start, end, Cause.EXPRESSION);
         end = scan.expression(end, suffix);
       }
       start = text.indexOf(prefix, end);
     }
-    return new Verdict(template.append(text, copied, text.length()).toString(), scan.violation);
+    return new Verdict(scan.escaped(), scan.violation);
+  }
+
+  private String escaped() {
+    StringBuilder template = new StringBuilder();
+    int copied = 0;
+    for (Map.Entry<Integer, String> escape : escapes.entrySet()) {
+      template.append(text, copied, escape.getKey()).append(escape.getValue());
+      copied = escape.getKey() + 1;
+    }
+    return template.append(text, copied, text.length()).toString();
   }
 
   /** Returns the position after its suffix. */
@@ -163,10 +183,10 @@ public final class SpelText {
 
   private int string(int open) {
     char quote = text.charAt(open);
-    int close = text.indexOf(quote, open + 1);
+    int close = nextQuote(open, open + 1);
     while (close >= 0 && close + 1 < text.length() && text.charAt(close + 1) == quote) {
       refuseIfMixed(close, close + 1, Cause.QUOTE);
-      close = text.indexOf(quote, close + 2);
+      close = nextQuote(open, close + 2);
     }
     if (stored.get(open)
         && (close < 0 || stored.get(open, close + 1).cardinality() <= close - open)) {
@@ -175,6 +195,17 @@ public final class SpelText {
       refuseIfMixed(open, close, Cause.QUOTE);
     }
     return close < 0 ? text.length() : close + 1;
+  }
+
+  /** Passes and doubles the quotes of a literal value that is inside the string. */
+  private int nextQuote(int open, int from) {
+    char quote = text.charAt(open);
+    int at = text.indexOf(quote, from);
+    while (at >= 0 && literal.get(at) && !literal.get(open)) {
+      escapes.put(at, String.valueOf(quote).repeat(2));
+      at = text.indexOf(quote, at + 1);
+    }
+    return at;
   }
 
   /** Whether the next token would name a bean, a variable or a member. */

@@ -2,12 +2,11 @@ package io.holdfast.springtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.Live;
-import io.holdfast.driver.PutRequest;
-import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
@@ -60,10 +59,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Tag("process")
 public class StoredTextIT extends WithStore {
   private static final String ALLOW = "holdfast.config.allow-expressions";
-  private static final String CALL = "T(" + StoredTextIT.class.getName() + ").payload()";
-  private static final String CODE = "#{" + CALL + "}";
-  private static final String AFTER_QUOTE = "'+" + CALL + "+'";
-  private static final AtomicInteger RUNS = new AtomicInteger();
+  static final String CALL = "T(" + StoredTextIT.class.getName() + ").payload()";
+  static final String CODE = "#{" + CALL + "}";
+  static final String AFTER_QUOTE = "'+" + CALL + "+'";
+  static final AtomicInteger RUNS = new AtomicInteger();
 
   /** What the stored expressions call. */
   public static String payload() {
@@ -156,15 +155,15 @@ public class StoredTextIT extends WithStore {
     }
   }
 
-  private static void assertRejected(String property, Executable code) {
+  static void assertRejected(String property, Executable code) {
     StringWriter trace = new StringWriter();
     assertThrows(RuntimeException.class, code).printStackTrace(new PrintWriter(trace));
     assertExplains(property, trace.toString().replaceAll("(?m)^\tat .*", ""));
   }
 
   private static void assertExplains(String property, String message) {
-    assertTrue(message.matches("(?s).*\\b" + property + " (contains|has|is|looks) .*"), message);
-    assertTrue(message.contains(ALLOW), message);
+    assertTrue(message.matches("(?s).*\\b" + property + " (contains|has|is) .*"), message);
+    assertTrue(message.contains(ALLOW) || message.contains("cannot be parsed"), message);
     assertFalse(message.contains("payload"), message);
   }
 
@@ -184,14 +183,6 @@ public class StoredTextIT extends WithStore {
 
   private String evaluated(String template) {
     return new EmbeddedValueResolver(context.getBeanFactory()).resolveStringValue(template);
-  }
-
-  private void putLiteral(String property, String value) {
-    String key = "config/" + name + "/" + property;
-    STORE.txn(
-        TxnRequest.of(
-            PutRequest.of(key, value),
-            PutRequest.of(key + "\0content-type", "text/plain; charset=utf-8; literal=true")));
   }
 
   @Test
@@ -220,7 +211,7 @@ public class StoredTextIT extends WithStore {
     assertChangeRejected("greeting", "greeting=\\${" + CODE + "}");
     assertChangeRejected("greeting", "greeting=\ufdd2" + CODE);
     assertChangeRejected("start", "start=#", "end={" + CALL + "}");
-    assertChangeRejected("absent", "absent=#{null}");
+    assertChangeRejected("absent", "absent=a#{null}");
     assertChangeRejected("list", "list=" + AFTER_QUOTE);
     assertChangeRejected("list", "list=${random.int}" + AFTER_QUOTE);
     assertChangeRejected("map", "map={a:" + CALL + "}");
@@ -244,6 +235,43 @@ public class StoredTextIT extends WithStore {
     assertEquals(1, context.getBeanNamesForType(Conditional.class).length);
     assertEquals(CODE, bean(Database.class).password());
     assertEquals(CODE, property("db.password"));
+  }
+
+  @Test
+  void aStoredNullIsAccepted() {
+    change("absent=${NOPE:#{null}}");
+    start(Embedding.class);
+    assertNull(bean(Embedding.class).absent);
+    putLiteral("absent", "#{null}");
+    start(Embedding.class);
+    assertEquals("#{null}", bean(Embedding.class).absent);
+  }
+
+  @Test
+  void aLiteralValueKeepsItsQuotesInAString() {
+    putLiteral("list", "O'Brien,it''s," + AFTER_QUOTE);
+    putLiteral("word", "'\"");
+    change("map={a: '${word}', b: \"${word}\"}");
+    start(Embedding.class);
+    assertEquals(List.of("O'Brien", "it''s", AFTER_QUOTE), bean(Embedding.class).list);
+    assertEquals(Map.of("a", "'\"", "b", "'\""), bean(Embedding.class).map);
+  }
+
+  @Test
+  void aSyntaxErrorDoesNotQuoteTheValue() {
+    assertStartFails("map", "{a:'payload',}", Embedding.class);
+  }
+
+  @Test
+  void theAllowedPropertiesMayBeAList() {
+    settings.put(ALLOW + "[0]", "other");
+    settings.put(ALLOW + "[1]", "greeting");
+    change("greeting=#{6 * 7}");
+    start(Greeting.class);
+    assertEquals("42", bean(Greeting.class).text);
+    context.close();
+    arguments.add("--" + ALLOW + "=false");
+    assertStartFails("greeting", CODE, Greeting.class);
   }
 
   @Test
@@ -382,6 +410,7 @@ public class StoredTextIT extends WithStore {
       assertEquals(text, property("v" + i));
       assertEquals(text, Binder.get(context.getEnvironment()).bind("v" + i, String.class).get());
       assertEquals(text, evaluated("${v" + i + "}"));
+      assertEquals(text, evaluated("#{'${v" + i + "}'}"));
       assertEquals("<" + text + ">2", evaluated("${local" + i + "}#{1 + 1}"));
     }
     assertEquals(CODE, bean(Greeting.class).text);

@@ -141,6 +141,14 @@ abstract class WithStore {
     }
   }
 
+  void putLiteral(String property, String value) {
+    String key = "config/" + name + "/" + property;
+    STORE.txn(
+        TxnRequest.of(
+            PutRequest.of(key, value),
+            PutRequest.of(key + "\0content-type", "text/plain; charset=utf-8; literal=true")));
+  }
+
   void await(BooleanSupplier condition) {
     Await.until(condition, TIMEOUT, this::report);
   }

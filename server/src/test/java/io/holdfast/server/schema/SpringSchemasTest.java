@@ -142,12 +142,16 @@ class SpringSchemasTest {
         read + "'list','singleQuoted':true",
         read + "'map','operand':true",
         read + "'allowed'",
+        "'placeholder':true,'type':'int','name':'size','noExpression':true,'default':'1'",
         "'name':'bound','type':'string'");
     assertRefused("shop/text", "#{1}", "text contains a SpEL expression");
     assertRefused("shop/other", "#{1}", "holdfast.config.allow-expressions");
     assertRefused("shop/application.yaml", "text: '#{1}'", "contains a SpEL expression");
     assertRefused("shop/list", "a'+b+'", "has a quote");
-    assertRefused("shop/map", "{a: b()}", "is not a literal");
+    assertRefused("shop/map", "{a: b()}", "is not a constant");
+    assertRefused("shop/text", "a#{null}", "text contains a SpEL expression");
+    assertRefused("shop/size", "#{null}", "size must");
+    store.put(root + "shop/text", "${nowhere:#{null}}");
     store.put(root + "shop/list", "it''s,#{1}");
     store.put(root + "shop/map", "{a: 'b()'}");
     store.put(root + "shop/allowed", "#{1}");
@@ -155,7 +159,9 @@ class SpringSchemasTest {
     List<Operation> literal =
         List.of(
             PutRequest.of(root + "shop/text", "#{1}${nowhere}"),
-            PutRequest.of(root + "shop/text\0content-type", StoredValue.LITERAL));
+            PutRequest.of(root + "shop/text\0content-type", StoredValue.LITERAL),
+            PutRequest.of(root + "shop/list", "O'Brien"),
+            PutRequest.of(root + "shop/list\0content-type", StoredValue.LITERAL));
     assertTrue(store.schemas().check(literal).isValid());
     assertFalse(store.schemas().check(literal.subList(0, 1)).isValid());
   }

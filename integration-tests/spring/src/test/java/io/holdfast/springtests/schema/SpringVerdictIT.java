@@ -130,6 +130,8 @@ class SpringVerdictIT {
         List.of(
             "1",
             "#{1}",
+            "${nowhere:#{null}}",
+            "1#{null}",
             "1#{",
             "#${nowhere:}{1}",
             "${nowhere:#}{1}",

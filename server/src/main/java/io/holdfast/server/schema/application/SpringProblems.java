@@ -169,7 +169,8 @@ final class SpringProblems {
     if (isWhole && stored.isLiteral()) {
       checkText(rule, stored.text(), true)
           .ifPresent(broken -> problems.add(new Problem(claim.name(), broken, stored.text())));
-    } else if (!hasCode(claim.name(), expressions.textOf(stored), rule)) {
+    } else if ((stored.isLiteral() && !rule.property().is(Trait.OPERAND))
+        || !hasCode(claim.name(), expressions.textOf(stored), rule)) {
       checkValue(claim.name(), stored.value(), rule, true);
     }
   }
@@ -198,7 +199,13 @@ final class SpringProblems {
             one -> SpelText.check(one.getValue().get(0), value, one.getValue().get(1)).stream())
         .sorted()
         .findFirst()
-        .map(SpelText.Cause::message);
+        .map(SpelText.Cause::message)
+        // Spring converts an empty text to null, so the same types accept both.
+        .or(
+            () ->
+                value.equals(SpelText.NULL) && rule.property().is(Trait.NO_EXPRESSION)
+                    ? checkText(rule, "", false)
+                    : Optional.empty());
   }
 
   /** For a problem that a value in an unread layer may solve. */

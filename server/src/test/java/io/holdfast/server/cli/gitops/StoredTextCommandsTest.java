@@ -98,10 +98,12 @@ class StoredTextCommandsTest extends GitOpsFixture {
 
   @Test
   void aPlanWarnsOfAnExpressionInASpringFile() throws IOException {
-    file("orders.yml", "a: 1\nb: '#{hunter2}'\n");
+    file("orders.yml", "a: ${A:#{null}}\nb: '#{hunter2}'\nc: '#{1}'\n");
     plan("--dialect=spring")
         .exits(0)
-        .says("orders.yml", "line 2", "holdfast.config.allow-expressions");
+        .says("orders.yml", "line 2: warning: b ", "line 3: warning: c ", "put --literal")
+        .says("holdfast.config.allow-expressions")
+        .omits("line 1");
     plan("--dialect=smallrye").exits(0).omits("allow-expressions");
   }
 }

@@ -2,8 +2,14 @@ package io.holdfast.spring.internal.live;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinitionVisitor;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.BeanExpressionResolver;
@@ -12,11 +18,15 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.beans.factory.config.PlaceholderConfigurerSupport;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.expression.StandardBeanExpressionResolver;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionParser;
+import org.springframework.expression.ParseException;
 import org.springframework.expression.ParserContext;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -30,13 +40,20 @@ public final class ExpressionGuard
   private static final String PREFIX = StandardBeanExpressionResolver.DEFAULT_EXPRESSION_PREFIX;
   private static final String SUFFIX = StandardBeanExpressionResolver.DEFAULT_EXPRESSION_SUFFIX;
 
-  private final ConfigurableApplicationContext context;
+  /** Each has one guard, however many stores the JVM has. */
+  private static final Set<BeanFactory> GUARDED =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
   private final ConfigurableListableBeanFactory factory;
+  private final Supplier<ConfigurableEnvironment> environment;
   private final Provenance provenance;
 
-  private ExpressionGuard(ConfigurableApplicationContext context, Provenance provenance) {
-    this.context = context;
-    this.factory = context.getBeanFactory();
+  private ExpressionGuard(
+      ConfigurableListableBeanFactory factory,
+      Supplier<ConfigurableEnvironment> environment,
+      Provenance provenance) {
+    this.factory = factory;
+    this.environment = environment;
     this.provenance = provenance;
   }
 
@@ -51,7 +68,9 @@ public final class ExpressionGuard
 
   /** Guards a context that is not refreshed yet. */
   public static void install(ConfigurableApplicationContext context, StorePropertySource store) {
-    ExpressionGuard guard = new ExpressionGuard(context, store.provenance());
+    ExpressionGuard guard =
+        new ExpressionGuard(context.getBeanFactory(), context::getEnvironment, store.provenance());
+    GUARDED.add(guard.factory);
     // The conditions of the main class are evaluated before the context creates its resolver.
     if (guard.factory.getBeanExpressionResolver() == null) {
       guard.factory.setBeanExpressionResolver(
@@ -61,6 +80,29 @@ public final class ExpressionGuard
     guard.provenance.evaluatesConditions(true);
     context.addBeanFactoryPostProcessor(guard);
     guard.factory.addBeanPostProcessor(guard);
+    guard.provenance.watchChildren();
+    // A child that has read nothing yet can be found only until another one takes its id.
+    context.addApplicationListener(
+        (ApplicationEvent event) -> {
+          if (event instanceof ContextRefreshedEvent) {
+            guard.provenance.guardChildren();
+          }
+        });
+  }
+
+  /** Guards a bean factory whose refresh has begun; empty if it has a guard. */
+  static Optional<ExpressionGuard> installLate(
+      ConfigurableListableBeanFactory factory,
+      ConfigurableEnvironment environment,
+      Provenance provenance) {
+    if (!GUARDED.add(factory)) {
+      return Optional.empty();
+    }
+    provenance.expectUnknownTemplates();
+    ExpressionGuard guard = new ExpressionGuard(factory, () -> environment, provenance);
+    guard.guardResolver();
+    factory.addBeanPostProcessor(guard);
+    return Optional.of(guard);
   }
 
   /** Runs before the conditions of configuration classes. */
@@ -73,25 +115,62 @@ public final class ExpressionGuard
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory same) {
     provenance.evaluatesConditions(false);
+    int configurers = configurers();
+    if (configurers > 0) {
+      forEachTemplate(provenance::checkNoLiteralIn);
+    }
+    checkDefinitions(configurers);
+    // After another resolver, a text may already contain stored values, so it is no template.
+    if (factory.hasEmbeddedValueResolver()) {
+      provenance.expectUnknownTemplates();
+      return;
+    }
+    factory.addEmbeddedValueResolver(text -> provenance.resolving(text, configurers > 1));
+    // The context adds this one only if there is no other, and would count the guard's.
+    if (configurers == 0) {
+      factory.addEmbeddedValueResolver(environment.get()::resolvePlaceholders);
+    }
+  }
+
+  /** A placeholder configurer, perhaps of this factory, is about to insert a stored value. */
+  void checkDefinitionsLate() {
+    if (!factory.isConfigurationFrozen()) {
+      checkDefinitions(configurers());
+    }
+  }
+
+  private int configurers() {
+    return factory.getBeanNamesForType(PlaceholderConfigurerSupport.class, true, false).length;
+  }
+
+  private void checkDefinitions(int configurers) {
+    forEachTemplate(
+        text ->
+            provenance
+                .trace(text, environment.get())
+                .ifPresent(traced -> checkDefinition(traced, configurers)));
+  }
+
+  private static void checkDefinition(TracedText traced, int configurers) {
+    traced.checked(PREFIX, SUFFIX);
+    if (configurers > 1) {
+      traced.checkLiterals();
+      traced.checkOperands(PREFIX);
+    }
+  }
+
+  /** Visits the texts with a placeholder in all bean definitions. */
+  private void forEachTemplate(Consumer<String> action) {
     BeanDefinitionVisitor visitor =
         new BeanDefinitionVisitor(
             text -> {
               if (text.contains("${")) {
-                provenance.trace(text).ifPresent(traced -> traced.checked(PREFIX, SUFFIX));
+                action.accept(text);
               }
               return text;
             });
     for (String name : factory.getBeanDefinitionNames()) {
       visitor.visitBeanDefinition(factory.getBeanDefinition(name));
-    }
-    boolean hasResolver = factory.hasEmbeddedValueResolver();
-    // After another resolver, a text may already contain stored values, so it is no template.
-    factory.addEmbeddedValueResolver(text -> hasResolver ? text : provenance.resolving(text));
-    // The context adds this one only if there is no other, and would count the guard's.
-    if (!hasResolver
-        && factory.getBeanNamesForType(PlaceholderConfigurerSupport.class, true, false).length
-            == 0) {
-      factory.addEmbeddedValueResolver(context.getEnvironment()::resolvePlaceholders);
     }
   }
 
@@ -121,7 +200,7 @@ public final class ExpressionGuard
     @Override
     public Object evaluate(String text, BeanExpressionContext scope) {
       return resolver.evaluate(
-          text == null ? null : provenance.checked(text, PREFIX, SUFFIX), scope);
+          text == null ? null : provenance.evaluating(text, PREFIX).checked(PREFIX, SUFFIX), scope);
     }
   }
 
@@ -143,17 +222,30 @@ public final class ExpressionGuard
           SingletonSupplier.of(() -> parser.parseExpression(text, syntax));
       InvocationHandler handler =
           (proxy, method, arguments) -> {
-            String checked =
-                provenance.checked(
-                    text, syntax.getExpressionPrefix(), syntax.getExpressionSuffix());
-            return ReflectionUtils.invokeMethod(
-                method,
-                checked.equals(text) ? parsed.get() : parser.parseExpression(checked, syntax),
-                arguments);
+            String prefix = syntax.getExpressionPrefix();
+            TracedText traced = provenance.evaluating(text, prefix);
+            String checked = traced.checked(prefix, syntax.getExpressionSuffix());
+            Expression expression;
+            try {
+              expression =
+                  checked.equals(text) ? parsed.get() : parser.parseExpression(checked, syntax);
+            } catch (ParseException invalid) {
+              throw traced.names().isEmpty() ? invalid : unparsable(traced, invalid);
+            }
+            return ReflectionUtils.invokeMethod(method, expression, arguments);
           };
       return (Expression)
           Proxy.newProxyInstance(
               Expression.class.getClassLoader(), new Class<?>[] {Expression.class}, handler);
+    }
+
+    /** Has no cause, because that quotes the values. */
+    private static StoredCodeException unparsable(TracedText traced, ParseException invalid) {
+      return new StoredCodeException(
+          String.join(" or ", traced.names()),
+          "is part of a SpEL expression that cannot be parsed at position "
+              + invalid.getPosition()
+              + "; check its commas, quotes and braces");
     }
   }
 }

@@ -2,17 +2,20 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.spring.internal.live.Copies.Copy;
 import io.holdfast.spring.internal.live.TracedText.Found;
 import io.holdfast.spring.internal.live.TracedText.Origin;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.springframework.beans.factory.config.BeanDefinitionVisitor;
 import org.springframework.beans.factory.support.AbstractBeanFactory;
+import org.springframework.context.annotation.ConfigurationClassPostProcessor;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
@@ -27,25 +30,24 @@ import org.springframework.core.env.PropertySource;
 public final class Provenance {
   private static final StackWalker STACK = StackWalker.getInstance();
 
-  /** A type reference, a constructor or a method call. */
-  private static final Pattern CALL =
-      Pattern.compile("\\bT\\s*+\\(|(?i:\\bnew)\\s++[\\w.$]++\\s*+\\(|\\.\\s*+\\w++\\s*+\\(");
-
-  /** What may become a part of an expression's prefix when placeholders are resolved. */
-  private static final Pattern PIECE_OF_PREFIX = Pattern.compile("#|\\}\\$?\\{");
+  /** Text that can neither end a string nor call or assign anything in an expression. */
+  private static final Pattern PLAIN = Pattern.compile("(?!.*--)[-\\p{L}\\p{N} _.,:/*]*+");
 
   /** Who is resolving placeholders. */
-  private enum Resolver {
+  private enum Caller {
     BEAN_FACTORY,
+    CONFIGURER,
     CONDITION,
+    CONFIGURATION_CLASSES,
     ENVIRONMENT,
-    NONE
+    OTHER
   }
 
   /** What a thread has resolved since its last evaluation. */
   private static final class Pending {
     Optional<String> template = Optional.empty();
-    final Set<Origin> ofTemplate = new HashSet<>();
+    boolean expandsAgain;
+    final Map<String, Origin> ofTemplate = new HashMap<>();
     final Set<Origin> ofEnvironment = new HashSet<>();
   }
 
@@ -54,18 +56,15 @@ public final class Provenance {
     Optional<Origin> found = Optional.empty();
   }
 
-  /** A value, and the expression that it contains once it is expanded. */
-  private record Expression(Origin origin, Optional<String> text) {}
-
   private final StorePropertySource source;
   private final ThreadLocal<Pending> pending = new ThreadLocal<>();
   private final ThreadLocal<Probe> probe = new ThreadLocal<>();
   private final ThreadLocal<Boolean> inConditions = ThreadLocal.withInitial(() -> false);
 
-  // By name, the first and the latest value that was read. Code may have copied them anywhere.
-  private final Map<String, Expression> first = new ConcurrentHashMap<>();
-  private final Map<String, Expression> latest = new ConcurrentHashMap<>();
+  private final Copies copies = new Copies();
 
+  private volatile Optional<ChildContexts> children = Optional.empty();
+  private volatile boolean knowsAllTemplates = true;
   private volatile Set<String> allowed = Set.of();
   private volatile ConfigurableEnvironment environment;
 
@@ -95,16 +94,47 @@ public final class Provenance {
     environment = application;
   }
 
+  /** From now on, each lookup first guards the child contexts that are new. */
+  synchronized void watchChildren() {
+    if (children.isEmpty()) {
+      children = Optional.of(new ChildContexts(this));
+    }
+  }
+
+  void guardChildren() {
+    children.ifPresent(ChildContexts::guardNew);
+  }
+
+  boolean isReadThrough(ConfigurableEnvironment other) {
+    // Property sources are equal if their names are.
+    return environment.equals(other)
+        || other.getPropertySources().get(source.getName()) instanceof StorePropertySource store
+            && equals(store.provenance());
+  }
+
+  /** A guarded bean factory will not call {@link #resolving}. */
+  void expectUnknownTemplates() {
+    knowsAllTemplates = false;
+  }
+
   /** Whether this thread is loading the bean definitions of a guarded context. */
   void evaluatesConditions(boolean now) {
     inConditions.set(now);
   }
 
-  /** A guarded bean factory begins to resolve the placeholders of this text. */
-  String resolving(String template) {
+  /**
+   * A guarded bean factory begins to resolve the placeholders of this text.
+   *
+   * @param expandsAgain whether it has several placeholder configurers
+   */
+  String resolving(String template, boolean expandsAgain) {
     Pending state = pending();
+    state.expandsAgain = expandsAgain;
     state.template = Optional.of(template);
     state.ofTemplate.clear();
+    if (expandsAgain) {
+      trace(template, environment).ifPresent(TracedText::checkLiterals);
+    }
     return template;
   }
 
@@ -130,45 +160,38 @@ public final class Provenance {
       probing.found = Optional.of(origin(name, property));
       return;
     }
-    String text = property.text();
-    boolean mayOpen =
-        text.contains("#{") || (text.contains("${") && PIECE_OF_PREFIX.matcher(text).find());
-    boolean mayBeCode = mayOpen || (text.indexOf('(') >= 0 && CALL.matcher(text).find());
+    Origin origin = origin(name, property);
+    boolean isPlain = PLAIN.matcher(origin.text()).matches();
+    if (accepted && !isPlain) {
+      copies.remember(origin, () -> expanded(origin));
+    }
     boolean starting = inConditions.get() || source.lookups.isStartupCode();
-    if (!mayBeCode && !starting && pending.get() == null) {
+    if (isPlain && knowsAllTemplates && !starting && pending.get() == null) {
       return;
     }
-    Origin origin = origin(name, property);
-    if (mayOpen && accepted) {
-      remember(origin);
-    }
-    Resolver resolver = resolver();
-    if (resolver == Resolver.BEAN_FACTORY) {
-      if (mayBeCode && !origin.allowed()) {
+    Set<Caller> callers = callers();
+    if (callers.contains(Caller.BEAN_FACTORY)) {
+      pending().ofTemplate.put(name, origin);
+    } else if (callers.contains(Caller.CONFIGURER)) {
+      children.ifPresent(all -> all.guards().forEach(ExpressionGuard::checkDefinitionsLate));
+    } else if (callers.contains(Caller.CONDITION)) {
+      if (inConditions.get() || callers.contains(Caller.CONFIGURATION_CLASSES)) {
+        pending().ofEnvironment.add(origin);
+      } else {
         checkUnguarded(origin);
       }
-      Optional.ofNullable(pending.get())
-          .filter(state -> state.template.isPresent())
-          .ifPresent(state -> state.ofTemplate.add(origin));
-    } else if (resolver == Resolver.CONDITION && !inConditions.get()) {
-      if (mayBeCode && !origin.allowed()) {
-        checkUnguarded(origin);
-      }
-    } else if (resolver != Resolver.NONE && starting) {
+    } else if (callers.contains(Caller.ENVIRONMENT) && starting) {
       pending().ofEnvironment.add(origin);
     }
   }
 
-  private static Resolver resolver() {
+  private static Set<Caller> callers() {
     return STACK.walk(
         frames ->
             frames
                 .takeWhile(frame -> isAboveBeanCreation(frame.getClassName()))
-                .map(Provenance::resolverOf)
-                .filter(one -> one != Resolver.NONE)
-                .sorted()
-                .findFirst()
-                .orElse(Resolver.NONE));
+                .map(Provenance::callerOf)
+                .collect(Collectors.toSet()));
   }
 
   /** Creating a bean starts a new resolution, so the frames below do not count. */
@@ -176,76 +199,65 @@ public final class Provenance {
     return !type.endsWith(".AbstractAutowireCapableBeanFactory");
   }
 
-  private static Resolver resolverOf(StackWalker.StackFrame frame) {
-    if (frame.getClassName().equals(AbstractBeanFactory.class.getName())
+  private static Caller callerOf(StackWalker.StackFrame frame) {
+    String type = frame.getClassName();
+    if (type.equals(AbstractBeanFactory.class.getName())
         && frame.getMethodName().equals("resolveEmbeddedValue")) {
-      return Resolver.BEAN_FACTORY;
-    } else if (frame.getClassName().endsWith(".condition.OnExpressionCondition")) {
-      return Resolver.CONDITION;
+      return Caller.BEAN_FACTORY;
+    } else if (type.equals(BeanDefinitionVisitor.class.getName())) {
+      return Caller.CONFIGURER;
+    } else if (type.endsWith(".condition.OnExpressionCondition")) {
+      return Caller.CONDITION;
+    } else if (type.equals(ConfigurationClassPostProcessor.class.getName())) {
+      return Caller.CONFIGURATION_CLASSES;
     }
-    return frame.getClassName().equals(AbstractEnvironment.class.getName())
+    return type.equals(AbstractEnvironment.class.getName())
             && frame.getMethodName().endsWith("Placeholders")
-        ? Resolver.ENVIRONMENT
-        : Resolver.NONE;
-  }
-
-  private void remember(Origin origin) {
-    Expression known = latest.get(origin.name());
-    if (known == null || !known.origin.equals(origin)) {
-      Expression expression =
-          new Expression(origin, Optional.of(expanded(origin)).filter(Provenance::hasExpression));
-      latest.put(origin.name(), expression);
-      first.putIfAbsent(origin.name(), expression);
-    }
-  }
-
-  private static boolean hasExpression(String text) {
-    return text.contains("#{") && text.length() > "#{".length();
+        ? Caller.ENVIRONMENT
+        : Caller.OTHER;
   }
 
   private String expanded(Origin origin) {
     return origin.literal()
         ? origin.text()
-        : trace(origin.text()).map(one -> one.text).orElse(origin.text());
+        : trace(origin.text(), environment).map(one -> one.text).orElse(origin.text());
   }
 
-  /**
-   * Libraries create child contexts without a hook for the guard. What those evaluate is unknown,
-   * so they get no value that looks like code.
-   */
+  /** Before a child context is refreshed, a condition uses a resolver of its own. */
   private void checkUnguarded(Origin origin) {
-    String text = expanded(origin);
-    if ((text.contains("#{") || CALL.matcher(text).find())
-        && Optional.ofNullable(pending.get())
-            .flatMap(state -> state.template)
-            .flatMap(this::trace)
-            .filter(one -> one.has(origin.name()) || one.text.contains(text))
-            .isEmpty()) {
+    if (!origin.allowed() && !PLAIN.matcher(expanded(origin)).matches()) {
       throw new StoredCodeException(
           origin.name(),
-          "looks like SpEL and is read where the starter cannot check expressions, such as in a"
-              + " child context; read it with @ConfigurationProperties or from the Environment, or"
-              + " list the property in the application's holdfast.config.allow-expressions");
+          "is read by a @ConditionalOnExpression of a child context that is not refreshed yet,"
+              + " where only letters, digits, spaces and _ - . , : / * are accepted; import the"
+              + " class from another configuration class, or list the property in the"
+              + " application's holdfast.config.allow-expressions");
+    }
+  }
+
+  /** Refuses a text that has the copy of a literal value with a placeholder. */
+  void checkNoLiteralIn(String text) {
+    for (Origin origin : copies.all().map(Copy::origin).toList()) {
+      if (origin.literal() && origin.text().contains("${") && text.contains(origin.text())) {
+        throw StoredCodeException.expandedAgain(origin.name());
+      }
     }
   }
 
   /** Resolves a template with the values that this thread sees. */
-  Optional<TracedText> trace(String template) {
+  Optional<TracedText> trace(String template, ConfigurableEnvironment in) {
     Probe probing = new Probe();
     probe.set(probing);
     try {
-      return source.with(
-          source.visible(),
-          new HashSet<>(),
-          () -> TracedText.resolve(template, name -> find(name, probing)));
+      return source.inAttempt(() -> TracedText.resolve(template, name -> find(name, in, probing)));
     } finally {
       probe.remove();
     }
   }
 
-  private Optional<Found> find(String name, Probe probing) {
+  private Optional<Found> find(String name, ConfigurableEnvironment in, Probe probing) {
     probing.found = Optional.empty();
-    for (PropertySource<?> one : environment.getPropertySources()) {
+    for (PropertySource<?> one : in.getPropertySources()) {
       Object value = one.getProperty(name);
       if (value != null) {
         // A library may have put a cache around the source.
@@ -264,31 +276,25 @@ public final class Provenance {
     return Optional.empty();
   }
 
-  /**
-   * What Spring may evaluate in place of a text.
-   *
-   * @throws StoredCodeException if that would run stored text
-   */
-  String checked(String text, String prefix, String suffix) {
+  /** A text that Spring is about to evaluate, with its stored parts if it has an expression. */
+  TracedText evaluating(String text, String prefix) {
     Pending state = pending();
     pending.remove();
     if (!text.contains(prefix)) {
-      return text;
+      return new TracedText(text);
     }
     Optional<TracedText> exact =
-        state.template.flatMap(this::trace).filter(one -> one.text.equals(text));
+        state.template.flatMap(one -> trace(one, environment)).filter(one -> one.text.equals(text));
     TracedText traced = exact.orElseGet(() -> new TracedText(text));
     if (exact.isEmpty()) {
-      state.ofTemplate.forEach(traced::assume);
+      traced.assume(state.ofTemplate.values(), state.expandsAgain);
     }
-    state.ofEnvironment.forEach(traced::assume);
-    for (Map<String, Expression> read : List.of(first, latest)) {
-      for (Expression one : read.values()) {
-        one.text
-            .filter(part -> exact.isEmpty() || state.template.equals(one.text))
-            .ifPresent(part -> traced.assume(one.origin, part));
-      }
-    }
-    return traced.checked(prefix, suffix);
+    traced.assume(state.ofEnvironment, false);
+    // A known template is the application's, unless it is a value or a part of one.
+    copies
+        .all()
+        .filter(copy -> exact.isEmpty() || copy.expanded().contains(state.template.orElseThrow()))
+        .forEach(copy -> copy.markIn(traced));
+    return traced;
   }
 }

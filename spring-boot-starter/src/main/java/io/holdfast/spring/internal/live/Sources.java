@@ -105,7 +105,7 @@ record Sources(
     Set<String> names = new HashSet<>();
     try {
       store.with(values, names, resolution);
-    } catch (IllegalArgumentException unresolvable) {
+    } catch (IllegalArgumentException | StoredCodeException unresolvable) {
       LOG.log(
           System.Logger.Level.DEBUG,
           "a placeholder is circular or has no value; whatever reads it reports that");

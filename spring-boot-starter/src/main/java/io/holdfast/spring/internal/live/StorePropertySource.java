@@ -70,6 +70,11 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
     return with(values, new HashSet<>(), code);
   }
 
+  /** Runs code whose lookups count only for the values that this thread is trying. */
+  <T> T inAttempt(Supplier<T> code) {
+    return attempt().isPresent() ? code.get() : unrecorded(code);
+  }
+
   private Optional<Attempt> attempt() {
     return Optional.ofNullable(ATTEMPT.get()).filter(one -> one.owner.equals(lookups));
   }
@@ -91,6 +96,7 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
 
   @Override
   public Object getProperty(String name) {
+    provenance.guardChildren();
     Values visible = visible();
     attempt()
         .ifPresentOrElse(

@@ -1,10 +1,18 @@
 package io.holdfast.spring.internal.live;
 
-/** Spring was about to run stored text. The message never contains a value. */
+/** Spring must not, or cannot, evaluate a stored value. The message never contains a value. */
 final class StoredCodeException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
   StoredCodeException(String property, String reason) {
     super(property + " " + reason);
+  }
+
+  static StoredCodeException expandedAgain(String property) {
+    return new StoredCodeException(
+        property,
+        "contains ${, which Spring would expand once more, because the application has several"
+            + " placeholder configurers or copies the value to a bean definition; read it with"
+            + " @ConfigurationProperties, or store a value without ${");
   }
 }

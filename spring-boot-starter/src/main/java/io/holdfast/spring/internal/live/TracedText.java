@@ -4,12 +4,14 @@ import io.holdfast.formats.schema.SpelText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.util.PlaceholderResolutionException;
@@ -23,7 +25,12 @@ final class TracedText {
    * @param text unexpanded; of a literal value, what the application gets
    * @param allowed whether the application lets it contain code
    */
-  record Origin(String name, String text, boolean literal, boolean allowed) {}
+  record Origin(String name, String text, boolean literal, boolean allowed) {
+    /** The origin of a text that is no longer as it was written. */
+    Origin changed() {
+      return new Origin(name, text, false, allowed);
+    }
+  }
 
   /** What the property sources have for a placeholder. */
   record Found(String value, Optional<Origin> origin) {}
@@ -45,7 +52,11 @@ final class TracedText {
   /** Stands for a value that cannot be predicted. It is a violation at every position. */
   private static final String ANYTHING = "#{'\"(";
 
-  private static final Pattern PLACEHOLDER_SYNTAX = Pattern.compile("\\$\\{|[}:\\\\]");
+  private static final Pattern PLACEHOLDER_SYNTAX = Pattern.compile("\\$\\{|[$}:\\\\]");
+
+  /** What commonly joins references. It does nothing in an expression without a stored name. */
+  private static final Pattern SEPARATORS = Pattern.compile("[-./,;@]*+");
+
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{Nd}_$]++");
 
   final String text;
@@ -117,17 +128,49 @@ final class TracedText {
     return new TracedText(mark.appendTail(text).toString(), spans);
   }
 
-  /** Whether a value of this property is in the text. */
-  boolean has(String name) {
-    return spans.stream().anyMatch(span -> span.origin.name.equals(name));
+  /** Refuses a literal value that another expansion would change. */
+  void checkLiterals() {
+    checkExpanded(origin -> origin.literal);
   }
 
-  /** Counts all that a value could have put into the text as stored, wherever it occurs. */
-  void assume(Origin origin) {
-    if (origin.literal || !origin.text.contains("${")) {
-      assume(origin, origin.text);
-    } else {
-      PLACEHOLDER_SYNTAX.splitAsStream(origin.text).distinct().forEach(one -> assume(origin, one));
+  /** Refuses a value that another expansion could turn into a part of the text's expression. */
+  void checkOperands(String prefix) {
+    if (text.contains(prefix)) {
+      checkExpanded(origin -> !origin.allowed);
+    }
+  }
+
+  private void checkExpanded(Predicate<Origin> concerned) {
+    for (Span span : spans) {
+      if (concerned.test(span.origin) && text.substring(span.start, span.end).contains("${")) {
+        throw StoredCodeException.expandedAgain(span.origin.name);
+      }
+    }
+  }
+
+  /** The stored properties in the text. */
+  List<String> names() {
+    return spans.stream().map(span -> span.origin.name).distinct().toList();
+  }
+
+  /**
+   * Counts all that some values could have put into the text as stored, wherever it occurs. A
+   * placeholder may span several values.
+   *
+   * @param expandsAgain whether a value may also complete a placeholder of the application
+   */
+  void assume(Collection<Origin> origins, boolean expandsAgain) {
+    boolean mayExpand = expandsAgain || origins.stream().anyMatch(one -> one.text.contains("$"));
+    for (Origin origin : origins) {
+      assume(origin, origin.text.strip());
+      if (mayExpand) {
+        PLACEHOLDER_SYNTAX
+            .splitAsStream(origin.text)
+            .map(String::strip)
+            .filter(part -> !SEPARATORS.matcher(part).matches())
+            .distinct()
+            .forEach(part -> assume(origin.changed(), part));
+      }
     }
   }
 
