@@ -42,8 +42,12 @@ class RealMembersTest {
 
         Member leaving = named(members, "m0");
         String elsewhere = "http://127.0.0.1:" + StoreProcess.freePort();
-        members.update(leaving.id(), List.of(elsewhere));
-        assertEquals(List.of(elsewhere), named(members, "m0").peerUrls());
+        // etcd 3.4 has no linearizable member list, so the same member gets both requests.
+        try (Connection leader = connect(cluster.subList(2, 3))) {
+          Members same = Administration.of(leader).members();
+          same.update(leaving.id(), List.of(elsewhere));
+          assertEquals(List.of(elsewhere), named(same, "m0").peerUrls());
+        }
         refused(() -> members.update(12345, List.of(elsewhere)));
         members.update(leaving.id(), leaving.peerUrls());
         replace(leaving, elsewhere, cluster.subList(1, 3));

@@ -200,6 +200,7 @@ class PurgeTest {
 
   @Test
   void namesWhatIsInProgressAndRemovesItOnceItHasEnded() throws IOException {
+    store.put("config/orders/size", "1");
     Reports reports = new Reports(store, "orders");
     reports.announce("a1");
     draft("running", PASSWORD, LEAKED);

@@ -90,7 +90,10 @@ final class MergePatch {
       throw Problem.badRequest(
           "invalid-json", "The patch is nested more than " + DEPTH_MAX + " levels deep.");
     } catch (JsonProcessingException malformed) {
-      throw Problem.badRequest("invalid-json", JsonPlace.malformed(patch.parser));
+      // Jackson finds an unpaired surrogate in a name itself, and has no exception type for it.
+      throw malformed.getOriginalMessage().contains(" surrogate ")
+          ? unpairedSurrogate()
+          : Problem.badRequest("invalid-json", JsonPlace.malformed(patch.parser));
     }
   }
 
@@ -134,8 +137,12 @@ final class MergePatch {
   /** JSON can name half a character, which would be stored as a question mark. */
   private static void checkText(String text) {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw Problem.badRequest("invalid-text", "A string contains an unpaired surrogate.");
+      throw unpairedSurrogate();
     }
+  }
+
+  private static Problem unpairedSurrogate() {
+    return Problem.badRequest("invalid-text", "A string contains an unpaired surrogate.");
   }
 
   private static Problem unusable(String detail) {
