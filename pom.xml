@@ -401,6 +401,8 @@
           <configuration>
             <!-- Faster than JGit. -->
             <useNativeGit>true</useNativeGit>
+            <!-- CI also builds at the lowest priority, where the default of 30 s can pass. -->
+            <nativeGitTimeoutInMs>900000</nativeGitTimeoutInMs>
             <failOnNoGitDirectory>false</failOnNoGitDirectory>
             <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
             <includeOnlyProperties>^git.commit.id$,^git.dirty$</includeOnlyProperties>
