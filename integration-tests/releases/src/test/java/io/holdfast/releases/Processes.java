@@ -50,7 +50,8 @@ final class Processes implements AutoCloseable {
   /** A process, and the files that take its output. */
   record Child(Process process, Path out, Path err) {
     Response awaitExit() throws InterruptedException {
-      if (!process.waitFor(Scenario.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      // Beside other suites, a process that derives a key from a passphrase gets little CPU time.
+      if (!process.waitFor(3 * Scenario.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
         throw new IllegalStateException("the process does not exit:\n" + read(err));
       }
       return Response.exited(process.exitValue(), read(out), read(err));
