@@ -12,7 +12,7 @@ async function addReadingRole(name, from, to) {
 await play({
   async 'root adds a role and a user'() {
     await turnUsersOn();
-    await Promise.all(['team/a/key', 'team/b/key', 'team/secret/key', 'work/key', 'public'].map(key => put(key, `needle in ${key}`)));
+    await Promise.all(['team/a/item', 'team/b/item', 'team/secret/item', 'work/item', 'public'].map(key => put(key, `needle in ${key}`)));
     await addReadingRole('reader', 'team/a', 'team/b0');
     await open('users');
     await signIn('root', 'wrong');
@@ -58,14 +58,14 @@ await play({
     await see('read-only');
     await see('by root');
     assert.equal(await button(/Delete|Undo|Restore/).or(link('Edit')).count(), 0);
-    await put('team/b/key', 'live for readers');
+    await put('team/b/item', 'live for readers');
     await see('live for readers', value);
-    await open('key/team/secret/key');
+    await open('key/team/secret/item');
     await see('permission denied');
   },
 
   async 'a sign-in that ends loses nothing that was typed'() {
-    await open('key/work/key');
+    await open('key/work/item');
     await link('Edit').click();
     await type('typed before');
     await call('auth/user/changepw', {name: 'developer', password: 'another'});
@@ -73,7 +73,7 @@ await play({
     await button('Review changes').click();
     await confirm('Save');
     await see('by developer');
-    assert.deepEqual(await stored('work/'), {key: 'typed before'});
+    assert.deepEqual(await stored('work/'), {item: 'typed before'});
   },
 
   async 'a guest sees what guests may'() {
