@@ -107,4 +107,14 @@ public interface Administration {
     throw new HoldfastException(
         ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support application history");
   }
+
+  /**
+   * Returns the API for previews of changes.
+   *
+   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
+   */
+  default Previews previews() {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support previews");
+  }
 }
