@@ -4,6 +4,7 @@ import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.config.internal.keys.Layers;
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import java.time.Duration;
@@ -136,8 +137,7 @@ final class StatusTracker {
 
   /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
   static boolean isTimeout(HoldfastException failure) {
-    // The driver has one error state for all members, and the reason of each only in its message.
-    return failure.getMessage().contains("timed out");
+    return failure.reason() == ErrorReason.SLOW_RESPONSE;
   }
 
   static boolean refusesCredentials(Throwable failure) {

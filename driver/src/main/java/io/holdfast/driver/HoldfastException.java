@@ -8,14 +8,16 @@ import java.util.OptionalLong;
  * Every failure of the driver: what kind it is, where it happened, and what is known of the
  * outcome.
  *
- * <p>Match on {@link #errorState()}, never on the message. {@link #outcomeUnknown()} is the one
- * question to ask before repeating a write: only when it is false is it certain that the write did
- * not happen.
+ * <p>Match on {@link #errorState()} and {@link #reason()}, never on the message. {@link
+ * #outcomeUnknown()} is the one question to ask before repeating a write: only when it is false is
+ * it certain that the write did not happen.
  */
 public class HoldfastException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorState errorState;
+  private final ErrorReason reason;
+  private final String summary;
   private final String status;
   private final List<String> endpoints;
   private final long revision;
@@ -30,7 +32,7 @@ public class HoldfastException extends RuntimeException {
    * @param endpoints the endpoints tried, in order
    * @param revision the revision the failure speaks of, or 0
    * @param outcomeUnknown whether a write may have been executed
-   * @param cause what caused it, or null
+   * @param cause what caused it, or null; another {@code HoldfastException} passes its reason on
    */
   public HoldfastException(
       ErrorState errorState,
@@ -40,7 +42,34 @@ public class HoldfastException extends RuntimeException {
       long revision,
       boolean outcomeUnknown,
       Throwable cause) {
+    this(
+        errorState,
+        cause instanceof HoldfastException known ? known.reason() : ErrorReason.OTHER,
+        message,
+        cause instanceof HoldfastException known && Objects.equals(message, known.getMessage())
+            ? known.summary()
+            : message,
+        status,
+        endpoints,
+        revision,
+        outcomeUnknown,
+        cause);
+  }
+
+  /** The same with its {@link #reason()} and its {@link #summary()}. */
+  public HoldfastException(
+      ErrorState errorState,
+      ErrorReason reason,
+      String message,
+      String summary,
+      String status,
+      List<String> endpoints,
+      long revision,
+      boolean outcomeUnknown,
+      Throwable cause) {
     super(message, cause);
+    this.reason = Objects.requireNonNull(reason, "reason");
+    this.summary = summary;
     this.errorState = Objects.requireNonNull(errorState, "errorState");
     this.status = Objects.requireNonNull(status, "status");
     this.endpoints = List.copyOf(endpoints);
@@ -61,6 +90,17 @@ public class HoldfastException extends RuntimeException {
   /** The kind of failure. */
   public ErrorState errorState() {
     return errorState;
+  }
+
+  /** The specific cause, or {@link ErrorReason#OTHER}. */
+  public ErrorReason reason() {
+    // Null in an exception that was serialized without this field.
+    return Objects.requireNonNullElse(reason, ErrorReason.OTHER);
+  }
+
+  /** The message without the endpoints and without a prefix such as {@code etcdserver:}. */
+  public String summary() {
+    return summary == null ? getMessage() : summary;
   }
 
   /** The five characters of the kind of failure, such as {@code 08001}. */

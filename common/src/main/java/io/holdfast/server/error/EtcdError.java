@@ -280,6 +280,11 @@ public enum EtcdError {
     return text;
   }
 
+  /** The text without the prefix that names its origin, such as {@code etcdserver:}. */
+  public String summary() {
+    return text.replaceFirst("^(etcdserver: (mvcc: )?|holdfast: )", "");
+  }
+
   /** A throwable form of this error, without a stack trace: domain errors are ordinary answers. */
   public StoreException asException() {
     return new StoreException(this);

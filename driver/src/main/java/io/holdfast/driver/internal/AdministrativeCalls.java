@@ -1,7 +1,7 @@
 package io.holdfast.driver.internal;
 
 import io.grpc.MethodDescriptor;
-import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.observe.RequestName;
 import io.holdfast.driver.internal.thread.BlockingCalls;
@@ -36,12 +36,11 @@ record AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiti
   }
 
   /** What {@code read} finds; empty when the store refuses with {@code missing}. */
-  static <T> Optional<T> unless(String missing, Supplier<T> read) {
+  static <T> Optional<T> unless(ErrorReason missing, Supplier<T> read) {
     try {
       return Optional.of(read.get());
     } catch (HoldfastException refused) {
-      if (refused.errorState() == ErrorState.WRONG_STATE
-          && refused.getMessage().contains(missing)) {
+      if (refused.reason() == missing) {
         return Optional.empty();
       }
       throw refused;

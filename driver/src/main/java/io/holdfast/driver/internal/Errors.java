@@ -1,9 +1,11 @@
 package io.holdfast.driver.internal;
 
 import io.grpc.Status;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import java.net.SocketTimeoutException;
 import java.util.List;
 
 /** Puts the statuses of the protocol into words, as the driver's errors. */
@@ -16,16 +18,29 @@ final class Errors {
     if (outcomeUnknown && state == ErrorState.CONNECTION_LOST) {
       state = ErrorState.OUTCOME_UNKNOWN;
     }
+    String description = describe(status);
+    String doubt = outcomeUnknown ? "; the write may or may not have been executed" : "";
     return new HoldfastException(
         state,
-        describe(status)
+        reason(status),
+        description
             + (endpoints.isEmpty() ? "" : " (at " + String.join(", ", endpoints) + ")")
-            + (outcomeUnknown ? "; the write may or may not have been executed" : ""),
+            + doubt,
+        Failure.of(status).summary(description) + doubt,
         status.getCode().name(),
         endpoints,
         0,
         outcomeUnknown,
         status.getCause());
+  }
+
+  static ErrorReason reason(Status status) {
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof SocketTimeoutException) {
+        return ErrorReason.SLOW_RESPONSE;
+      }
+    }
+    return Failure.of(status).reason();
   }
 
   /** A status in words, with the reason that the transport hides in its causes. */

@@ -2,8 +2,10 @@ package io.holdfast.driver.internal;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * What the failures of the protocol mean: the one table that decides what is sent again, where, and
@@ -191,6 +193,27 @@ enum Failure {
       Next.NEVER,
       "",
       Code.PERMISSION_DENIED),
+  USER_NOT_FOUND(
+      "etcdserver: user name not found",
+      ErrorState.WRONG_STATE,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.FAILED_PRECONDITION),
+  ROLE_NOT_FOUND(
+      "etcdserver: role name not found",
+      ErrorState.WRONG_STATE,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.FAILED_PRECONDITION),
+  ROOT_USER_REQUIRED(
+      "etcdserver: root user does not",
+      ErrorState.WRONG_STATE,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.FAILED_PRECONDITION),
 
   // The request itself.
   TOO_LARGE(
@@ -295,6 +318,13 @@ enum Failure {
       Next.NEVER,
       "",
       Code.NOT_FOUND),
+  UPGRADE_REQUIRED(
+      "holdfast: a member still runs an earlier release",
+      ErrorState.WRONG_STATE,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.FAILED_PRECONDITION),
   CORRUPT(
       "etcdserver: corrupt cluster",
       ErrorState.DATA_CORRUPTED,
@@ -405,6 +435,8 @@ enum Failure {
     WITHOUT_USER
   }
 
+  private static final Pattern ORIGIN = Pattern.compile("^(etcdserver: (mvcc: )?|holdfast: )");
+
   private final String text;
   private final ErrorState state;
   private final Executed executed;
@@ -446,6 +478,34 @@ enum Failure {
   /** The kind of failure that the caller is told. */
   ErrorState state() {
     return state;
+  }
+
+  ErrorReason reason() {
+    return switch (this) {
+      case APPROVAL_REQUIRED -> ErrorReason.APPROVAL_REQUIRED;
+      case APPROVAL_DENIED -> ErrorReason.APPROVAL_DENIED;
+      case OVERRIDE_DENIED -> ErrorReason.SCHEMA_OVERRIDE_DENIED;
+      case EMERGENCY_DENIED -> ErrorReason.EMERGENCY_DENIED;
+      case RESERVED_KEY -> ErrorReason.RESERVED_KEY;
+      case TENANT_HAS_ENOUGH -> ErrorReason.TENANT_QUOTA;
+      case TOO_MANY_OPERATIONS -> ErrorReason.TOO_MANY_OPERATIONS;
+      case UPGRADE_REQUIRED -> ErrorReason.UPGRADE_REQUIRED;
+      case UNHEALTHY -> ErrorReason.UNHEALTHY_CLUSTER;
+      case NO_SUCH_ROLLOUT -> ErrorReason.DRAFT_NOT_FOUND;
+      case USER_NOT_FOUND -> ErrorReason.USER_NOT_FOUND;
+      case ROLE_NOT_FOUND -> ErrorReason.ROLE_NOT_FOUND;
+      case ROOT_USER_REQUIRED -> ErrorReason.ROOT_USER_REQUIRED;
+      case TIMED_OUT, ANY_LATE -> ErrorReason.SLOW_RESPONSE;
+      default -> ErrorReason.OTHER;
+    };
+  }
+
+  /** A description without its origin; only the detail, where the text adds nothing to it. */
+  String summary(String description) {
+    boolean general = this == INVALID_ROLLOUT || this == ROLLOUT_STATE || this == DRAFT_CONFLICT;
+    return general && description.startsWith(text + " (") && description.endsWith(")")
+        ? description.substring(text.length() + 2, description.length() - 1)
+        : ORIGIN.matcher(description).replaceFirst("");
   }
 
   Executed executed() {

@@ -2,6 +2,7 @@ package io.holdfast.driver.internal;
 
 import io.holdfast.driver.CredentialsProvider;
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.credential.PemFile;
@@ -134,7 +135,7 @@ final class PasswordSource {
     long timeoutNanos = settings.requestTimeout().toNanos();
     Runnable giveUp =
         () -> {
-          if (answer.completeExceptionally(refusal("timed out", null))) {
+          if (answer.completeExceptionally(refusal(ErrorReason.SLOW_RESPONSE, "timed out", null))) {
             thread.interrupt();
           }
         };
@@ -146,19 +147,18 @@ final class PasswordSource {
     }
   }
 
-  private HoldfastException refusal(String reason, Throwable cause) {
+  private HoldfastException refusal(String what, Throwable cause) {
+    return refusal(ErrorReason.OTHER, what, cause);
+  }
+
+  private HoldfastException refusal(ErrorReason reason, String what, Throwable cause) {
     String source =
         provider == null
             ? "the file of " + DriverProperty.PASSWORD_FILE.propertyName()
             : "the credentials provider " + provider.getClass().getName();
+    String message = "cannot authenticate: " + source + " " + what;
     return new HoldfastException(
-        ErrorState.INVALID_AUTHORISATION,
-        "cannot authenticate: " + source + " " + reason,
-        "",
-        List.of(),
-        0,
-        false,
-        cause);
+        ErrorState.INVALID_AUTHORISATION, reason, message, message, "", List.of(), 0, false, cause);
   }
 
   /** Interrupts whoever is still being asked. */

@@ -8,6 +8,7 @@ import io.holdfast.api.etcdserverpb.MemberPromoteRequest;
 import io.holdfast.api.etcdserverpb.MemberRemoveRequest;
 import io.holdfast.api.etcdserverpb.MemberUpdateRequest;
 import io.holdfast.api.etcdserverpb.MoveLeaderRequest;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Member;
@@ -98,7 +99,7 @@ final class StoreMembers implements Members {
     try {
       return change.get();
     } catch (HoldfastException refused) {
-      if (!refused.getMessage().contains(Failure.UNHEALTHY.text())) {
+      if (refused.reason() != ErrorReason.UNHEALTHY_CLUSTER) {
         throw refused;
       }
       throw new HoldfastException(

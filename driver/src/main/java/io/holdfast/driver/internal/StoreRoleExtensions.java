@@ -7,6 +7,7 @@ import io.holdfast.api.holdfastpb.RoleGrantPrivilegesRequest;
 import io.holdfast.api.holdfastpb.RoleIncludeRequest;
 import io.holdfast.api.holdfastpb.RoleRevokePrivilegesRequest;
 import io.holdfast.api.holdfastpb.RolesGrpc;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.admin.Privilege;
 import io.holdfast.driver.admin.RoleExtension;
 import io.holdfast.driver.admin.RoleExtensions;
@@ -28,7 +29,7 @@ final class StoreRoleExtensions implements RoleExtensions {
   public Optional<RoleExtension> get(String name) {
     RoleGetRequest request = RoleGetRequest.newBuilder().setRole(named(name)).build();
     return AdministrativeCalls.unless(
-        "role name not found",
+        ErrorReason.ROLE_NOT_FOUND,
         () -> extension(calls.read("roles.extensions.get", RolesGrpc.getGetMethod(), request)));
   }
 

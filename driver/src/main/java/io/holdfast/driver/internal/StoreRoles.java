@@ -9,6 +9,7 @@ import io.holdfast.api.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.holdfast.api.etcdserverpb.AuthRoleListRequest;
 import io.holdfast.api.etcdserverpb.AuthRoleRevokePermissionRequest;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -47,7 +48,7 @@ final class StoreRoles implements Roles {
   public Optional<Role> get(String name) {
     AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(named(name)).build();
     return AdministrativeCalls.unless(
-        "role name not found",
+        ErrorReason.ROLE_NOT_FOUND,
         () ->
             new Role(
                 name,

@@ -24,6 +24,7 @@ import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.UploadRequest;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan.Options;
@@ -133,7 +134,7 @@ final class StoreRollouts implements Rollouts {
   @Override
   public Optional<Rollout> get(String name) {
     return AdministrativeCalls.unless(
-            "holdfast: no such draft or rollout",
+            ErrorReason.DRAFT_NOT_FOUND,
             () -> calls.read("rollouts.get", RolloutsGrpc.getGetMethod(), named(name)))
         .map(found -> RolloutMessages.rollout(found.getRollout()));
   }

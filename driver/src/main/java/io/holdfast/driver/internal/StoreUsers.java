@@ -13,6 +13,7 @@ import io.holdfast.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.holdfast.api.etcdserverpb.AuthUserListRequest;
 import io.holdfast.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.holdfast.api.etcdserverpb.AuthenticateRequest;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.User;
@@ -45,7 +46,7 @@ final class StoreUsers implements Users {
   public Optional<User> get(String name) {
     AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(named(name)).build();
     return AdministrativeCalls.unless(
-        "user name not found",
+        ErrorReason.USER_NOT_FOUND,
         () ->
             new User(
                 name,

@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.observe.Answer;
@@ -15,6 +16,7 @@ import io.holdfast.driver.shared.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,7 @@ final class UnaryCall<Q, A> {
   private final long deadlineNanos;
   private final Answer<A> result = new Answer<>();
   private final Map<String, String> tried = new LinkedHashMap<>();
+  private final Set<String> slow = new HashSet<>();
   private final AtomicInteger doublings = new AtomicInteger();
   private volatile Attempt current;
   private volatile Failure failure;
@@ -222,13 +225,17 @@ final class UnaryCall<Q, A> {
     if (tried.isEmpty()) {
       caller.endpoints().trouble().ifPresent(reasons::add);
     }
+    String message =
+        "no endpoint served the request within "
+            + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+            + " ms; tried "
+            + (reasons.isEmpty() ? String.join(", ", names) : String.join("; ", reasons));
     result.completeExceptionally(
         new HoldfastException(
             refusal,
-            "no endpoint served the request within "
-                + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                + " ms; tried "
-                + (reasons.isEmpty() ? String.join(", ", names) : String.join("; ", reasons)),
+            slow.isEmpty() ? ErrorReason.OTHER : ErrorReason.SLOW_RESPONSE,
+            message,
+            message,
             Status.Code.UNAVAILABLE.name(),
             names,
             0,
@@ -292,11 +299,14 @@ final class UnaryCall<Q, A> {
 
   /** That our own deadline passed says less than what the endpoint told before ("refused"). */
   private void remember(Attempt attempt, Status status, Failure meaning) {
-    String reason = Errors.describe(status);
-    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      tried.putIfAbsent(attempt.endpoint.name(), reason);
-    } else {
-      tried.put(attempt.endpoint.name(), reason);
+    String name = attempt.endpoint.name();
+    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED || !tried.containsKey(name)) {
+      tried.put(name, Errors.describe(status));
+      if (attempt.abandonedBecause != null || Errors.reason(status) == ErrorReason.SLOW_RESPONSE) {
+        slow.add(name);
+      } else {
+        slow.remove(name);
+      }
     }
     if (attempt.sent && !meaning.text().isEmpty()) {
       refusal = meaning.state();

@@ -12,6 +12,7 @@ import io.holdfast.api.etcdserverpb.PutResponse;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.Failure.Executed;
@@ -83,6 +84,7 @@ class FailureTableTest {
             assertThrows(HoldfastException.class, () -> connection.put("a", "1"));
         assertEquals(failure.executed() == Executed.PERHAPS, told.outcomeUnknown());
         assertEquals(toldOfWrites(failure), told.errorState());
+        assertEquals(failure.reason(), told.reason());
         assertEquals(1, failing.puts.get() + sound.puts.get());
       }
     }
@@ -113,6 +115,26 @@ class FailureTableTest {
         connection.put("a", "1");
       }
       assertEquals(10, sound.puts.get());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "PERMISSION_DENIED|holdfast: approval required (prod)|APPROVAL_REQUIRED|approval required (prod)",
+        "INVALID_ARGUMENT|holdfast: schema violation (holdfast: approval required)|OTHER|schema violation (holdfast: approval required)",
+        "FAILED_PRECONDITION|holdfast: draft conflict (a (b) changed)|OTHER|a (b) changed",
+        "FAILED_PRECONDITION|etcdserver: root user does not exist|ROOT_USER_REQUIRED|root user does not exist",
+      })
+  void aRefusalHasAReasonAndASummary(
+      Status.Code code, String text, ErrorReason reason, String summary) {
+    failing.onPut = FakeStore.failing(code, text);
+    try (Connection connection = connect("")) {
+      HoldfastException refused =
+          assertThrows(HoldfastException.class, () -> connection.put("a", "1"));
+      assertEquals(reason, refused.reason());
+      assertEquals(summary, refused.summary());
     }
   }
 
@@ -215,6 +237,10 @@ class FailureTableTest {
         + Stream.of(ErrorState.values()).map(FailureTableTest::row).collect(Collectors.joining())
         + """
 
+        Where one state has causes that need different handling, `reason()` returns an `ErrorReason`, such as `APPROVAL_REQUIRED` within
+        `PERMISSION_DENIED`. [Server errors](#server-errors) lists them. Do not match on messages, which may change. `summary()` returns
+        the message without the endpoints and without a prefix such as `etcdserver:`.
+
         ## Automatic retries
 
         The driver retries a request until `requestTimeout` expires, if a retry can succeed and is safe. Reads are always safe to retry. A write
@@ -232,8 +258,8 @@ class FailureTableTest {
         between versions, and uses the code only for unknown messages. *Failover* means that the driver tries the next endpoint and temporarily
         avoids the one that failed. *State* is the error state if the request is not retried or all retries fail.
 
-        | Server message | gRPC code | Write executed | Retry | State |
-        |---|---|---|---|---|
+        | Server message | gRPC code | Write executed | Retry | State | Reason |
+        |---|---|---|---|---|---|
         """
         + Stream.of(Failure.values()).map(FailureTableTest::row).collect(Collectors.joining())
         + """
@@ -253,7 +279,7 @@ class FailureTableTest {
 
   private static String row(Failure failure) {
     List<String> codes = failure.codes().stream().map(code -> "`" + code + "`").toList();
-    return "| %s | %s | %s | %s | `%s` |\n"
+    return "| %s | %s | %s | %s | `%s` | %s |\n"
         .formatted(
             failure.text().isEmpty() ? "any other" : "`" + failure.text() + "`",
             String.join(", ", codes),
@@ -267,7 +293,8 @@ class FailureTableTest {
             },
             toldOfWrites(failure) == failure.state()
                 ? failure.state().name()
-                : failure.state() + "`; for writes, `" + toldOfWrites(failure));
+                : failure.state() + "`; for writes, `" + toldOfWrites(failure),
+            failure.reason() == ErrorReason.OTHER ? "" : "`" + failure.reason() + "`");
   }
 
   private static String describe(ErrorState state) {

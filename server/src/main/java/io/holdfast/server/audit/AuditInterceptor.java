@@ -13,7 +13,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.AuthGate;
 import io.holdfast.server.grpc.AuthRules;
 import io.holdfast.server.service.AuthService;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -22,23 +22,23 @@ import java.util.function.Supplier;
  * log. What changes the state is noted where it is executed, by every member.
  */
 final class AuditInterceptor implements ServerInterceptor {
-  private static final Set<String> REFUSALS =
+  private static final Set<EtcdError> REFUSALS =
       Set.of(
-          EtcdError.USER_NAME_IS_EMPTY.text(),
-          EtcdError.PERMISSION_DENIED.text(),
-          EtcdError.INVALID_AUTH_TOKEN.text(),
-          EtcdError.AUTHENTICATION_FAILED.text(),
-          EtcdError.NO_SPACE.text(),
-          EtcdError.SCHEMA_VIOLATION.text(),
-          EtcdError.SCHEMA_OVERRIDE_DENIED.text(),
-          EtcdError.APPROVAL_REQUIRED.text(),
-          EtcdError.APPROVAL_DENIED.text(),
-          EtcdError.EMERGENCY_DENIED.text(),
-          EtcdError.RESERVED_KEY.text(),
-          EtcdError.QUOTA_OF_KEYS.text(),
-          EtcdError.QUOTA_OF_BYTES.text(),
-          EtcdError.QUOTA_OF_LEASES.text(),
-          EtcdError.QUOTA_OF_REQUESTS.text());
+          EtcdError.USER_NAME_IS_EMPTY,
+          EtcdError.PERMISSION_DENIED,
+          EtcdError.INVALID_AUTH_TOKEN,
+          EtcdError.AUTHENTICATION_FAILED,
+          EtcdError.NO_SPACE,
+          EtcdError.SCHEMA_VIOLATION,
+          EtcdError.SCHEMA_OVERRIDE_DENIED,
+          EtcdError.APPROVAL_REQUIRED,
+          EtcdError.APPROVAL_DENIED,
+          EtcdError.EMERGENCY_DENIED,
+          EtcdError.RESERVED_KEY,
+          EtcdError.QUOTA_OF_KEYS,
+          EtcdError.QUOTA_OF_BYTES,
+          EtcdError.QUOTA_OF_LEASES,
+          EtcdError.QUOTA_OF_REQUESTS);
 
   private final AuditedRequests requests;
   private final AuthService auth;
@@ -72,16 +72,18 @@ final class AuditInterceptor implements ServerInterceptor {
 
     @Override
     public void close(Status status, Metadata trailers) {
-      String text = StoreException.withoutDetail(Objects.toString(status.getDescription(), ""));
-      boolean refused = REFUSALS.contains(text);
-      if (refused
+      Optional<EtcdError> refusal =
+          StoreException.decode(status.getDescription())
+              .map(StoreException::error)
+              .filter(REFUSALS::contains);
+      if (refusal.isPresent()
           || status.isOk() && AuthRules.isInNoLog(getMethodDescriptor().getFullMethodName())) {
-        note(refused ? text : "");
+        note(refusal);
       }
       super.close(status, trailers);
     }
 
-    private void note(String refusal) {
+    private void note(Optional<EtcdError> refusal) {
       Caller known = caller.get();
       RequestSubject subject = RequestSubject.of(request);
       requests.observe(known, known.origin(), subject.keys(), subject.names(), refusal);

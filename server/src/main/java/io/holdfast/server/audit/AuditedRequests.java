@@ -9,6 +9,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.RequestObserver;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,14 +26,20 @@ final class AuditedRequests implements RequestObserver {
 
   @Override
   public void observe(
-      Caller caller, Origin origin, List<KeyRange> keys, List<String> names, String refusal) {
+      Caller caller,
+      Origin origin,
+      List<KeyRange> keys,
+      List<String> names,
+      Optional<EtcdError> refusal) {
     String user = caller instanceof Caller.SignedIn known ? known.user() : "";
     Long second = origin.timeMillis() / 1_000;
-    if (refusal.equals(EtcdError.QUOTA_OF_REQUESTS.text())
+    if (refusal.equals(Optional.of(EtcdError.QUOTA_OF_REQUESTS))
         && second.equals(lastLimitedSecond.put(user, second))) {
       return;
     }
     List<Touched> asked = keys.stream().map(key -> new Touched(key, Deed.NOTHING, 0)).toList();
-    trail.note(new AuditRecord(origin, user, false, asked, names, 0, 0, refusal));
+    trail.note(
+        new AuditRecord(
+            origin, user, false, asked, names, 0, 0, refusal.map(EtcdError::text).orElse("")));
   }
 }

@@ -34,6 +34,6 @@ final class Limit {
   }
 
   private static Optional<String> message(EtcdError error) {
-    return Optional.of(error.text().replaceFirst("^holdfast: ", ""));
+    return Optional.of(error.summary());
   }
 }

@@ -2,8 +2,10 @@ package io.holdfast.server.service;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Is notified of requests that neither the Raft log nor a gRPC status shows, such as a denied
@@ -14,8 +16,12 @@ public interface RequestObserver {
    * Reports a request.
    *
    * @param names what it refers to other than keys
-   * @param refusal the error text; empty if it succeeded
+   * @param refusal empty if it succeeded
    */
   void observe(
-      Caller caller, Origin origin, List<KeyRange> keys, List<String> names, String refusal);
+      Caller caller,
+      Origin origin,
+      List<KeyRange> keys,
+      List<String> names,
+      Optional<EtcdError> refusal);
 }

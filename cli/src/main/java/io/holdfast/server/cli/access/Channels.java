@@ -8,6 +8,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.holdfast.api.etcdserverpb.AuthenticateRequest;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.MemberNames;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -26,7 +28,6 @@ import java.util.function.UnaryOperator;
 public final class Channels {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  static final String USERS_ARE_OFF = "etcdserver: authentication is not enabled";
 
   private final Access access;
   // Null in plain text.
@@ -92,7 +93,8 @@ public final class Channels {
               .authenticate(request)
               .getToken());
     } catch (StatusRuntimeException refused) {
-      if (USERS_ARE_OFF.equals(refused.getStatus().getDescription())) {
+      if (StoreException.is(
+          refused.getStatus().getDescription(), EtcdError.AUTHENTICATION_IS_NOT_ENABLED)) {
         return Optional.empty();
       }
       throw refused;

@@ -5,6 +5,7 @@ public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int exitCode;
+  private final String outcome;
   private final String remedy;
 
   /**
@@ -13,7 +14,12 @@ public final class CommandFailure extends RuntimeException {
    * @param remedy how to mend it, a sentence; empty when nothing helps
    */
   public CommandFailure(int exitCode, String message, String remedy) {
+    this(exitCode, message, "", remedy);
+  }
+
+  private CommandFailure(int exitCode, String message, String outcome, String remedy) {
     super(message, null, false, false);
+    this.outcome = outcome;
     this.exitCode = exitCode;
     this.remedy = remedy;
   }
@@ -26,7 +32,18 @@ public final class CommandFailure extends RuntimeException {
     return exitCode;
   }
 
+  /** The same failure with another sentence on what was changed before it. */
+  public CommandFailure withOutcome(String sentence) {
+    return new CommandFailure(exitCode, getMessage(), sentence, remedy);
+  }
+
+  /** The same failure, which says that nothing was changed. */
+  public CommandFailure unchanged() {
+    return withOutcome("Nothing was changed.");
+  }
+
+  /** What was changed, if that is known, and then what to do. */
   public String remedy() {
-    return remedy;
+    return (outcome + " " + remedy).strip();
   }
 }

@@ -2,79 +2,62 @@ package io.holdfast.server.cli.access;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Says in a person's words why the store did not do what a command wanted. */
 record Explanation(Access access, Action action) {
-  static final String USER_MISSING = "etcdserver: user name is empty";
-  private static final String SIGN_IN_REFUSED =
-      "etcdserver: authentication failed, invalid user ID or password";
-
   CommandFailure of(HoldfastException failure) {
     return switch (failure.errorState()) {
       case INVALID_AUTHORISATION -> notSignedIn();
-      case PERMISSION_DENIED -> denied(failure.getMessage());
-      case SCHEMA_VIOLATION ->
-          new CommandFailure(
-              ExitCodes.FAILED,
-              cannot(failure.getMessage()),
-              "Correct the change, or see holdfast schema --help.");
+      case PERMISSION_DENIED -> denied(failure);
       case CONNECTION_FAILED, CONNECTION_LOST, TIMED_OUT, NO_LEADER, OUTCOME_UNKNOWN ->
           unanswered(failure.getMessage(), failure.outcomeUnknown());
-      default -> other(failure.errorState(), failure.getMessage(), failure.outcomeUnknown());
+      default ->
+          cannot(
+              failure.outcomeUnknown() ? ExitCodes.UNCERTAIN : ExitCodes.FAILED,
+              failure.summary(),
+              remedy(failure));
     };
   }
 
   /** Refusals that no permission on keys would help have their own remedies. */
-  private CommandFailure denied(String told) {
-    String grant = "An administrator can grant it: holdfast role grant-privilege ROLE ";
-    return Map.of(
-            EtcdError.SCHEMA_OVERRIDE_DENIED, grant + "override-schema",
-            EtcdError.EMERGENCY_DENIED, grant + "emergency-write",
-            EtcdError.APPROVAL_REQUIRED,
-                "Another user approves a draft with holdfast draft approve.",
-            EtcdError.APPROVAL_DENIED, "",
-            EtcdError.RESERVED_KEY, "")
-        .entrySet()
-        .stream()
-        .filter(known -> told.startsWith(known.getKey().text()))
-        .map(known -> new CommandFailure(ExitCodes.REFUSED, cannot(told), known.getValue()))
-        .findFirst()
-        .orElseGet(this::forbidden);
+  private CommandFailure denied(HoldfastException failure) {
+    return failure.reason() == ErrorReason.OTHER
+        ? forbidden()
+        : cannot(ExitCodes.REFUSED, failure.summary(), remedy(failure));
   }
 
-  private String cannot(String told) {
-    return "cannot " + task() + ": " + withoutOrigin(told).replaceFirst(" \\(at [^()]*\\)$", "");
+  private CommandFailure cannot(int exitCode, String cause, String remedy) {
+    return new CommandFailure(exitCode, "cannot " + task() + ": " + cause, remedy);
   }
 
   /** For requests that are not the driver's; none of them writes. */
   CommandFailure of(StatusRuntimeException failure) {
     Status status = failure.getStatus();
-    String text = status.getDescription() == null ? "" : status.getDescription();
-    if (text.equals(USER_MISSING) || text.equals(SIGN_IN_REFUSED)) {
+    String text = status.getDescription();
+    if (StoreException.is(text, EtcdError.USER_NAME_IS_EMPTY)
+        || StoreException.is(text, EtcdError.AUTHENTICATION_FAILED)) {
       return notSignedIn();
     }
+    Optional<String> known = StoreException.decode(text).map(StoreException::summary);
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> notSignedIn();
       case PERMISSION_DENIED -> forbidden();
       case DEADLINE_EXCEEDED -> unanswered("no response", false);
       case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN ->
-          unanswered(
-              text.startsWith("etcdserver: ") ? withoutOrigin(text) : "connection lost", false);
+          unanswered(known.orElse("connection lost"), false);
       default ->
-          new CommandFailure(
-              ExitCodes.FAILED,
-              "cannot " + task() + ": " + (text.isEmpty() ? status : withoutOrigin(text)),
-              "");
+          cannot(ExitCodes.FAILED, known.orElse(text == null ? status.toString() : text), "");
     };
   }
 
@@ -174,44 +157,32 @@ record Explanation(Access access, Action action) {
         .collect(Collectors.joining("; "));
   }
 
-  private CommandFailure other(ErrorState state, String told, boolean outcomeUnknown) {
-    Optional<EtcdError> detailed =
-        Stream.of(EtcdError.INVALID_ROLLOUT, EtcdError.ROLLOUT_STATE, EtcdError.DRAFT_CONFLICT)
-            .filter(error -> told.startsWith(error.text()))
-            .findFirst();
-    if (detailed.isPresent()) {
-      // The detail says it all.
-      return new CommandFailure(
-          ExitCodes.FAILED, cannot(told).replaceFirst(": [a-z ]+ \\((.*)\\)$", ": $1"), "");
-    }
-    String remedy =
-        switch (state) {
-          case SPACE_EXCEEDED ->
-              told.contains("the tenant's quota")
-                  ? "Run holdfast tenant list to see the tenant's usage and quotas."
-                  : "Delete keys and compact (holdfast compaction REVISION), then run holdfast"
-                      + " alarm disarm; or raise --quota-backend-bytes.";
-          case COMPACTED -> "That revision has been compacted. Specify a later revision.";
-          case FUTURE_REVISION -> "That revision does not exist yet. Specify an earlier revision.";
-          case LEASE_LOST ->
-              action.permission().isEmpty()
-                  ? "The lease has already expired or been revoked, and its keys are deleted."
-                  : "The lease in --lease does not exist or has expired. Grant a new one.";
-          case WRONG_STATE ->
-              told.contains("root user does not")
-                  ? "Authentication requires a user root with the root role. Run holdfast auth"
-                      + " init to create it."
-                  : "";
-          default -> "";
-        };
-    return new CommandFailure(
-        outcomeUnknown ? ExitCodes.UNCERTAIN : ExitCodes.FAILED,
-        "cannot " + task() + ": " + withoutOrigin(told),
-        remedy);
+  private String remedy(HoldfastException failure) {
+    String grant = "An administrator can grant it: holdfast role grant-privilege ROLE ";
+    return switch (failure.reason()) {
+      case SCHEMA_OVERRIDE_DENIED -> grant + "override-schema";
+      case EMERGENCY_DENIED -> grant + "emergency-write";
+      case APPROVAL_REQUIRED -> "Another user approves a draft with holdfast draft approve.";
+      case TENANT_QUOTA -> "Run holdfast tenant list to see the tenant's usage and quotas.";
+      case ROOT_USER_REQUIRED ->
+          "Authentication requires a user root with the root role. Run holdfast auth init to create it.";
+      default -> remedy(failure.errorState());
+    };
   }
 
-  /** Messages of a store begin with the part of it that wrote them. */
-  private static String withoutOrigin(String told) {
-    return told.replaceFirst("^(etcdserver: (mvcc: )?|holdfast: )", "");
+  private String remedy(ErrorState state) {
+    return switch (state) {
+      case SCHEMA_VIOLATION -> "Correct the change, or see holdfast schema --help.";
+      case SPACE_EXCEEDED ->
+          "Delete keys and compact (holdfast compaction REVISION), then run holdfast"
+              + " alarm disarm; or raise --quota-backend-bytes.";
+      case COMPACTED -> "That revision has been compacted. Specify a later revision.";
+      case FUTURE_REVISION -> "That revision does not exist yet. Specify an earlier revision.";
+      case LEASE_LOST ->
+          action.permission().isEmpty()
+              ? "The lease has already expired or been revoked, and its keys are deleted."
+              : "The lease in --lease does not exist or has expired. Grant a new one.";
+      default -> "";
+    };
   }
 }

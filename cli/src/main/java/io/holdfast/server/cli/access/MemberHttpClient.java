@@ -1,5 +1,7 @@
 package io.holdfast.server.cli.access;
 
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.netty.handler.ssl.JdkSslContext;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** What members of Holdfast answer in JSON over HTTP, on the port of the gRPC API. */
 public final class MemberHttpClient {
@@ -92,7 +95,7 @@ public final class MemberHttpClient {
     }
     boolean refused = answer.statusCode() == UNAUTHORIZED || answer.statusCode() == FORBIDDEN;
     int exitCode = refused ? ExitCodes.REFUSED : ExitCodes.FAILED;
-    if (access.login().isEmpty() && answer.body().contains(Explanation.USER_MISSING)) {
+    if (access.login().isEmpty() && is(answer, EtcdError.USER_NAME_IS_EMPTY)) {
       throw new CommandFailure(
           exitCode,
           "cannot "
@@ -118,7 +121,7 @@ public final class MemberHttpClient {
     if (answer.statusCode() == OK) {
       return new JsonObject(answer.body()).getString("token", "");
     }
-    if (answer.body().contains(Channels.USERS_ARE_OFF)) {
+    if (is(answer, EtcdError.AUTHENTICATION_IS_NOT_ENABLED)) {
       return "";
     }
     throw new CommandFailure(
@@ -138,13 +141,26 @@ public final class MemberHttpClient {
     return client.send(request.build(), BodyHandlers.ofString(StandardCharsets.UTF_8));
   }
 
+  /** The gateway has the text of an error in {@code message}, the REST API in {@code title}. */
+  private static boolean is(HttpResponse<String> answer, EtcdError error) {
+    return problem(answer)
+        .filter(
+            body -> StoreException.is(body.getString("title", body.getString("message")), error))
+        .isPresent();
+  }
+
   /** In the words of the store, where it has some. */
   private static String reason(HttpResponse<String> answer) {
-    String type = answer.headers().firstValue("Content-Type").orElse("");
-    if (!type.contains("json")) {
-      return "the member returned HTTP " + answer.statusCode();
-    }
-    JsonObject problem = new JsonObject(answer.body());
-    return problem.getString("detail", problem.getString("message", answer.body()));
+    return problem(answer)
+        .map(body -> body.getString("detail", body.getString("message", answer.body())))
+        .orElse("the member returned HTTP " + answer.statusCode());
+  }
+
+  private static Optional<JsonObject> problem(HttpResponse<String> answer) {
+    return answer
+        .headers()
+        .firstValue("Content-Type")
+        .filter(type -> type.contains("json"))
+        .map(type -> new JsonObject(answer.body()));
   }
 }

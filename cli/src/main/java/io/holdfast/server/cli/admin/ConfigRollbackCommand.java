@@ -2,6 +2,7 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
@@ -22,7 +23,6 @@ import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.KeyContent;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
-import io.holdfast.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -109,7 +109,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       try {
         written = apply(rollouts, steps.get(step));
       } catch (HoldfastException refused) {
-        if (!refused.getMessage().contains(EtcdError.APPROVAL_REQUIRED.text())) {
+        if (refused.reason() != ErrorReason.APPROVAL_REQUIRED) {
           throw refused;
         }
         return propose(rollouts, rollback, step);

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -120,7 +121,7 @@ final class ContestedRewrite {
         }
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.MESSAGE_TOO_LARGE
-            && !failed.getMessage().contains("too many operations")) {
+            && failed.reason() != ErrorReason.TOO_MANY_OPERATIONS) {
           throw failed;
         }
         return Optional.of(

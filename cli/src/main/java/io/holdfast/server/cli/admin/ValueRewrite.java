@@ -3,6 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -14,7 +15,6 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
@@ -172,7 +172,7 @@ final class ValueRewrite {
   /** Whether a call has failed because a member runs an earlier release. */
   static boolean needsUpgrade(HoldfastException failed) {
     return failed.errorState() == ErrorState.NOT_SUPPORTED
-        || failed.getMessage().contains(EtcdError.UPGRADE_ALL_MEMBERS.text());
+        || failed.reason() == ErrorReason.UPGRADE_REQUIRED;
   }
 
   /** Halves a batch that fails: it has too many bytes, or a key has changed meanwhile. */

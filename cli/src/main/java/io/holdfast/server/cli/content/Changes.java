@@ -3,6 +3,7 @@ package io.holdfast.server.cli.content;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -17,7 +18,6 @@ import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.error.EtcdError;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -149,7 +149,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
           Administration.of(store).rollouts().apply(all.stream().map(Change::conditional).toList());
     } catch (HoldfastException failed) {
       if (failed.errorState() == ErrorState.NOT_SUPPORTED
-          || failed.getMessage().startsWith(EtcdError.UPGRADE_ALL_MEMBERS.text())) {
+          || failed.reason() == ErrorReason.UPGRADE_REQUIRED) {
         return OptionalLong.empty();
       }
       throw failed;
@@ -185,10 +185,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
         CommandFailure reason = explain.apply(failed);
         String doubt =
             failed.outcomeUnknown() ? ", except perhaps the next " + keys(step.size()) : "";
-        throw new CommandFailure(
-            reason.exitCode(),
-            reason.getMessage(),
-            (progress + doubt + ". " + reason.remedy()).strip());
+        throw reason.withOutcome(progress + doubt + ".");
       }
       done += step.size();
     }
@@ -266,8 +263,9 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
 
   private static CommandFailure conflict(List<String> changed, String progress) {
     return new CommandFailure(
-        ExitCodes.FAILED,
-        "conflict: another client modified " + String.join(", ", changed),
-        progress + ". Review the current values and retry.");
+            ExitCodes.FAILED,
+            "conflict: another client modified " + String.join(", ", changed),
+            "Review the current values and retry.")
+        .withOutcome(progress + ".");
   }
 }

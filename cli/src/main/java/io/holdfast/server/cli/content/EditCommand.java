@@ -2,6 +2,7 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.api.internal.PlatformFiles;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.exporting.Export;
@@ -104,7 +105,7 @@ public final class EditCommand implements Callable<Integer> {
 
   private static boolean isTooMuch(HoldfastException failure) {
     return failure.errorState() == ErrorState.MESSAGE_TOO_LARGE
-        || failure.getMessage().contains("too many operations");
+        || failure.reason() == ErrorReason.TOO_MANY_OPERATIONS;
   }
 
   private static CommandFailure tooMuch() {

@@ -52,9 +52,11 @@ public record WriteOrder(
   public void requireOneRevision() {
     if (conflict.isPresent()) {
       throw new CommandFailure(
-          ExitCodes.FAILED,
-          "one revision cannot keep the order of the keys: " + TerminalText.line(conflict.get()),
-          "Nothing was changed. Use --in-steps of copy, import or rollback, or set each property in only one of the keys.");
+              ExitCodes.FAILED,
+              "one revision cannot keep the order of the keys: "
+                  + TerminalText.line(conflict.get()),
+              "Use --in-steps of copy, import or rollback, or set each property in only one of the keys.")
+          .unchanged();
     }
   }
 

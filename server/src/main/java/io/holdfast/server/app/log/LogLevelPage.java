@@ -17,6 +17,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -78,7 +79,7 @@ public class LogLevelPage {
         auth.checkRoot(caller);
       }
     } catch (StoreException refusal) {
-      note(request, caller, List.of(), refusal.error().text());
+      note(request, caller, List.of(), Optional.of(refusal.error()));
       boolean known = refusal.error() == EtcdError.PERMISSION_DENIED;
       answer(request.response(), known ? 403 : 401, refusal.getMessage());
       return;
@@ -106,7 +107,8 @@ public class LogLevelPage {
         : auth.recognize(authorization.replaceFirst("^Bearer ", ""));
   }
 
-  private void note(HttpServerRequest request, Caller caller, List<String> names, String refusal) {
+  private void note(
+      HttpServerRequest request, Caller caller, List<String> names, Optional<EtcdError> refusal) {
     Origin origin =
         new Origin(
             String.valueOf(request.remoteAddress()), "Log/SetLevel", System.currentTimeMillis());
@@ -128,7 +130,7 @@ public class LogLevelPage {
       return;
     }
     Logs.changeLevel(level);
-    note(request, caller, List.of(level), "");
+    note(request, caller, List.of(level), Optional.empty());
     LOG.log(System.Logger.Level.INFO, "log level changed to " + level);
     response.setStatusCode(204).end();
   }

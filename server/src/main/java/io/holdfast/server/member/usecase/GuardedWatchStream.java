@@ -92,7 +92,7 @@ final class GuardedWatchStream implements WatchStream {
     for (RequestObserver observer : observers) {
       Caller known = callerOrNobody();
       observer.observe(
-          known, known.origin(), List.of(request.range()), List.of(), refusal.error().text());
+          known, known.origin(), List.of(request.range()), List.of(), Optional.of(refusal.error()));
     }
   }
 

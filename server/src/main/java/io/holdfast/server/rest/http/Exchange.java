@@ -289,7 +289,7 @@ public final class Exchange {
                   return;
                 }
                 if (attemptsLeft > 1
-                    && EtcdError.AUTH_REVISION_OLD.text().equals(status.getDescription())
+                    && StoreException.is(status.getDescription(), EtcdError.AUTH_REVISION_OLD)
                     && !isEnded()
                     && hasValidCredential()) {
                   attempt(method, message, result, attemptsLeft - 1);

@@ -4,16 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.media.SchemaProperty;
@@ -29,11 +25,6 @@ public final class Problem extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final String TYPE_PREFIX = "urn:holdfast:problem:";
   private static final String DESCRIPTION = " desc = ";
-
-  private static final Map<String, EtcdError> ERRORS =
-      Arrays.stream(EtcdError.values())
-          .collect(
-              Collectors.toMap(EtcdError::text, Function.identity(), (first, second) -> first));
 
   /** After one of these a write may have happened, may still happen, or never does. */
   private static final Set<EtcdError> OUTCOME_UNKNOWN =
@@ -99,20 +90,21 @@ public final class Problem extends RuntimeException {
   public static Problem ofCancelled(String reason) {
     int before = reason.indexOf(DESCRIPTION);
     String text = before < 0 ? reason : reason.substring(before + DESCRIPTION.length());
-    EtcdError error = ERRORS.get(text);
-    return error == null ? of(Status.CANCELLED.withDescription(reason), false) : of(error, false);
+    return StoreException.decode(text)
+        .filter(known -> !known.hasDetail())
+        .map(known -> of(known.error(), false))
+        .orElseGet(() -> of(Status.CANCELLED.withDescription(reason), false));
   }
 
   /** What the services answered instead of a result. */
   public static Problem of(Status refusal, boolean write) {
-    EtcdError error = ERRORS.get(refusal.getDescription());
-    if (error != null) {
-      return of(error, write);
+    StoreException known = StoreException.decode(refusal.getDescription()).orElse(null);
+    if (known != null && !known.hasDetail()) {
+      return of(known.error(), write);
     }
-    String message = Objects.toString(refusal.getDescription(), "");
-    EtcdError detailed = ERRORS.get(StoreException.withoutDetail(message));
-    if (DETAILED.contains(detailed)) {
-      String detail = message.substring(detailed.text().length() + 2, message.length() - 1);
+    if (known != null && DETAILED.contains(known.error())) {
+      EtcdError detailed = known.error();
+      String detail = known.detail().orElseThrow();
       return new Problem(statusOf(detailed), nameOf(detailed), detailed.text(), detail)
           .with("code", detailed.code().number());
     }
@@ -155,7 +147,7 @@ public final class Problem extends RuntimeException {
 
   /** Whether a gRPC call failed with this error. */
   public static boolean isCausedBy(Throwable failure, EtcdError error) {
-    return error.text().equals(Status.fromThrowable(failure).getDescription());
+    return StoreException.is(Status.fromThrowable(failure).getDescription(), error);
   }
 
   public static String nameOf(EtcdError error) {
