@@ -93,6 +93,10 @@ public final class SecretKeys {
     return keysOf(valuesIn(plan));
   }
 
+  static Set<String> in(Plan plan, boolean secret) {
+    return keysOf(valuesIn(plan, change -> change.secret() == secret));
+  }
+
   private static Set<String> keysOf(Stream<Plan.Value> values) {
     return values.map(Plan.Value::key).collect(Collectors.toCollection(HashSet::new));
   }

@@ -1,0 +1,150 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Prints the findings of a preview, and turns its refusals into a failure.
+ *
+ * @param root what the layers of applications start with, if the user has named it
+ * @param remedies those that the command has instead of the usual ones
+ */
+public record Findings(Optional<String> root, Map<Kind, String> remedies) {
+  private static final int WARNINGS_MAX = 20;
+
+  /** Whether it is a refusal whoever writes, and however: a dry run fails for it. */
+  public static boolean isError(Finding finding) {
+    return finding.refusal()
+        && finding.kind() != Kind.PERMISSION
+        && finding.kind() != Kind.APPROVAL
+        && !needsSteps(finding);
+  }
+
+  /** Whether the changes exceed one revision. */
+  public static boolean needsSteps(Finding finding) {
+    return finding.kind() == Kind.SIZE && finding.key().isEmpty();
+  }
+
+  /** One line, which is not escaped. */
+  public static String line(Finding finding) {
+    String level = isError(finding) ? "error: " : finding.refusal() ? "refused: " : "warning: ";
+    return level + (finding.key().isEmpty() ? "" : finding.key() + ": ") + finding.message();
+  }
+
+  /** Prints the first warnings, and then all refusals. */
+  public static void print(List<Finding> findings, Consumer<String> notes) {
+    List<String> warnings =
+        findings.stream().filter(one -> !one.refusal()).map(Findings::line).distinct().toList();
+    warnings.stream().limit(WARNINGS_MAX).forEach(notes);
+    if (warnings.size() > WARNINGS_MAX) {
+      notes.accept("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
+    }
+    findings.stream().filter(Finding::refusal).map(Findings::line).distinct().forEach(notes);
+  }
+
+  /** Prints the findings, and throws for a refusal; in a dry run, only for an error. */
+  public void report(List<Finding> findings, boolean dryRun, Consumer<String> notes) {
+    print(findings, notes);
+    List<Finding> refusals = findings.stream().filter(Finding::refusal).toList();
+    if (refusals.isEmpty()) {
+      return;
+    }
+    if (!dryRun || refusals.stream().anyMatch(Findings::isError)) {
+      throw failure(refusals, dryRun).unchanged();
+    }
+    notes.accept(
+        "warning: the write would be refused: " + count(refusals) + ". " + remedy(refusals));
+  }
+
+  /** The failure for one or more refusals, with the exit code that the refused write has. */
+  public CommandFailure failure(List<Finding> refusals, boolean dryRun) {
+    boolean denied =
+        !dryRun
+            && refusals.stream().noneMatch(one -> one.kind() == Kind.SCHEMA)
+            && refusals.stream()
+                .map(Finding::kind)
+                .anyMatch(List.of(Kind.PERMISSION, Kind.APPROVAL, Kind.RESERVED_KEY)::contains);
+    return new CommandFailure(
+        denied ? ExitCodes.REFUSED : ExitCodes.FAILED,
+        count(refusals),
+        TerminalText.line(remedy(refusals)));
+  }
+
+  /** Such as {@code 2 schema violations, 1 missing permission}. */
+  public static String count(List<Finding> refusals) {
+    return refusals.stream()
+        .collect(
+            Collectors.groupingBy(
+                Finding::kind,
+                LinkedHashMap::new,
+                Collectors.mapping(Findings::line, Collectors.toSet())))
+        .entrySet()
+        .stream()
+        .map(
+            one ->
+                one.getValue().size()
+                    + " "
+                    + noun(one.getKey())
+                    + (one.getValue().size() == 1 ? "" : "s"))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String noun(Kind kind) {
+    return switch (kind) {
+      case PERMISSION -> "missing permission";
+      case APPROVAL -> "required approval";
+      case SCHEMA -> "schema violation";
+      case QUOTA -> "exceeded quota";
+      case SIZE -> "exceeded size limit";
+      case CONFLICT -> "conflict";
+      case RESERVED_KEY -> "reserved key";
+      case DRAFT_NAME -> "unusable draft name";
+      case OTHER -> "other refusal";
+    };
+  }
+
+  /** The remedy for the first refusal of each kind; not escaped. */
+  public String remedy(List<Finding> refusals) {
+    Map<Kind, String> byKind = new LinkedHashMap<>();
+    refusals.forEach(one -> byKind.computeIfAbsent(one.kind(), first -> remedy(one)));
+    return byKind.values().stream().filter(one -> !one.isEmpty()).collect(Collectors.joining(" "));
+  }
+
+  private String remedy(Finding refusal) {
+    String key = refusal.key();
+    if (refusal.kind() == Kind.SIZE && !key.isEmpty()) {
+      return "Make the value smaller, or raise the members' --max-request-bytes.";
+    }
+    return remedies.getOrDefault(
+        refusal.kind(),
+        switch (refusal.kind()) {
+          case PERMISSION ->
+              "An administrator can grant it: holdfast role "
+                  + (key.isEmpty() ? "grant-privilege ROLE PRIVILEGE" : grant(key));
+          case APPROVAL -> "Propose the change with holdfast draft create.";
+          case SCHEMA -> "Correct the values, or see holdfast schema --help.";
+          case QUOTA -> "Run holdfast tenant list to see the tenant's usage and quotas.";
+          case SIZE -> "Split the changes.";
+          case CONFLICT -> "Review the current values and retry.";
+          case DRAFT_NAME -> "Choose another name.";
+          case RESERVED_KEY, OTHER -> "";
+        });
+  }
+
+  private String grant(String key) {
+    String folder =
+        Layers.of(root).prefixOf(key).orElse(key.substring(0, key.lastIndexOf('/') + 1));
+    return "grant-permission ROLE "
+        + (folder.isEmpty() ? "readwrite " + key : "--prefix readwrite " + folder);
+  }
+}

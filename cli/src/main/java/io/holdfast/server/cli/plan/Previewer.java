@@ -1,0 +1,171 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.Operation;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.SchemaFinding;
+import io.holdfast.driver.admin.Schemas;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.reserved.CompanionKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Asks the store what changes would do. For a member without previews, and for a guest, the answer
+ * has only what its plan and its schema check say; etcd has neither.
+ */
+public final class Previewer {
+  private final Connection store;
+  private final Schemas schemas;
+  private final List<List<KeyChange>> revisions;
+  private final Preview.Options options;
+  private final List<String> notes = new ArrayList<>();
+
+  private Previewer(Connection store, List<List<KeyChange>> revisions, Preview.Options options) {
+    this.store = store;
+    this.schemas = Administration.of(store).schemas();
+    this.revisions = revisions;
+    this.options = options;
+  }
+
+  /** Returns the preview of some revisions, in this order. */
+  public static Preview of(
+      Connection store, List<List<KeyChange>> revisions, Preview.Options options) {
+    return Plans.ifAvailable(() -> Administration.of(store).previews().preview(revisions, options))
+        .orElseGet(() -> new Previewer(store, revisions, options).fallback());
+  }
+
+  /** Whether the store has computed the properties; etcd does not. */
+  public static boolean hasPlan(Preview preview) {
+    return preview.plan().revision() > 0 || !preview.plan().notes().isEmpty();
+  }
+
+  private Preview fallback() {
+    List<List<KeyChange>> all =
+        Stream.concat(options.assumed().stream(), revisions.stream()).toList();
+    Optional<Plan> plan = plan(all);
+    List<Preview.Finding> findings = findings(all);
+    return new Preview(
+        plan.map(Plan::revision).orElse(0L),
+        writes(plan),
+        new Plan(
+            plan.map(Plan::revision).orElse(0L),
+            plan.map(Plan::applications).orElse(List.of()),
+            Stream.concat(plan.stream().flatMap(one -> one.notes().stream()), notes.stream())
+                .toList()),
+        findings,
+        Bytes.EMPTY);
+  }
+
+  private Optional<Plan> plan(List<List<KeyChange>> all) {
+    try {
+      return Plans.ifAvailable(() -> schemas.planSteps(all, options.plan()));
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.MESSAGE_TOO_LARGE) {
+        throw failed;
+      }
+      return Optional.of(
+          new Plan(0, List.of(), List.of("the changes are too large for this member's plan")));
+    }
+  }
+
+  /** Checks each revision together with those before it. */
+  private List<Preview.Finding> findings(List<List<KeyChange>> all) {
+    List<Preview.Finding> findings = new ArrayList<>();
+    Set<SchemaFinding> seen = new HashSet<>();
+    int assumed = options.assumed().size();
+    for (int end = Math.max(1, assumed); end <= all.size(); end++) {
+      Optional<Schemas.Verdict> verdict = check(all.subList(0, end));
+      if (verdict.isEmpty()) {
+        break;
+      }
+      for (SchemaFinding one : verdict.get().findings()) {
+        if (seen.add(one) && end > assumed) {
+          boolean refusal = one.violation() && !options.schemaOverride();
+          findings.add(
+              new Preview.Finding(
+                  Preview.Kind.SCHEMA,
+                  refusal,
+                  end - assumed - 1,
+                  one.key(),
+                  one.property(),
+                  one.message()));
+        }
+      }
+    }
+    return findings;
+  }
+
+  private Optional<Schemas.Verdict> check(List<List<KeyChange>> written) {
+    Map<Bytes, KeyChange> last = new LinkedHashMap<>();
+    written.forEach(revision -> revision.forEach(change -> last.put(change.key(), change)));
+    try {
+      return Optional.of(
+          schemas.check(last.values().stream().flatMap(Previewer::operations).toList()));
+    } catch (HoldfastException failed) {
+      if (failed.errorState() == ErrorState.MESSAGE_TOO_LARGE) {
+        notes.add("the changes are too large for this member to check them against schemas");
+      } else if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static Stream<Operation> operations(KeyChange change) {
+    if (change.value().isEmpty()) {
+      return Stream.of(DeleteRequest.of(KeyRange.single(change.key())));
+    }
+    Bytes typeKey = change.key().concat(Bytes.of(CompanionKey.suffix()));
+    return Stream.concat(
+        Stream.of(PutRequest.of(change.key(), change.value().get().bytes())),
+        change.value().get().contentType().stream().map(type -> PutRequest.of(typeKey, type)));
+  }
+
+  /**
+   * A plan says nothing of a key that is overridden, or of a document's unchanged entries. Either
+   * may be a declared secret, so they are masked.
+   */
+  private List<Preview.Write> writes(Optional<Plan> plan) {
+    Set<String> secret = plan.map(one -> SecretKeys.in(one, true)).orElse(Set.of());
+    Set<String> plain = plan.map(one -> SecretKeys.in(one, false)).orElse(Set.of());
+    Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
+    Layers layers = Layers.of(options.plan().prefix());
+    List<Preview.Write> writes = new ArrayList<>();
+    for (int revision = 0; revision < revisions.size(); revision++) {
+      for (KeyChange change : revisions.get(revision)) {
+        String key = change.key().asUtf8();
+        Optional<String> type = change.value().flatMap(one -> one.contentType().map(Bytes::asUtf8));
+        boolean unknown =
+            plan.isPresent()
+                && layers.prefixOf(key).isPresent()
+                && (!plain.contains(key) || StoredDocument.of(key, type).isPresent());
+        boolean masked =
+            unknown
+                || secret.contains(key)
+                || encrypted.test(change.key())
+                || new SecretKeys.Shown(change.key(), change.value().stream().toList())
+                    .looksSecret(layers);
+        writes.add(new Preview.Write(revision, change.key(), Preview.Action.UNKNOWN, masked));
+      }
+    }
+    return writes;
+  }
+}
