@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.formats.keys.ProfileNames;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class UnknownSettings {
     names.forEach(all::add);
     Collection<String> sentences = new TreeSet<>();
     for (String name : all) {
-      String plain = name.startsWith("%") ? name.substring(name.indexOf('.') + 1) : name;
+      String plain = ProfileNames.plain(name);
       boolean known =
           plain.startsWith(START)
               ? meant.contains(plain) || all.contains(variable(name))

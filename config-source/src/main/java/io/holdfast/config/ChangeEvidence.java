@@ -5,6 +5,7 @@ import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.rollout.Evidence;
@@ -182,7 +183,7 @@ final class ChangeEvidence {
     Set<String> names = present.listedNames();
     RawValues.unnoticed(config::getPropertyNames).forEach(names::add);
     for (String name : names) {
-      if (!name.startsWith("%") && !subjects.containsKey(name)) {
+      if (!ProfileNames.isMarked(name) && !subjects.containsKey(name)) {
         derived(source, name, concerned.keySet(), present)
             .ifPresent(one -> subjects.put(name, one));
       }
@@ -198,7 +199,7 @@ final class ChangeEvidence {
         same ? 0 : reads.changedAt(name),
         false,
         present.property(name).isEmpty(),
-        name.startsWith("%") || !(present.isListed(name) || before.isListed(name)),
+        ProfileNames.isMarked(name) || !(present.isListed(name) || before.isListed(name)),
         override(source, name));
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.formats.keys.ProfileNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -108,9 +109,7 @@ final class OtherSources implements SettingSources {
   /** Within one source {@code %prod.key} wins over {@code key}. */
   @Override
   public Optional<Found> find(String key, boolean expanded) {
-    List<String> names = new ArrayList<>();
-    profiles.forEach(profile -> names.add("%" + profile + "." + key));
-    names.add(key);
+    List<String> names = ProfileNames.spellings(profiles, key);
     for (ConfigSource source : config.getConfigSources()) {
       for (String name : names) {
         String written = source.getValue(name);

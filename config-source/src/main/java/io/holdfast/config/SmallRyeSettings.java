@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
@@ -82,9 +83,7 @@ final class SmallRyeSettings implements SettingSources {
    * of keys that the application needs permission to read.
    */
   private Optional<Found> configuredName(String key) {
-    List<String> names = new ArrayList<>();
-    profiles().forEach(profile -> names.add("%" + profile + "." + key));
-    names.add(key);
+    List<String> names = ProfileNames.spellings(profiles(), key);
     for (ConfigSource source : context.getConfigSources()) {
       int ordinal = source.getOrdinal();
       Optional<String> raw =

@@ -36,7 +36,7 @@ class SourceFilesTest {
   private static final int METHOD_LINES_MAX = 70;
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final String SERVER = Path.of("java", "io", "holdfast", "server").toString();
-  private static final List<Path> SOURCES =
+  static final List<Path> SOURCES =
       Stream.of(
               "api",
               "common",

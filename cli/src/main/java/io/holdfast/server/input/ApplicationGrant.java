@@ -1,8 +1,8 @@
 package io.holdfast.server.input;
 
 import io.holdfast.driver.admin.Permission;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.SchemaKey;
@@ -81,12 +81,12 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   /** The permissions, by key prefix. */
   public SortedMap<String, Permission.Kind> permissions() {
     SortedMap<String, Permission.Kind> all = new TreeMap<>();
-    for (String name : LayerNames.owners(application)) {
-      all.put(root + name + "/", Permission.Kind.READ);
-      selectedLayers(name).forEach(layer -> all.put(layer, Permission.Kind.READ));
+    ApplicationKeys own = new ApplicationKeys(root, application);
+    for (ApplicationKeys owner : own.owners()) {
+      all.put(owner.target(), Permission.Kind.READ);
+      selectedLayers(owner).forEach(layer -> all.put(layer, Permission.Kind.READ));
     }
-    String schemas = SchemaKey.prefixOf(root + application + "/");
-
+    String schemas = SchemaKey.prefixOf(own.target());
     if (kind == Kind.INSTANCE) {
       // Not the mode or a JSON Schema: an instance must not turn the checks off.
       all.put(schemas, Permission.Kind.READ);
@@ -97,7 +97,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
       return all;
     }
     all.put(ReportKey.prefixOf(application), Permission.Kind.READ);
-    for (String layer : selectedLayers(application)) {
+    for (String layer : selectedLayers(own)) {
       if (kind != Kind.VIEWER) {
         all.put(layer, Permission.Kind.READ_WRITE);
       }
@@ -117,14 +117,13 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   }
 
   /** Naming a profile leaves out the base layer, which every other profile reads too. */
-  private List<String> selectedLayers(String name) {
-    String stem = root + name;
+  private List<String> selectedLayers(ApplicationKeys owner) {
     if (profiles.contains(ALL)) {
-      return List.of(stem + "/", stem + ",");
+      return owner.ownPrefixes();
     }
     return profiles.isEmpty()
-        ? List.of(stem + "/")
-        : profiles.stream().map(profile -> stem + "," + profile + "/").toList();
+        ? List.of(owner.target())
+        : profiles.stream().map(owner::layer).toList();
   }
 
   /**

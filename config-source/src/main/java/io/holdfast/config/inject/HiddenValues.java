@@ -3,6 +3,7 @@ package io.holdfast.config.inject;
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.PropertyChange;
 import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.Secrets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,6 +74,6 @@ final class HiddenValues {
 
   /** Also under its name with a profile. */
   private boolean isHidden(String name) {
-    return hidden.contains(name.startsWith("%") ? name.substring(name.indexOf('.') + 1) : name);
+    return hidden.contains(ProfileNames.plain(name));
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.schema.RuntimeMappings;
+import io.holdfast.formats.keys.ProfileNames;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -127,8 +128,7 @@ final class IgnoredProperties {
   }
 
   private Stream<String> spellings(String name) {
-    return Stream.concat(
-        Stream.of(name), values.reader().profiles().stream().map(one -> "%" + one + "." + name));
+    return ProfileNames.spellings(values.reader().profiles(), name).stream();
   }
 
   private Optional<String> misspelled(String name, List<ValuePoint.Group> groups) {

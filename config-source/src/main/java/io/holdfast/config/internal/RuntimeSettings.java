@@ -1,5 +1,6 @@
 package io.holdfast.config.internal;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpecifiedNames;
 import java.util.regex.Pattern;
 
@@ -43,7 +44,7 @@ public final class RuntimeSettings {
             || SpecifiedNames.isOne(name)
             || name.equals(FOLLOW))
         && !isReadBeforeStore(name)
-        && !name.startsWith("%");
+        && !ProfileNames.isMarked(name);
   }
 
   /** Whether this is a log level. This library applies them, so they need no restart. */

@@ -3,6 +3,7 @@ package io.holdfast.formats.exporting;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
@@ -168,7 +169,7 @@ public final class Export {
     return properties.keySet().stream()
         .anyMatch(
             name ->
-                name.startsWith("%")
+                ProfileNames.isMarked(name)
                     || (syntax == Syntax.PROPERTIES
                         ? properties.containsKey(name + "[0]")
                             && properties.get(name).contains("\\")

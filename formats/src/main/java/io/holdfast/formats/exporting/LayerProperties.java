@@ -3,6 +3,7 @@ package io.holdfast.formats.exporting;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -24,8 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The properties that an application gets from its folder and the layers of its profiles, by the
@@ -33,7 +32,6 @@ import java.util.regex.Pattern;
  */
 final class LayerProperties {
   private static final int PROFILES_MAX = 100;
-  private static final Pattern PROFILED = Pattern.compile("%([^.]+)\\.");
 
   private final List<StoredKey> common = new ArrayList<>();
   private final Map<String, List<StoredKey>> layers = new HashMap<>();
@@ -83,7 +81,7 @@ final class LayerProperties {
     SortedMap<String, String> properties = new TreeMap<>();
     base.forEach(
         (name, claim) -> {
-          if (!PROFILED.matcher(name).lookingAt()) {
+          if (ProfileNames.length(name) == 0) {
             properties.put(name, claim.property().value());
           }
         });
@@ -100,14 +98,14 @@ final class LayerProperties {
       under.forEach(
           (name, claim) -> {
             if (changed.contains(ListNames.root(name))) {
-              if (PROFILED.matcher(name).lookingAt()) {
+              if (ProfileNames.length(name) > 0) {
                 throw needsSeveralProfiles(claim.property().key());
               }
-              properties.put("%" + profile + "." + name, claim.property().value());
+              properties.put(ProfileNames.under(profile, name), claim.property().value());
             }
           });
       base.keySet().stream()
-          .filter(name -> !under.containsKey(name) && !PROFILED.matcher(name).lookingAt())
+          .filter(name -> !under.containsKey(name) && ProfileNames.length(name) == 0)
           .forEach(name -> warnings.add(shorterList(ListNames.root(name), profile)));
     }
     return properties;
@@ -123,12 +121,8 @@ final class LayerProperties {
 
   private void findProfiles(Set<String> names) {
     profiles.addAll(layers.keySet());
-    for (String name : names) {
-      Matcher prefix = PROFILED.matcher(name);
-      if (prefix.lookingAt()) {
-        profiles.addAll(List.of(prefix.group(1).split(",", -1)));
-      }
-    }
+    names.forEach(
+        name -> ProfileNames.at(name, 0).ifPresent(one -> profiles.addAll(one.profiles())));
     for (StoredKey key : common) {
       Optional<String> own = key.document().flatMap(StoredDocument::profile);
       own.ifPresent(profiles::add);

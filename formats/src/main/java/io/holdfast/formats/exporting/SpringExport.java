@@ -2,6 +2,7 @@ package io.holdfast.formats.exporting;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.SpringSources;
 import io.holdfast.formats.keys.StoredClaim;
@@ -110,7 +111,7 @@ final class SpringExport {
       SortedMap<String, Map<String, String>> byMark = new TreeMap<>();
       source.properties.forEach(
           (name, value) -> {
-            int length = SpringNames.profilesLength(name);
+            int length = ProfileNames.length(name);
             if (!Section.isActivation(name.substring(length))) {
               byMark
                   .computeIfAbsent(name.substring(0, length), any -> new HashMap<>())
@@ -120,7 +121,10 @@ final class SpringExport {
       byMark.forEach(
           (mark, values) -> {
             List<String> conditions =
-                Stream.concat(source.conditions.stream(), Stream.of(mark.split("[%.]", -1)))
+                Stream.concat(
+                        source.conditions.stream(),
+                        ProfileNames.prefixes(mark).stream()
+                            .map(one -> String.join(",", one.profiles())))
                     .filter(one -> !one.isEmpty())
                     .distinct()
                     .toList();

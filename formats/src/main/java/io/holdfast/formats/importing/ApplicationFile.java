@@ -3,6 +3,7 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
@@ -176,8 +177,7 @@ public final class ApplicationFile {
         syntax == Syntax.PROPERTIES
             ? ApplicationProperties.flatKeys(properties)
             : ApplicationProperties.nestedKeys(properties, dialect());
-    if (!source.profile().isEmpty()
-        || paths.keySet().stream().noneMatch(one -> one.startsWith("%"))) {
+    if (!source.profile().isEmpty() || paths.keySet().stream().noneMatch(ProfileNames::isMarked)) {
       keys.put(source.profile(), paths);
       return;
     }

@@ -2,6 +2,7 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.SpringNames;
@@ -186,7 +187,7 @@ public final class ApplicationFiles {
   private static void giveWay(Map<String, Setting> weaker, Map<String, Setting> stronger) {
     Map<String, Setting> everywhere = new HashMap<>(stronger);
     weaker.keySet().stream()
-        .map(name -> name.substring(0, SpringNames.profilesLength(name)))
+        .map(name -> name.substring(0, ProfileNames.length(name)))
         .distinct()
         .forEach(
             mark ->

@@ -2,6 +2,7 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpringSources;
 import io.holdfast.formats.parse.Entry;
@@ -74,7 +75,7 @@ final class ApplicationProperties {
         (profile, entries) -> {
           Map<String, Entry> prefixed = new HashMap<>();
           for (Entry entry : entries.values()) {
-            String name = "%" + profile + "." + entry.name();
+            String name = ProfileNames.under(profile, entry.name());
             prefixed.put(name, entry.named(name));
           }
           override(all.common, prefixed, dialect);

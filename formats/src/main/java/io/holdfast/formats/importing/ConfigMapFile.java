@@ -3,6 +3,7 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
@@ -136,7 +137,8 @@ final class ConfigMapFile {
       Tree.Member file, Optional<Dialect> known, Warnings warnings) {
     Dialect dialect = known.orElse(Dialect.SMALLRYE);
     String text = KeyRecords.scalar(file.value()).toString();
-    String prefix = StoredDocument.profileOf(file.name()).map(one -> "%" + one + ".").orElse("");
+    String prefix =
+        StoredDocument.profileOf(file.name()).map(one -> ProfileNames.under(one, "")).orElse("");
     Warnings own = new Warnings();
     Map<String, Entry> properties = new HashMap<>();
     try {

@@ -3,6 +3,7 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
@@ -72,9 +73,9 @@ public final class ImportPlan {
           .forEach(
               (profile, units) -> {
                 String mark =
-                    profile.isEmpty() || own.contains("," + profile + "/")
+                    profile.isEmpty() || Layer.hasProfile(own, profile)
                         ? ""
-                        : "%" + profile + ".";
+                        : ProfileNames.under(profile, "");
                 units.forEach(
                     root ->
                         superseded.computeIfAbsent(own, any -> new HashSet<>()).add(mark + root));

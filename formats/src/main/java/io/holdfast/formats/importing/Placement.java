@@ -2,9 +2,11 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Limits;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
@@ -25,8 +27,6 @@ import java.util.regex.Pattern;
 
 /** Puts the keys of a file into folders: those of a profile into that profile's layer. */
 final class Placement {
-  private static final Pattern PROFILED = Pattern.compile("(?s)%([^./]+)[./](.+)");
-
   /** A key of one or more profiles, without their prefix. */
   private record Profiled(List<String> profiles, String path, StoredValue value) {}
 
@@ -51,7 +51,7 @@ final class Placement {
               + " (--profile '' ignores the profile in its name)");
       return;
     }
-    if (profile.isPresent() && !folder.contains("," + profile.get() + "/")) {
+    if (profile.isPresent() && !Layer.hasProfile(folder, profile.get())) {
       if (options.profile().isPresent() || ProfileLayers.isAmbiguous(folder)) {
         throw new IllegalArgumentException(
             "cannot tell the layer of the profile "
@@ -117,13 +117,14 @@ final class Placement {
   private static List<Profiled> takeProfiled(SortedMap<Octets, StoredValue> keys) {
     List<Profiled> taken = new ArrayList<>();
     for (Octets key : List.copyOf(keys.keySet())) {
-      Matcher prefix = PROFILED.matcher(key.toString());
-      if (prefix.matches()) {
-        List<String> profiles = List.of(prefix.group(1).split(",", -1));
-        if (profiles.stream().allMatch(ProfileExpression::isName)) {
-          taken.add(new Profiled(profiles, prefix.group(2), keys.remove(key)));
-        }
-      }
+      String path = key.toString();
+      ProfileNames.inPath(path)
+          .filter(one -> one.end() < path.length())
+          .filter(one -> one.profiles().stream().allMatch(ProfileExpression::isName))
+          .ifPresent(
+              one ->
+                  taken.add(
+                      new Profiled(one.profiles(), path.substring(one.end()), keys.remove(key))));
     }
     return taken;
   }

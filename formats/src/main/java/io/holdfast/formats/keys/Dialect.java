@@ -87,10 +87,12 @@ public enum Dialect {
 
   /** The active profiles of an instance that names this one, or none with an empty text. */
   public List<String> active(String profile) {
-    if (!profile.isEmpty()) {
-      return List.of(profile);
-    }
-    return this == SPRING ? List.of(ProfileExpression.DEFAULT) : List.of();
+    return inEffect(profile.isEmpty() ? List.of() : List.of(profile));
+  }
+
+  /** Without an active profile, Spring has the profile {@code default}. */
+  public List<String> inEffect(List<String> active) {
+    return active.isEmpty() && this == SPRING ? List.of(ProfileExpression.DEFAULT) : active;
   }
 
   @Override

@@ -13,7 +13,7 @@ public final class DialectSigns {
   /** What to do if the dialect is not known. */
   public static final String REMEDY = "choose with --dialect spring or --dialect smallrye";
 
-  private static final String START = "(?m)^[\"']?(?:%[^.\\s]++\\.)?";
+  private static final String START = "(?m)^[\"']?(?:" + ProfileNames.IN_TEXT + ")?";
 
   /** Follows a name that has members, in properties or YAML. */
   private static final String MEMBERS = "(?:\\.|[\"']?:[ \\t]*+[{#\\r\\n])";

@@ -1,7 +1,6 @@
 package io.holdfast.formats.keys;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,20 +13,6 @@ import java.util.stream.Stream;
  * as one of them. Immutable.
  */
 public final class NameScope {
-  /** A property name, and the profiles in front of it. */
-  public record Profiled(Set<String> profiles, String name) {
-    public static Profiled of(String property) {
-      Set<String> profiles = new HashSet<>();
-      int start = 0;
-      while (property.startsWith("%", start) && property.indexOf('.', start) > 0) {
-        int dot = property.indexOf('.', start);
-        Collections.addAll(profiles, property.substring(start + 1, dot).split(",", -1));
-        start = dot + 1;
-      }
-      return new Profiled(profiles, property.substring(start));
-    }
-  }
-
   private final String name;
 
   /** What the forms of the names in the scope start with. */

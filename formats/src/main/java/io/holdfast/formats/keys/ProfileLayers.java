@@ -1,5 +1,7 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import java.util.Optional;
 
 /**
@@ -10,7 +12,6 @@ import java.util.Optional;
  * @param rest the folder within it, with its slash; usually empty
  */
 public record ProfileLayers(String application, String rest) {
-  private static final String DEFAULT_ROOT = "config/";
 
   /** Adds the slash at the end, except to the root. */
   public static String asFolder(String name) {
@@ -31,7 +32,7 @@ public record ProfileLayers(String application, String rest) {
           "the folder " + folder + " is not within " + application + "; change --layer");
     }
     if (!application.endsWith("/")
-        || application.contains(",")
+        || Layer.hasProfile(application)
         || (layer.isEmpty() && isAmbiguous(folder))) {
       return Optional.empty();
     }
@@ -43,15 +44,15 @@ public record ProfileLayers(String application, String rest) {
 
   /** {@code config/a/b/} is a folder of the application a, or the application b of a team. */
   public static boolean isAmbiguous(String folder) {
-    return folder.startsWith(DEFAULT_ROOT)
-        && !folder.contains(",")
-        && folder.indexOf('/', DEFAULT_ROOT.length()) < folder.length() - 1
-        && !folder.equals(DEFAULT_ROOT);
+    return folder.startsWith(Layer.DEFAULT_ROOT)
+        && !Layer.hasProfile(folder)
+        && folder.indexOf('/', Layer.DEFAULT_ROOT.length()) < folder.length() - 1
+        && !folder.equals(Layer.DEFAULT_ROOT);
   }
 
   /** What the keys of all profiles start with. */
   public String prefix() {
-    return application + ",";
+    return ApplicationKeys.of(application + "/").profilesPrefix();
   }
 
   public String folder(String profile) {

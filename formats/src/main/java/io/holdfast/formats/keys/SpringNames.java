@@ -32,7 +32,7 @@ public final class SpringNames {
 
   private static String join(String name, Function<SpringElement, String> form) {
     String plain = unquoted(name);
-    int start = profilesLength(plain);
+    int start = ProfileNames.length(plain);
     StringBuilder joined = new StringBuilder(plain.length()).append(plain, 0, start);
     for (SpringElement element : SpringElement.parse(plain.substring(start))) {
       String text = form.apply(element);
@@ -60,15 +60,6 @@ public final class SpringNames {
         || (name.startsWith(prefix)
             && (name.length() == prefix.length()
                 || ".[".indexOf(name.charAt(prefix.length())) >= 0));
-  }
-
-  /** How many characters the {@code %profile.} prefixes of a name have. */
-  public static int profilesLength(String name) {
-    int start = 0;
-    while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
-      start = name.indexOf('.', start) + 1;
-    }
-    return start;
   }
 
   /** The parts between dots and in brackets, the latter with their brackets. None is empty. */

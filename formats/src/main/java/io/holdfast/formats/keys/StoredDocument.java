@@ -111,7 +111,7 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
   /** The property that an entry gives. */
   public Optional<String> name(String entry) {
     // A profile stays in front of the document's prefix.
-    int start = entry.startsWith("%") ? entry.indexOf('.') + 1 : 0;
+    int start = ProfileNames.at(entry, 0).map(ProfileNames.Prefix::end).orElse(0);
     String front = entry.substring(0, start) + prefix;
     String name = entry.substring(start);
     if (!name.startsWith("[")) {

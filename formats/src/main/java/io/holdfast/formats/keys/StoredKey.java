@@ -1,5 +1,6 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.keys.ProfileNames.Prefix;
 import io.holdfast.formats.keys.StoredClaim.Rank;
 import io.holdfast.formats.keys.StoredProperty.Visibility;
 import io.holdfast.formats.parse.Entry;
@@ -243,18 +244,19 @@ public final class StoredKey {
       WorkMeter.hold(CLAIM_BYTES + name.length() + property.value().length());
       String plain = name;
       Rank effective = rank;
-      while (plain.startsWith("%") && plain.indexOf('.') > 1) {
+      for (Optional<Prefix> prefix = ProfileNames.at(plain, 0);
+          prefix.isPresent();
+          prefix = ProfileNames.at(plain, 0)) {
         WorkMeter.spend(plain.length());
-        OptionalInt profile = profileRank(plain.substring(1, plain.indexOf('.')));
+        OptionalInt profile = profileRank(prefix.get().profiles());
         if (profile.isEmpty()) {
           break;
         }
         effective = effective.withProfile(profile.getAsInt());
-        plain = plain.substring(plain.indexOf('.') + 1);
+        plain = plain.substring(prefix.get().end());
       }
       // Spring would bind %dev.name as dev.name, and refuses a condition in an imported source.
-      boolean hidden =
-          spring && (SpringNames.profilesLength(plain) > 0 || Section.isActivation(plain));
+      boolean hidden = spring && (ProfileNames.length(plain) > 0 || Section.isActivation(plain));
       all.add(
           new StoredClaim(
               effective, plain, hidden ? property.with(Visibility.UNLISTED) : property));
@@ -264,8 +266,7 @@ public final class StoredKey {
     }
 
     /** As in SmallRye Config: the strongest active profile, then the shorter list of profiles. */
-    private OptionalInt profileRank(String commaSeparated) {
-      List<String> named = List.of(commaSeparated.split(",", -1));
+    private OptionalInt profileRank(List<String> named) {
       return named.stream()
           .mapToInt(active::indexOf)
           .filter(index -> index >= 0)

@@ -1,6 +1,5 @@
 package io.holdfast.formats.layers;
 
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.ProfileLayers;
 import java.util.Optional;
 
@@ -11,6 +10,24 @@ import java.util.Optional;
  */
 public record Layer(String root, String application, Optional<String> profile) {
   public static final String DEFAULT_ROOT = "config/";
+
+  /** The name whose layers all applications read. */
+  public static final String SHARED = "application";
+
+  /** Whether an application or a profile can have this name. */
+  public static boolean isName(String name) {
+    return !name.isEmpty() && name.indexOf('/') < 0 && name.indexOf(',') < 0;
+  }
+
+  /** Whether a folder is in the layer of a profile, whatever the root is. */
+  public static boolean hasProfile(String folder) {
+    return folder.contains(",");
+  }
+
+  /** The same for one profile. */
+  public static boolean hasProfile(String folder, String profile) {
+    return folder.contains("," + profile + "/");
+  }
 
   /** The layer of a key or folder under {@code config/}, which may follow a tenant's prefix. */
   public static Optional<Layer> of(String key) {
@@ -42,16 +59,20 @@ public record Layer(String root, String application, Optional<String> profile) {
   public static Optional<String> baseOf(String layer) {
     return of(layer, layer.substring(0, layer.lastIndexOf('/', layer.length() - 2) + 1))
         .filter(one -> !one.isShared())
-        .map(one -> one.root + one.application + "/");
+        .map(one -> one.owner().target());
   }
 
   /** What its keys start with. */
   public String prefix() {
-    return root + application + profile.map(name -> "," + name).orElse("") + "/";
+    return owner().layer(profile.orElse(""));
+  }
+
+  public ApplicationKeys owner() {
+    return new ApplicationKeys(root, application);
   }
 
   /** Whether all applications under the root read it. */
   public boolean isShared() {
-    return application.equals(LayerNames.SHARED);
+    return application.equals(SHARED);
   }
 }

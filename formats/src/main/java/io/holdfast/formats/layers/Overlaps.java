@@ -1,6 +1,7 @@
 package io.holdfast.formats.layers;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
@@ -138,8 +139,7 @@ public final class Overlaps {
       String path = key.getKey().toString();
       String name = PropertyName.of(path).orElse(path);
       documents += StoredDocument.of(path, key.getValue().contentType()).isPresent() ? 1 : 0;
-      if (documents > 1
-          || !names.add(SpringNames.visible(name.substring(SpringNames.profilesLength(name))))) {
+      if (documents > 1 || !names.add(SpringNames.visible(ProfileNames.plain(name)))) {
         return keys;
       }
     }
@@ -191,22 +191,16 @@ public final class Overlaps {
       Octets key, String name, String value, StoredDocument document, boolean conditional) {
     WorkMeter.hold(ENTRY_BYTES + name.length() + value.length());
     List<String> profiles = new ArrayList<>(1);
-    int start = 0;
-    int prefixes = 0;
-    for (; name.startsWith("%", start) && name.indexOf('.', start) > start + 1; prefixes++) {
-      int dot = name.indexOf('.', start);
-      String[] named = name.substring(start + 1, dot).split(",", -1);
-      for (String profile : named) {
-        // A shorter list of profiles is stronger.
-        profiles.add(profile + "," + named.length);
-      }
-      start = dot + 1;
+    List<ProfileNames.Prefix> prefixes = ProfileNames.prefixes(name);
+    for (ProfileNames.Prefix prefix : prefixes) {
+      // A shorter list of profiles is stronger.
+      prefix.profiles().forEach(profile -> profiles.add(profile + " " + prefix.profiles().size()));
     }
-    String plain = dialect.visible(name.substring(start));
+    String plain = dialect.visible(ProfileNames.plain(name));
     // A document replaces a list as a whole, while plain keys compete for each element.
     String contested = document == null ? plain : dialect.visibleRoot(plain);
     String fileProfile = document == null ? "" : document.profile().orElse("");
-    for (String profile : prefixes == 0 ? List.of("") : profiles) {
+    for (String profile : prefixes.isEmpty() ? List.of("") : profiles) {
       Share share =
           contests
               .computeIfAbsent(
@@ -214,7 +208,7 @@ public final class Overlaps {
                   first -> new LinkedHashMap<>(2))
               .computeIfAbsent(key, first -> new Share());
       share.entries.add(List.of(plain, value));
-      share.conditional |= conditional || prefixes > 1;
+      share.conditional |= conditional || prefixes.size() > 1;
       share.whole |= plain.equals(contested);
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringElement;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.text.WorkMeter;
@@ -40,7 +41,7 @@ public final class BoundNames {
   private static Stream<SpringElement> parse(String name, boolean wildcards) {
     WorkMeter.spend(name.length());
     String plain = SpringNames.unquoted(name);
-    int start = SpringNames.profilesLength(plain);
+    int start = ProfileNames.length(plain);
     // The name of an inactive profile's property matches no declared name.
     Stream<SpringElement> profiles =
         Stream.of(plain.substring(0, start))

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.formats.keys.NameScope.Profiled;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.text.Octets;
 import io.smallrye.config.PropertiesConfigSource;
@@ -167,14 +166,14 @@ class SameNamesTest {
               .withProfile("prod")
               .withSources(new PropertiesConfigSource(Map.of(name, "x"), "test", 100))
               .build();
-      Profiled given = Profiled.of(name);
-      boolean active = given.profiles().isEmpty() || given.profiles().contains("prod");
+      Set<String> named = ProfileNames.named(name);
+      boolean active = named.isEmpty() || named.contains("prod");
       assertEquals(
           config.getOptionalValue("mail.to.ann", String.class).isPresent(),
-          active && Dialect.SMALLRYE.uniform(given.name()).equals("mail.to.ann"),
+          active && Dialect.SMALLRYE.uniform(ProfileNames.plain(name)).equals("mail.to.ann"),
           where);
       if (config.getMapKeys("mail.to").containsKey("ann")) {
-        assertTrue(active && scope.contains(given.name()), where);
+        assertTrue(active && scope.contains(ProfileNames.plain(name)), where);
         read++;
       }
     }

@@ -11,6 +11,7 @@ import io.holdfast.api.holdfastpb.ProfilePlan;
 import io.holdfast.api.holdfastpb.PropertyChange;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
@@ -37,7 +38,7 @@ public final class PlanMessages {
         || profiles.stream().anyMatch(list -> list.size() > PROFILES_MAX)
         || Stream.concat(
                 given.getApplicationsList().stream(), profiles.stream().flatMap(List::stream))
-            .anyMatch(name -> name.isEmpty() || name.contains("/") || name.contains(","))) {
+            .anyMatch(name -> !Layer.isName(name))) {
       throw Failures.withoutTrace(
           Status.INVALID_ARGUMENT.withDescription(
               "holdfast: expected names without slashes or commas, and up to 16 lists of up to 16"

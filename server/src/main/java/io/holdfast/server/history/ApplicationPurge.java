@@ -75,7 +75,7 @@ final class ApplicationPurge {
 
   private Command purgeOf(String folder) {
     return new Command.HistoryChange(
-        Command.HistoryChange.Action.PURGE, Key.of(folder + scope.base()));
+        Command.HistoryChange.Action.PURGE, Key.of(folder + scope.keys().target()));
   }
 
   private CompletionStage<Void> purgeFolders() {
@@ -101,7 +101,7 @@ final class ApplicationPurge {
     CompletionStage<Void> done = CompletableFuture.completedStage(null);
     for (ApplicationRecords feature : features) {
       done =
-          done.thenCompose(ready -> feature.remove(caller, scope.base()))
+          done.thenCompose(ready -> feature.remove(caller, scope.keys().target()))
               .thenAccept(
                   removal ->
                       report
@@ -121,13 +121,14 @@ final class ApplicationPurge {
             () -> false,
             view -> {
               EarlierVersions versions = new EarlierVersions(member.store(), purgedAt);
-              for (String layers : List.of(scope.base(), scope.profiles())) {
+              for (String layers : List.of(scope.keys().target(), scope.keys().profilesPrefix())) {
                 versions.include(KeyRange.prefix(layers));
                 // The empty keys only show that an instance is running.
                 versions.include(
                     KeyRange.prefix(SchemaKey.PREFIX + layers), pair -> pair.value().length > 0);
               }
-              features.forEach(feature -> feature.findEarlierVersions(scope.base(), versions));
+              features.forEach(
+                  feature -> feature.findEarlierVersions(scope.keys().target(), versions));
               return versions.compactionRevision();
             });
   }

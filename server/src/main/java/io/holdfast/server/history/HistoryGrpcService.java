@@ -12,6 +12,7 @@ import io.holdfast.api.holdfastpb.HistoryScope;
 import io.holdfast.api.holdfastpb.RollbackRequest;
 import io.holdfast.api.holdfastpb.RollbackResponse;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Command.HistoryChange.Action;
 import io.holdfast.server.apply.Feature;
@@ -133,8 +134,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
   }
 
   private static Scope scope(String prefix, String application, String profile) {
-    String names = application + profile;
-    if (application.isEmpty() || names.contains("/") || names.contains(",")) {
+    if (application.isEmpty() || !Layer.isName(application + profile)) {
       throw invalid(
           "the name of an application or profile must not be empty, or have a slash or a comma");
     }

@@ -84,7 +84,7 @@ final class HistoryReader {
   }
 
   boolean isRecorded(Scope scope) {
-    return recording && table.records(Key.of(scope.base()));
+    return recording && table.records(Key.of(scope.keys().target()));
   }
 
   static StoreException unavailable(String detail) {
@@ -93,7 +93,7 @@ final class HistoryReader {
 
   /** The readable layers of a scope that have keys or a history, without the shared ones. */
   SortedSet<String> layersOf(Scope scope) {
-    NavigableSet<String> layers = new TreeSet<>(List.of(scope.base(), scope.layer()));
+    NavigableSet<String> layers = new TreeSet<>(List.of(scope.keys().target(), scope.layer()));
     if (scope.profile().isEmpty()) {
       Layers names = Layers.under(scope.root());
       Consumer<byte[]> add =
@@ -104,8 +104,9 @@ final class HistoryReader {
                   .filter(this::mayRead)
                   .filter(layers::add)
                   .ifPresent(layer -> WorkMeter.hold(ENTRY_BYTES + layer.length()));
-      store.forEach(KeyRange.prefix(scope.profiles()), false, pair -> add.accept(pair.key()));
-      table.layersOf(Key.of(scope.base())).forEach(layer -> add.accept(layer.bytes()));
+      store.forEach(
+          KeyRange.prefix(scope.keys().profilesPrefix()), false, pair -> add.accept(pair.key()));
+      table.layersOf(Key.of(scope.keys().target())).forEach(layer -> add.accept(layer.bytes()));
     }
     layers.removeIf(layer -> !mayRead(layer));
     return layers;
@@ -143,9 +144,9 @@ final class HistoryReader {
     Optional<String> gap =
         isRecorded(scope) ? undoUntil(revision, state, layers) : Optional.empty();
     long oldest = store.revision();
-    String limiting = scope.base();
+    String limiting = scope.keys().target();
     if (isRecorded(scope)) {
-      oldest = all ? Math.min(oldest, table.floorOfOtherLayers(Key.of(scope.base()))) : 0;
+      oldest = all ? Math.min(oldest, table.floorOfOtherLayers(Key.of(scope.keys().target()))) : 0;
       for (String layer : layers) {
         long floor = floor(layer);
         limiting = floor > oldest ? layer : limiting;
@@ -183,7 +184,8 @@ final class HistoryReader {
   }
 
   private KeyVersions stored(long revision, Scope scope, SortedSet<String> layers, boolean all) {
-    List<String> prefixes = all ? List.of(scope.base(), scope.profiles()) : List.copyOf(layers);
+    List<String> prefixes =
+        all ? List.of(scope.keys().target(), scope.keys().profilesPrefix()) : List.copyOf(layers);
     return new KeyVersions(new PinnedView(versions, revision, bytes -> {}), prefixes);
   }
 

@@ -60,7 +60,7 @@ final class Listing {
     }
     layers.addAll(reader.layersOf(scope));
     scope.shared().map(reader::layersOf).ifPresent(layers::addAll);
-    if (scope.profile().isEmpty() && !reader.mayRead(scope.profiles())) {
+    if (scope.profile().isEmpty() && !reader.mayRead(scope.keys().profilesPrefix())) {
       reader.note("the layers of profiles that you may not read are left out");
     }
     KeyVersions state = new KeyVersions(reader.store(), layers);
@@ -84,7 +84,7 @@ final class Listing {
     }
     for (String layer : layers) {
       long floor = reader.floor(layer);
-      if (floor > 1 && scope.owns(layer)) {
+      if (floor > 1 && scope.keys().isOwn(layer)) {
         reader.note("the history of " + layer + " starts after revision " + floor);
       }
     }
@@ -183,7 +183,10 @@ final class Listing {
         || keys.stream()
             .map(Octets::toString)
             .anyMatch(
-                key -> scope.profile().isEmpty() ? scope.owns(key) : key.startsWith(scope.layer()));
+                key ->
+                    scope.profile().isEmpty()
+                        ? scope.keys().isOwn(key)
+                        : key.startsWith(scope.layer()));
   }
 
   private static HistoryEntry entry(

@@ -46,8 +46,8 @@ final class Restoration {
     this.scope = scope;
     this.revision = revision;
     this.layers = Layers.under(scope.root());
-    reader.checkReadable(scope.base());
-    reader.checkReadable(scope.profile().isEmpty() ? scope.profiles() : scope.layer());
+    reader.checkReadable(scope.keys().target());
+    reader.checkReadable(scope.profile().isEmpty() ? scope.keys().profilesPrefix() : scope.layer());
     if (revision > reader.store().revision()) {
       throw EtcdError.FUTURE_REVISION.asException();
     }
@@ -63,7 +63,7 @@ final class Restoration {
       target = restored(reader.layersOf(scope));
     } else if (layerOnly) {
       target = restored(new TreeSet<>(List.of(scope.layer())));
-      noteChanges(scope, scope.base());
+      noteChanges(scope, scope.keys().target());
     } else {
       target = forProfile(scope.profile().get(), restored(reader.layersOf(scope)));
     }
@@ -83,7 +83,7 @@ final class Restoration {
 
   private SortedMap<Octets, StoredValue> own(SortedMap<Octets, StoredValue> keys) {
     SortedMap<Octets, StoredValue> own = new TreeMap<>(keys);
-    own.keySet().removeIf(key -> !scope.owns(key.toString()));
+    own.keySet().removeIf(key -> !scope.keys().isOwn(key.toString()));
     return own;
   }
 
@@ -115,8 +115,8 @@ final class Restoration {
   private SortedMap<Octets, StoredValue> forProfile(
       String profile, SortedMap<Octets, StoredValue> wanted) {
     SortedMap<Octets, StoredValue> target = new TreeMap<>(wanted);
-    KeyVersions.within(target, scope.base()).clear();
-    target.putAll(KeyVersions.within(now, scope.base()));
+    KeyVersions.within(target, scope.keys().target()).clear();
+    target.putAll(KeyVersions.within(now, scope.keys().target()));
     Set<String> deciding =
         HistoryReader.changesIn(compared(target, wanted), profile).stream()
             .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
@@ -125,7 +125,7 @@ final class Restoration {
     if (deciding.isEmpty()) {
       return target;
     }
-    SortedSet<Octets> needed = changedKeys(scope.base(), wanted);
+    SortedSet<Octets> needed = changedKeys(scope.keys().target(), wanted);
     needed.removeIf(key -> !deciding.contains(key.toString()));
     SortedMap<Octets, StoredValue> layerOnly = new TreeMap<>(target);
     needed.forEach(key -> target.compute(key, (same, former) -> wanted.get(key)));
@@ -136,7 +136,8 @@ final class Restoration {
       throw HistoryReader.unavailable(
           ("restoring this profile would change others too, because of %s; roll back all profiles,"
                   + " or only the profile's own layer (--layer-only)")
-              .formatted(named(needed.isEmpty() ? changedKeys(scope.base(), wanted) : needed)));
+              .formatted(
+                  named(needed.isEmpty() ? changedKeys(scope.keys().target(), wanted) : needed)));
     }
     return target;
   }

@@ -1,6 +1,6 @@
 package io.holdfast.server.history;
 
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import java.util.Optional;
 
@@ -10,31 +10,21 @@ import java.util.Optional;
  * @param root what its layers start with, with its slash
  */
 record Scope(String root, String application, Optional<String> profile) {
-  /** The layer that all its profiles read. */
-  String base() {
-    return root + application + "/";
+  ApplicationKeys keys() {
+    return new ApplicationKeys(root, application);
   }
 
-  /** What the layers of its profiles start with. */
-  String profiles() {
-    return root + application + ",";
-  }
-
-  /** The layer of the profile, or else {@link #base}. */
+  /** The layer of the profile, or else the one that all profiles read. */
   String layer() {
-    return new Layer(root, application, profile).prefix();
+    return keys().layer(profile.orElse(""));
   }
 
   /** Empty for the shared layers themselves. */
   Optional<Scope> shared() {
-    return Optional.of(new Scope(root, LayerNames.SHARED, profile)).filter(one -> !equals(one));
+    return Optional.of(new Scope(root, Layer.SHARED, profile)).filter(one -> !equals(one));
   }
 
   Scope allProfiles() {
     return new Scope(root, application, Optional.empty());
-  }
-
-  boolean owns(String key) {
-    return key.startsWith(base()) || key.startsWith(profiles());
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.server.rollout;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -61,10 +62,10 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
   }
 
   /** Where the alerts are that concern these layers. The base layer is part of all profiles. */
-  public static List<KeyRange> concerning(Target application, List<String> layers) {
-    List<String> starts = new ArrayList<>(List.of(application.prefix() + "@"));
-    if (layers.contains(application.prefix())) {
-      starts.add(application.prefixes().get(0));
+  public static List<KeyRange> concerning(ApplicationKeys application, List<String> layers) {
+    List<String> starts = new ArrayList<>(List.of(application.target() + "@"));
+    if (layers.contains(application.target())) {
+      starts.add(application.ownPrefixes().get(0));
     } else {
       layers.forEach(layer -> starts.add(layer + "@"));
     }
@@ -120,7 +121,7 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
 
   /** An alert blocks the rollouts that it would abort. */
   public boolean blocks(Rollout rollout) {
-    return new Target(layer).withoutProfile().equals(rollout.place())
+    return ApplicationKeys.of(layer).withoutProfile().equals(rollout.place())
         && rollout.meets(List.of(layer))
         && (onlyLayers.isEmpty() || onlyLayers.containsAll(rollout.draft().layers()));
   }

@@ -1,6 +1,6 @@
 package io.holdfast.server.rollout;
 
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
@@ -48,10 +48,10 @@ public record Rollout(
   public record Start(
       String user, long millis, boolean overridesSchema, boolean emergency, Signature signature) {}
 
-  public static Rollout of(String name, Target target, Draft draft) {
+  public static Rollout of(String name, ApplicationKeys target, Draft draft) {
     return new Rollout(
         name,
-        target.prefix(),
+        target.target(),
         draft,
         State.DRAFT,
         new Start("", 0, false, false, Signature.NONE),
@@ -61,8 +61,8 @@ public record Rollout(
         Findings.NONE);
   }
 
-  public Target place() {
-    return new Target(target);
+  public ApplicationKeys place() {
+    return ApplicationKeys.of(target);
   }
 
   /** The name that its author gave it. */
@@ -78,7 +78,7 @@ public record Rollout(
 
   /** Its layers without the root, such as {@code shop,prod} or {@code shop+shop,prod}. */
   public String environment() {
-    return LayerNames.environmentOf(place().prefix(), draft.layers());
+    return place().environmentOf(draft.layers());
   }
 
   /** Whether it has an environment in common with these layers. The base layer is part of all. */

@@ -1,7 +1,10 @@
 package io.holdfast.server.rollout;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.HexFormat;
@@ -26,7 +29,27 @@ public final class RolloutKeys {
 
   public static final String DATA = PREFIX + "data/";
 
+  private static final int TARGET_CHARS_MAX = 500;
+  private static final String INTERNAL = "holdfast/";
+
   private RolloutKeys() {}
+
+  /** Checks the prefix that a user has given; throws INVALID_ROLLOUT. */
+  public static ApplicationKeys parseTarget(String prefix) {
+    if (prefix.length() > TARGET_CHARS_MAX
+        || !prefix.endsWith("/")
+        || ApplicationKeys.of(prefix).application().isEmpty()) {
+      throw new StoreException(
+          EtcdError.INVALID_ROLLOUT,
+          "expected a prefix of up to 500 characters that ends with a name and a slash, such as"
+              + " config/shop/");
+    }
+    if (prefix.startsWith(INTERNAL)) {
+      throw new StoreException(
+          EtcdError.INVALID_ROLLOUT, "the keys under " + INTERNAL + " belong to the store");
+    }
+    return ApplicationKeys.of(prefix);
+  }
 
   public static Key record(String name) {
     return Key.of(RECORDS + name);

@@ -2,13 +2,13 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.AffectedKeys;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.ApplicationRule;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.application.Findings;
@@ -144,7 +144,7 @@ final class ApplicationCheck {
   List<Finding> ofStored() {
     Set<String> named = WorkMeter.part(() -> profilesIn(read(List.of(place.target()))));
     values.forEach(
-        KeyRange.prefix(place.root() + place.application() + ","),
+        KeyRange.prefix(place.profilesPrefix()),
         false,
         pair ->
             place
@@ -178,8 +178,7 @@ final class ApplicationCheck {
   PropertyTable table(List<String> active, Optional<Dialect> assumed, boolean maskEncrypted) {
     Optional<Dialect> dialect =
         new KnownApplications(store, viewer).dialectOf(place, catalog).or(() -> assumed);
-    List<String> profiles =
-        ApplicationKeys.profilesInEffect(active, dialect.orElse(Dialect.SMALLRYE));
+    List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
     Map<Boolean, List<String>> readable =
         place.layers(profiles).stream()
             .collect(Collectors.partitioningBy(layer -> viewer.admits(layer, false)));

@@ -1,12 +1,12 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -9,7 +10,6 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.json.JsonSchemaRule;
 import io.holdfast.server.schema.rule.Finding;
@@ -142,10 +142,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     }
     Optional<String> sharedLayer =
         ApplicationKeys.ofTarget(target)
-            .filter(
-                place ->
-                    write.under(place.prefixes().stream().filter(place::isOwn).toList()).isEmpty())
-            .map(ApplicationKeys::sharedLayer);
+            .filter(place -> write.under(place.ownPrefixes()).isEmpty())
+            .map(place -> place.shared().target());
     List<Finding> findings = new ArrayList<>();
     Limit.attempt(
             sharedLayer.isPresent() ? SHARED_STEPS_MAX : TARGET_STEPS_MAX,

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.SchemaKey;
@@ -14,7 +14,6 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.input.Spelling;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,7 +210,7 @@ public final class KnownApplications {
   Optional<String> nearest(ApplicationKeys place) {
     String name = place.application();
     List<String> names = new ArrayList<>(under(place.root()));
-    names.add(LayerNames.SHARED);
+    names.add(Layer.SHARED);
     if (names.contains(name)) {
       return Optional.empty();
     }

@@ -1,12 +1,12 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.json.JsonSchemaRule;
 import java.util.Optional;

@@ -1,14 +1,13 @@
 package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Comparison;
 import io.holdfast.server.schema.application.StoredLayers;
 import io.holdfast.server.schema.rule.Finding;
@@ -95,25 +94,18 @@ public final class Planner {
         place,
         () -> {
           for (Octets key : KeyState.differences(before, after)) {
-            layerOf(place, key).ifPresent(layer -> admits(key, () -> layer));
+            place.layerOf(key.toString()).ifPresent(layer -> admits(key, () -> layer));
           }
           return compare(place, readable(place, before), readable(place, after));
         });
     return page(Optional.empty());
   }
 
-  private static Optional<String> layerOf(ApplicationKeys place, Octets key) {
-    String name = key.toString();
-    return place.prefixes().stream().anyMatch(name::startsWith)
-        ? place.layerOf(name)
-        : Optional.empty();
-  }
-
   private SortedMap<Octets, StoredValue> readable(
       ApplicationKeys place, SortedMap<Octets, StoredValue> all) {
     WorkMeter.hold(WRITE_BYTES * all.size());
     SortedMap<Octets, StoredValue> values = new TreeMap<>(all);
-    values.keySet().removeIf(key -> layerOf(place, key).isEmpty() || !mayRead(key));
+    values.keySet().removeIf(key -> place.layerOf(key.toString()).isEmpty() || !mayRead(key));
     return values;
   }
 
@@ -158,9 +150,7 @@ public final class Planner {
         if (layer.isPresent() && admits(write.getKey(), layer.get()::prefix)) {
           WorkMeter.hold(WRITE_BYTES);
           writes
-              .computeIfAbsent(
-                  new ApplicationKeys(layer.get().root(), layer.get().application()),
-                  first -> new LinkedHashMap<>())
+              .computeIfAbsent(layer.get().owner(), first -> new LinkedHashMap<>())
               .put(write.getKey(), write.getValue().map(one -> one.at(revision)));
         }
       }
@@ -188,7 +178,7 @@ public final class Planner {
       wanted.forEach(name -> all.add(new ApplicationKeys(root, name)));
     }
     for (ApplicationKeys owner : owners) {
-      if (owner.application().equals(LayerNames.SHARED)) {
+      if (owner.isShared()) {
         (wanted.isEmpty() ? known.under(owner.root()) : wanted)
             .forEach(name -> all.add(new ApplicationKeys(owner.root(), name)));
         if (wanted.isEmpty() && !viewer.mayRead(KeyRange.prefix(owner.root()))) {
@@ -246,9 +236,9 @@ public final class Planner {
             .values();
     WorkMeter.hold(WRITE_BYTES * before.size());
     SortedMap<Octets, StoredValue> after = new TreeMap<>(before);
-    for (String owner : LayerNames.owners(place.application())) {
+    for (ApplicationKeys owner : place.owners()) {
       writes
-          .getOrDefault(new ApplicationKeys(place.root(), owner), Map.of())
+          .getOrDefault(owner, Map.of())
           .forEach((key, value) -> after.compute(key, (same, former) -> value.orElse(null)));
     }
     Plan.Application plan = compare(place, before, after);
@@ -302,7 +292,8 @@ public final class Planner {
     boolean reachesOthers =
         changed.stream()
             .map(Octets::toString)
-            .anyMatch(key -> key.startsWith(place.target()) || key.startsWith(place.sharedLayer()));
+            .anyMatch(
+                key -> key.startsWith(place.target()) || key.startsWith(place.shared().target()));
     if (reachesOthers
         && !place.prefixes().stream().map(KeyRange::prefix).allMatch(viewer::mayRead)) {
       note("the changes may also reach profiles of " + place.target() + " that you may not read");

@@ -2,10 +2,10 @@ package io.holdfast.server.schema;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.ApplicationRule;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.application.Dependencies;

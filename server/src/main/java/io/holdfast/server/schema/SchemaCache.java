@@ -4,14 +4,13 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.NameScope;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Dependencies;
 import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.SecretNames;
@@ -153,8 +152,7 @@ public final class SchemaCache {
     return claim -> {
       String key = claim.property().key();
       return own.get().test(claim.name())
-          || ((place.application().equals(LayerNames.SHARED) || !place.isOwn(key))
-              && shared.get().test(claim.name()));
+          || ((place.isShared() || !place.isOwn(key)) && shared.get().test(claim.name()));
     };
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
@@ -84,7 +85,7 @@ final class SchemaChanges {
   private void checkProfiles(StoredSchema schema) {
     String target = schema.name().target();
     for (String profile : schema.profiles()) {
-      String layer = target.substring(0, target.length() - 1) + "," + profile + "/";
+      String layer = ApplicationKeys.of(target).layer(profile);
       if (!isOwner(target) && !check.viewer().mayRead(KeyRange.prefix(layer))) {
         throw invalid("changing the schemas of that profile requires read permission on " + layer);
       }

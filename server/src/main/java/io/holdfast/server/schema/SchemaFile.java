@@ -1,10 +1,10 @@
 package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.rule.Finding;
 import java.nio.charset.StandardCharsets;

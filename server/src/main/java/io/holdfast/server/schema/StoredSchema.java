@@ -2,13 +2,13 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import java.util.List;
 import java.util.Optional;
 

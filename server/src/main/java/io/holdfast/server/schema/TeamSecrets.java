@@ -1,25 +1,24 @@
 package io.holdfast.server.schema;
 
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.NameScope;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The properties that teams have declared secret with {@code holdfast schema secrets}. */
 public final class TeamSecrets {
   private static final long NAME_BYTES = 400;
-  private static final Pattern NOT_ONE_NAME = Pattern.compile("^%|[*,\\s]");
+  private static final Pattern NOT_ONE_NAME = Pattern.compile("[*,\\s]");
 
   private TeamSecrets() {}
 
@@ -31,8 +30,8 @@ public final class TeamSecrets {
   /** Those of an application and of the shared layer, whoever may read the declarations. */
   static Predicate<String> of(StoreView store, ApplicationKeys place) {
     List<String> names = new ArrayList<>();
-    for (String owner : LayerNames.owners(place.application())) {
-      String start = new SchemaKey(place.root() + owner + "/", SchemaKey.Kind.SECRET, "").key();
+    for (ApplicationKeys owner : place.owners()) {
+      String start = new SchemaKey(owner.target(), SchemaKey.Kind.SECRET, "").key();
       Catalog.forEachName(
           store,
           KeyRange.prefix(start),
@@ -60,7 +59,7 @@ public final class TeamSecrets {
   }
 
   private static boolean readsAnyKey(Viewer viewer, String target) {
-    return Stream.of(target, target.substring(0, target.length() - 1) + ",")
+    return ApplicationKeys.of(target).ownPrefixes().stream()
         .anyMatch(layers -> !viewer.readableParts(KeyRange.prefix(layers)).isEmpty());
   }
 
@@ -69,14 +68,18 @@ public final class TeamSecrets {
     String target = name.target();
     boolean inLayer =
         Layer.of(target + "x").filter(one -> !one.prefix().equals(target)).isPresent();
-    if (ApplicationKeys.ofTarget(target).filter(one -> !one.application().contains(",")).isEmpty()
+    if (ApplicationKeys.ofTarget(target)
+            .filter(one -> !Layer.hasProfile(one.application()))
+            .isEmpty()
         || target.equals(Layer.DEFAULT_ROOT)
         || inLayer) {
       return Optional.of(
           "secrets are declared for all profiles of an application, such as config/shop/, or for"
               + " all applications, with config/application/");
     }
-    if (NOT_ONE_NAME.matcher(name.id()).find() || SpringNames.visible(name.id()).isEmpty()) {
+    if (ProfileNames.isMarked(name.id())
+        || NOT_ONE_NAME.matcher(name.id()).find()
+        || SpringNames.visible(name.id()).isEmpty()) {
       return Optional.of(
           "expected one property name without a profile or a wildcard; it includes all properties"
               + " below it");

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Alerts.Alert;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -58,8 +59,7 @@ public final class AlertCommand extends Group {
       @Parameters(arity = "0..1", paramLabel = "NAME", description = "Default: all alerts.")
           String name) {
     String target = application.requiredTarget();
-    String layer =
-        profile == null ? target : target.substring(0, target.length() - 1) + "," + profile + "/";
+    String layer = profile == null ? target : ApplicationKeys.of(target).layer(profile);
     return store
         .access()
         .use(

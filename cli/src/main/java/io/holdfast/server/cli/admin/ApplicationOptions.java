@@ -3,11 +3,11 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.RangeRequest;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.Plans;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Names an application's keys. */
@@ -23,7 +23,7 @@ final class ApplicationOptions {
   private String prefix;
 
   static void checkName(String application) {
-    if (application.contains("/") || application.contains(",")) {
+    if (!application.isEmpty() && !Layer.isName(application)) {
       throw CommandFailure.usage(
           "--application expects a name without slashes or commas", "See --prefix and --profile.");
     }
@@ -32,7 +32,7 @@ final class ApplicationOptions {
   /** Empty if no application is given. */
   String target() {
     checkName(application);
-    return application.isEmpty() ? "" : ProfileLayers.asFolder(prefix) + application + "/";
+    return application.isEmpty() ? "" : new ApplicationKeys(prefix, application).target();
   }
 
   String requiredTarget() {
@@ -44,17 +44,17 @@ final class ApplicationOptions {
 
   /** A warning if no layer of the application has a key, as after a wrong name or prefix. */
   static Optional<String> absence(Connection store, String prefix, String application) {
-    String start = ProfileLayers.asFolder(prefix) + application;
+    ApplicationKeys place = new ApplicationKeys(prefix, application);
     boolean hasKeys =
-        Stream.of("/", ",")
-            .map(end -> RangeRequest.of(KeyRange.prefix(start + end)).keysOnly().limit(1))
+        place.ownPrefixes().stream()
+            .map(own -> RangeRequest.of(KeyRange.prefix(own)).keysOnly().limit(1))
             .anyMatch(first -> !store.range(first).keyValues().isEmpty());
     return hasKeys
         ? Optional.empty()
         : Optional.of(
             "there are no keys under "
-                + start
-                + "/ or its profiles; check the application's name and --prefix");
+                + place.target()
+                + " or its profiles; check the application's name and --prefix");
   }
 
   /** A warning if the name is probably a misspelling. */

@@ -11,6 +11,8 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
@@ -135,21 +137,19 @@ public final class ConfigCommand extends Group {
       store.complain("--dialect is ignored: the application's schema says " + published.get());
     }
     // The shared layers may serve applications of both dialects.
-    String own = folder.substring(0, folder.length() - 1);
     List<String> signs =
         found.properties().stream()
             .filter(
                 one ->
                     one.source()
-                        .filter(
-                            source ->
-                                source.layer().equals(folder)
-                                    || source.layer().startsWith(own + ","))
+                        .filter(source -> ApplicationKeys.of(folder).isOwn(source.layer()))
                         .isPresent())
             .map(Property::name)
             .toList();
     Optional<Dialect> known = published.or(() -> given).or(() -> DialectSigns.of(signs));
-    if (known.isEmpty() && differsForSpring(connection, found, own + ",default/")) {
+    if (known.isEmpty()
+        && differsForSpring(
+            connection, found, ApplicationKeys.of(folder).layer(ProfileExpression.DEFAULT))) {
       store.complain(
           "the application has no schema, and Spring Boot reads these keys differently from SmallRye Config; "
               + DialectSigns.REMEDY);

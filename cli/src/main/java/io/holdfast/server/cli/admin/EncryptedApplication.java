@@ -3,7 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.RangeRequest;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.reserved.RecordKeys;
@@ -11,23 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An application as the encryption commands see it: two prefixes, which cover all its layers.
- *
- * @param root what precedes its name, with the slash
- */
-record EncryptedApplication(String root, String name) {
-  static EncryptedApplication of(String root, String name) {
-    return new EncryptedApplication(ProfileLayers.asFolder(root), name);
-  }
-
+/** An application as the encryption commands see it: two prefixes, which cover all its layers. */
+record EncryptedApplication(ApplicationKeys keys) {
   /**
    * The application that has all keys under a prefix. Under a root that is not known, its profiles
    * show that a folder is one.
    */
   static Optional<EncryptedApplication> around(String prefix, Layers layers, Connection store) {
     String folder = prefix.endsWith(",") ? prefix.substring(0, prefix.length() - 1) + "/" : prefix;
-    Optional<String> layer = layers.prefixOf(folder.contains(",") ? folder + "/" : folder);
+    Optional<String> layer = layers.prefixOf(Layer.hasProfile(folder) ? folder + "/" : folder);
     return layer.isPresent()
         ? ofFolder(layer.get())
         : ofFolder(folder).filter(one -> prefix.endsWith(",") || one.hasProfiles(store));
@@ -36,30 +28,19 @@ record EncryptedApplication(String root, String name) {
   /** Takes a folder as a layer. */
   private static Optional<EncryptedApplication> ofFolder(String folder) {
     String parent = folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1);
-    return Layer.of(folder, parent)
-        .map(layer -> new EncryptedApplication(layer.root(), layer.application()));
+    return Layer.of(folder, parent).map(layer -> new EncryptedApplication(layer.owner()));
   }
 
   private boolean hasProfiles(Connection store) {
-    RangeRequest first = RangeRequest.of(KeyRange.prefix(profiles())).keysOnly().limit(1);
+    RangeRequest first =
+        RangeRequest.of(KeyRange.prefix(keys.profilesPrefix())).keysOnly().limit(1);
     return !store.range(first).keyValues().isEmpty();
-  }
-
-  String base() {
-    return root + name + "/";
-  }
-
-  private String profiles() {
-    return root + name + ",";
-  }
-
-  List<String> prefixes() {
-    return List.of(profiles(), base());
   }
 
   /** Its own prefixes, and the folders of records: the store's, and that of each namespace. */
   List<String> prefixesWithRecords() {
-    List<String> all = new ArrayList<>(prefixes());
+    String root = keys.root();
+    List<String> all = new ArrayList<>(keys.ownPrefixes());
     all.add(RecordKeys.FOLDER);
     for (int slash = root.indexOf('/'); slash >= 0; slash = root.indexOf('/', slash + 1)) {
       all.add(root.substring(0, slash + 1) + RecordKeys.FOLDER);
@@ -69,7 +50,7 @@ record EncryptedApplication(String root, String name) {
 
   /** Those of its prefixes that the encrypted ones do not cover completely. */
   private List<String> leftOut(List<String> encrypted) {
-    return prefixes().stream()
+    return keys.ownPrefixes().stream()
         .filter(own -> encrypted.stream().noneMatch(own::startsWith))
         .toList();
   }
@@ -78,29 +59,36 @@ record EncryptedApplication(String root, String name) {
   List<String> overlapping(List<String> encrypted) {
     return encrypted.stream()
         .filter(
-            one -> prefixes().stream().anyMatch(own -> own.startsWith(one) || one.startsWith(own)))
+            one ->
+                keys.ownPrefixes().stream()
+                    .anyMatch(own -> own.startsWith(one) || one.startsWith(own)))
         .toList();
   }
 
   /** Says what the encrypted prefixes leave out, and how to cover it. */
   Optional<String> warning(List<String> encrypted) {
+    String root = keys.root();
     List<String> leftOut = leftOut(encrypted);
     if (leftOut.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         "warning: application "
-            + name
+            + keys.application()
             + " is only partly encrypted. Other values under "
             + String.join(
                 " and ",
                 leftOut.stream()
                     .map(
-                        one -> one + (one.equals(base()) ? " (its base layer)" : " (its profiles)"))
+                        one ->
+                            one
+                                + (one.equals(keys.target())
+                                    ? " (its base layer)"
+                                    : " (its profiles)"))
                     .toList())
             + " are stored unencrypted. To encrypt all of it, with its existing values, run:"
             + " holdfast encryption add --application "
-            + name
+            + keys.application()
             + (root.equals(Layer.DEFAULT_ROOT)
                 ? ""
                 : " --prefix " + (root.isEmpty() ? "\"\"" : root)));

@@ -109,7 +109,7 @@ public final class EncryptionCommand extends Group {
     Encryption encryption = Administration.of(connection).encryption();
     try {
       // Members that can do this also encrypt the application's records.
-      encryption.rewriteSchemas(application.base());
+      encryption.rewriteSchemas(application.keys().target());
     } catch (HoldfastException failed) {
       if (!ValueRewrite.needsUpgrade(failed)) {
         throw failed;
@@ -119,11 +119,12 @@ public final class EncryptionCommand extends Group {
           "cannot encrypt an application: " + failed.getMessage(),
           "Upgrade all members to a Holdfast release that supports this, and run it again.");
     }
-    application.prefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
-    Plans.misspelling(connection, application.root(), application.name())
+    application.keys().ownPrefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
+    Plans.misspelling(connection, application.keys().root(), application.keys().application())
         .or(
             () ->
-                ApplicationOptions.absence(connection, application.root(), application.name())
+                ApplicationOptions.absence(
+                        connection, application.keys().root(), application.keys().application())
                     .map(text -> TerminalText.line("warning: " + text)))
         .ifPresent(store::complain);
     ValueRewrite.Result done = rewrite(connection, application);
@@ -131,8 +132,8 @@ public final class EncryptionCommand extends Group {
         report(
             store,
             done,
-            "New values of application " + application.name() + " are encrypted; ",
-            Map.of("application", application.base()));
+            "New values of application " + application.keys().application() + " are encrypted; ",
+            Map.of("application", application.keys().target()));
     store.explain(
         "Earlier unencrypted copies stay in the members' files until you run: holdfast defrag --erase\n");
     return exit;
@@ -166,7 +167,7 @@ public final class EncryptionCommand extends Group {
   private static CommandOutput removeApplication(
       StoreOptions store, Encryption encryption, EncryptedApplication application) {
     List<String> others = new ArrayList<>(application.overlapping(prefixes(encryption.status())));
-    List<String> own = application.prefixes().stream().filter(others::contains).toList();
+    List<String> own = application.keys().ownPrefixes().stream().filter(others::contains).toList();
     others.removeAll(own);
     String rest = String.join(", ", others.stream().map(EncryptionCommand::named).toList());
     if (own.isEmpty()) {
@@ -174,7 +175,7 @@ public final class EncryptionCommand extends Group {
           ExitCodes.FAILED,
           TerminalText.line(
               "application "
-                  + application.name()
+                  + application.keys().application()
                   + (others.isEmpty()
                       ? " is not encrypted"
                       : " is encrypted only through " + rest)),
@@ -185,8 +186,8 @@ public final class EncryptionCommand extends Group {
       store.complain(TerminalText.line("warning: these prefixes stay encrypted: " + rest));
     }
     return CommandOutput.line(
-        "Application " + application.name() + " is no longer selected for encryption",
-        Map.of("application", application.base()));
+        "Application " + application.keys().application() + " is no longer selected for encryption",
+        Map.of("application", application.keys().target()));
   }
 
   @Command(
@@ -233,11 +234,11 @@ public final class EncryptionCommand extends Group {
           for (EncryptedApplication one : applications(prefixes, connection)) {
             Optional<String> warning = one.warning(prefixes);
             if (warning.isEmpty()) {
-              whole.add(one.base());
+              whole.add(one.keys().target());
             }
             String line =
                 warning.orElse(
-                    "Application " + one.base() + " is encrypted with all its profiles.");
+                    "Application " + one.keys().target() + " is encrypted with all its profiles.");
             store.explain(TerminalText.line(line) + "\n");
           }
           return answer(status, whole);
@@ -302,7 +303,7 @@ public final class EncryptionCommand extends Group {
   }
 
   private static ValueRewrite.Result rewrite(Connection store, EncryptedApplication application) {
-    Layers layers = Layers.of(Optional.of(application.root()));
+    Layers layers = Layers.of(Optional.of(application.keys().root()));
     return application.prefixesWithRecords().stream()
         .map(prefix -> ValueRewrite.all(store, KeyRange.prefix(prefix), layers))
         .reduce(ValueRewrite.Result::and)
@@ -326,7 +327,7 @@ public final class EncryptionCommand extends Group {
   private static String named(EncryptionScope scope) {
     return scope
         .application()
-        .map(application -> "application " + application.name())
+        .map(application -> "application " + application.keys().application())
         .orElseGet(() -> named(scope.prefix()));
   }
 

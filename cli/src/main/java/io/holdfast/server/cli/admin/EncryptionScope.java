@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -39,7 +40,8 @@ final class EncryptionScope {
     }
     ApplicationOptions.checkName(application);
     return Optional.of(
-        EncryptedApplication.of(root == null ? Layer.DEFAULT_ROOT : root, application));
+        new EncryptedApplication(
+            new ApplicationKeys(root == null ? Layer.DEFAULT_ROOT : root, application)));
   }
 
   /** The key prefix, if no application is given. */

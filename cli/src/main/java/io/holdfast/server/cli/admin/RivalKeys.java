@@ -4,6 +4,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
@@ -15,14 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The keys of an application's layers of which the most recently modified one sets a property. */
 final class RivalKeys {
-  private static final Pattern PROFILES = Pattern.compile("^(?:%[^.]++\\.)++");
-
   /** The winner comes first. */
   record Group(boolean documents, List<String> keys) {
     String remedy() {
@@ -81,7 +79,7 @@ final class RivalKeys {
   }
 
   List<Group> of(String property) {
-    String name = PROFILES.matcher(property).replaceFirst("");
+    String name = ProfileNames.plain(property);
     return Stream.of(dialect.visible(name), dialect.visibleRoot(name))
         .flatMap(one -> byProperty.getOrDefault(one, List.of()).stream())
         .distinct()

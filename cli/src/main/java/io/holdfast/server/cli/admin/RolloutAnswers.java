@@ -6,7 +6,7 @@ import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.content.LineDifference;
@@ -138,7 +138,8 @@ final class RolloutAnswers {
   private static String qualifiedName(Rollout one) {
     return one.name()
         + "@"
-        + TerminalText.line(LayerNames.environmentOf(one.draft().target(), one.draft().layers()));
+        + TerminalText.line(
+            ApplicationKeys.of(one.draft().target()).environmentOf(one.draft().layers()));
   }
 
   static CommandOutput list(List<Rollout> rollouts) {

@@ -7,6 +7,7 @@ import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -146,11 +147,7 @@ public final class DraftSource {
   }
 
   private Folder layer(String target) {
-    return Folder.of(
-        fileOptions
-            .profile()
-            .map(profile -> target.substring(0, target.length() - 1) + "," + profile)
-            .orElse(target));
+    return Folder.of(fileOptions.profile().map(ApplicationKeys.of(target)::layer).orElse(target));
   }
 
   private ImportPlan planOfSet(String target) {

@@ -6,7 +6,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -89,7 +89,7 @@ record ApplicationDrafts(Rollouts rollouts, String root, String name, String mes
   private static String reference(Rollout rollout) {
     return rollout.name()
         + "@"
-        + LayerNames.environmentOf(rollout.draft().target(), rollout.draft().layers());
+        + ApplicationKeys.of(rollout.draft().target()).environmentOf(rollout.draft().layers());
   }
 
   private static String describe(String verb, Rollout rollout) {

@@ -7,6 +7,7 @@ import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Literals;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredKey;
@@ -117,7 +118,7 @@ final class ApplicationUpdate {
    * like that, and the sections of a file that only the base layer would encrypt.
    */
   private void inline(String profile) {
-    String mark = "%" + profile + ".";
+    String mark = ProfileNames.under(profile, "");
     Set<String> inBase =
         roots(stored.layer("").names().values().stream().filter(one -> one.startsWith(mark)));
 
@@ -330,7 +331,7 @@ final class ApplicationUpdate {
     changes.forEach(
         (key, value) -> {
           String path = key.toString();
-          if (value.isEmpty() || (profile.isEmpty() && !path.startsWith("%"))) {
+          if (value.isEmpty() || (profile.isEmpty() && !ProfileNames.isMarked(path))) {
             return;
           }
           String whole = stored.prefix(profile) + path;
@@ -338,7 +339,7 @@ final class ApplicationUpdate {
             return;
           }
           String name = PropertyName.of(path).orElseThrow();
-          String plain = name.startsWith("%") ? name.substring(name.indexOf('.') + 1) : name;
+          String plain = ProfileNames.plain(name);
           if (encrypted.test(stored.prefix("") + plain)
               || encrypted.test(stored.prefix("") + plain.replace('.', '/'))) {
             throw new CommandFailure(

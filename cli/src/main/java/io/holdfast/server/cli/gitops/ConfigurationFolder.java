@@ -1,6 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
-import static io.holdfast.formats.keys.LayerNames.SHARED;
+import static io.holdfast.formats.layers.Layer.SHARED;
 
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;

@@ -1,6 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.Layer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -77,8 +77,8 @@ final class FlatNames {
 
   /** The beginnings of a name that another file or a folder has as its whole name. */
   private List<String> owners(String stem) {
-    if (stem.startsWith(LayerNames.SHARED + "-")) {
-      return List.of(LayerNames.SHARED);
+    if (stem.startsWith(Layer.SHARED + "-")) {
+      return List.of(Layer.SHARED);
     }
     return beginnings(stem).stream()
         .filter(name -> stems.contains(name) || folders.contains(name))

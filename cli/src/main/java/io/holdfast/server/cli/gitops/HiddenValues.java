@@ -3,6 +3,7 @@ package io.holdfast.server.cli.gitops;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -67,10 +68,7 @@ final class HiddenValues {
           StoredKey stored = new StoredKey(start.concat(key), start.length(), held, true, dialect);
           read.add(stored);
           stored.document().flatMap(StoredDocument::profile).ifPresent(profiles::add);
-          String path = key.toString();
-          if (path.startsWith("%")) {
-            profiles.addAll(List.of(path.substring(1).split("[./]", 2)[0].split(",", -1)));
-          }
+          ProfileNames.inPath(key.toString()).ifPresent(one -> profiles.addAll(one.profiles()));
         });
     return read;
   }

@@ -6,7 +6,7 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
@@ -80,7 +80,7 @@ final class PlanReport {
         Stream.concat(earlier.stream(), one.changes().all().stream())
             .map(Change::conditional)
             .toList(),
-        one.name().equals(LayerNames.SHARED)
+        one.name().equals(Layer.SHARED)
             ? own.withExcluded(List.copyOf(shown))
             : own.withApplications(List.of(one.name())));
   }

@@ -1,6 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
-import static io.holdfast.formats.keys.LayerNames.SHARED;
+import static io.holdfast.formats.layers.Layer.SHARED;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -13,6 +13,7 @@ import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Position;
 import io.holdfast.server.cli.TerminalText;
@@ -233,7 +234,7 @@ final class Planner {
     }
     if (!one.changes().isEmpty()) {
       changed.put(one.name(), hashes ? one.digestOfChanges() : "");
-      Bytes profiles = Bytes.utf8(options.root() + one.name() + ",");
+      Bytes profiles = Bytes.utf8(new ApplicationKeys(options.root(), one.name()).profilesPrefix());
       writesProfiles =
           writesProfiles
               || one.changes().all().stream()

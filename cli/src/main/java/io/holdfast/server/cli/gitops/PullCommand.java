@@ -8,9 +8,9 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.Output;
@@ -124,8 +124,8 @@ public final class PullCommand implements Callable<Integer> {
           }
           PublishedDialects published = new PublishedDialects(store);
           // What the other files mean depends on the shared ones, which may be replaced.
-          if (names.remove(LayerNames.SHARED)) {
-            pullAll(store, access, published, List.of(LayerNames.SHARED));
+          if (names.remove(Layer.SHARED)) {
+            pullAll(store, access, published, List.of(Layer.SHARED));
           }
           pullAll(store, access, published, names);
           return incomplete ? ExitCodes.FAILED : 0;
@@ -136,7 +136,7 @@ public final class PullCommand implements Callable<Integer> {
       Connection store, Access access, PublishedDialects published, Collection<String> names) {
     ConfigurationFolder folder = new ConfigurationFolder(directory, options);
     SpringPrecedence spring =
-        new SpringPrecedence(folder, options.dialectOf(LayerNames.SHARED, published));
+        new SpringPrecedence(folder, options.dialectOf(Layer.SHARED, published));
     for (String name : names) {
       read(store, access, name)
           .ifPresent(
@@ -202,7 +202,7 @@ public final class PullCommand implements Callable<Integer> {
         }
       }
     }
-    if (stored.name().equals(LayerNames.SHARED)) {
+    if (stored.name().equals(Layer.SHARED)) {
       // A secret of any application may refer to them.
       List<Bytes> shared = new ArrayList<>();
       stored

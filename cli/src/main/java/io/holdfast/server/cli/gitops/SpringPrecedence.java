@@ -6,9 +6,9 @@ import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
-import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
@@ -42,7 +42,7 @@ final class SpringPrecedence {
     shared =
         ConfigurationFolder.merge(
             folder.read(
-                folder.files(LayerNames.SHARED).stream()
+                folder.files(Layer.SHARED).stream()
                     .filter(file -> isFlat(file) && !file.profile().isEmpty())
                     .toList(),
                 ofShared),
@@ -51,7 +51,7 @@ final class SpringPrecedence {
 
   /** Merges an application's files with the shared values that win over them. */
   ApplicationFiles merge(String application, List<ApplicationFile> files) {
-    if (application.equals(LayerNames.SHARED) || shared.layers().isEmpty() || !isSpring(files)) {
+    if (application.equals(Layer.SHARED) || shared.layers().isEmpty() || !isSpring(files)) {
       return ConfigurationFolder.merge(files, Map.of());
     }
     Predicate<String> hidden = hiddenBy(application, files);
@@ -89,13 +89,12 @@ final class SpringPrecedence {
     all.stream()
         .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
         .forEach(file -> file.units().stream().map(dialect::visibleRoot).forEach(hiding::add));
-    return name ->
-        hiding.contains(dialect.visibleRoot(name.substring(SpringNames.profilesLength(name))));
+    return name -> hiding.contains(dialect.visibleRoot(ProfileNames.plain(name)));
   }
 
   /** Present if values would be copied for a Spring application, and the dialect is not known. */
   Optional<String> dialectNote(Comparison own) {
-    if (own.name().equals(LayerNames.SHARED)
+    if (own.name().equals(Layer.SHARED)
         || shared.layers().isEmpty()
         || isSpring(own.files())
         || own.files().stream().allMatch(ApplicationFile::isDialectKnown)) {
@@ -125,14 +124,18 @@ final class SpringPrecedence {
    */
   List<String> outdatedCopies(
       Changes ofShared, FolderOptions options, PublishedDialects published) {
+    ApplicationKeys place = new ApplicationKeys(options.root(), Layer.SHARED);
     List<String> changed =
         ofShared.all().stream()
-            .map(change -> change.key().asUtf8().substring(options.root().length()))
-            .filter(key -> key.startsWith(LayerNames.SHARED + ","))
-            .flatMap(key -> PropertyName.of(key.substring(key.indexOf('/') + 1)).stream())
+            .map(change -> change.key().asUtf8())
+            .filter(key -> key.startsWith(place.profilesPrefix()))
+            .flatMap(
+                key ->
+                    PropertyName.of(key.substring(place.layerOf(key).orElseThrow().length()))
+                        .stream())
             .toList();
     if (changed.isEmpty()
-        || folder.allFiles(LayerNames.SHARED).stream().noneMatch(SpringPrecedence::isFlat)) {
+        || folder.allFiles(Layer.SHARED).stream().noneMatch(SpringPrecedence::isFlat)) {
       return List.of();
     }
     List<String> warnings = new ArrayList<>();
@@ -191,9 +194,9 @@ final class SpringPrecedence {
   List<String> copies(Comparison own, String root, Predicate<String> encrypted) {
     List<String> notes = new ArrayList<>();
     List<Source> originals =
-        own.name().equals(LayerNames.SHARED) ? List.of() : folder.allFiles(LayerNames.SHARED);
+        own.name().equals(Layer.SHARED) ? List.of() : folder.allFiles(Layer.SHARED);
     for (String profile : shared.layers().keySet()) {
-      String from = new Layer(root, LayerNames.SHARED, Optional.of(profile)).prefix();
+      String from = new Layer(root, Layer.SHARED, Optional.of(profile)).prefix();
       String to = own.stored().prefix(profile);
       own.merged()
           .layers()

@@ -10,6 +10,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
@@ -74,7 +75,8 @@ final class StoredApplication {
     Collection<String> profiles = options.profiles();
     if (profiles.isEmpty()) {
       profiles = List.of("");
-      Folder others = Folder.startingWith(options.root() + name + ",");
+      Folder others =
+          Folder.startingWith(new ApplicationKeys(options.root(), name).profilesPrefix());
       try {
         stored.add(others, others.read(store, 0));
       } catch (HoldfastException failed) {
@@ -233,7 +235,7 @@ final class StoredApplication {
 
   /** What the keys of a layer start with. */
   String prefix(String profile) {
-    return new Layer(root, name, Optional.of(profile).filter(one -> !one.isEmpty())).prefix();
+    return new ApplicationKeys(root, name).layer(profile);
   }
 
   /** Those that have keys. */

@@ -1,7 +1,6 @@
 package io.holdfast.server.cli.plan;
 
 import io.holdfast.driver.admin.Plan;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.TerminalText;
 import java.util.ArrayList;
@@ -108,7 +107,7 @@ public final class PlanText {
 
   private static String name(Plan.Application one) {
     String name = (one.prefix().equals(Layer.DEFAULT_ROOT) ? "" : one.prefix()) + one.application();
-    return one.application().equals(LayerNames.SHARED) ? name + " (shared)" : name;
+    return one.application().equals(Layer.SHARED) ? name + " (shared)" : name;
   }
 
   /** What applies without a profile also applies under any that no key names. */

@@ -9,7 +9,6 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.KeyChange;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.layers.Layer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,7 +160,7 @@ public final class Plans {
           .forEach(
               target -> {
                 String root = target.substring(0, target.lastIndexOf('/', target.length() - 2) + 1);
-                schemaTargets.addAll(List.of(target, root + LayerNames.SHARED + "/"));
+                schemaTargets.addAll(List.of(target, root + Layer.SHARED + "/"));
               });
     }
     int start = schemaTargets.isEmpty() ? key.length() : 0;
@@ -180,7 +179,7 @@ public final class Plans {
 
   /** The changes of the shared layers go with each request, and alone for all other readers. */
   private void split(String root, Map<String, List<Write>> byName, List<Request> requests) {
-    List<Write> shared = byName.getOrDefault(LayerNames.SHARED, List.of());
+    List<Write> shared = byName.getOrDefault(Layer.SHARED, List.of());
     Plan.Options inRoot = options.withPrefix(root);
     List<String> own = byName.keySet().stream().filter(this::isWantedApplication).toList();
     int start = 0;
@@ -200,12 +199,12 @@ public final class Plans {
     }
     if (!shared.isEmpty()) {
       List<String> done = Stream.concat(own.stream(), options.excluded().stream()).toList();
-      requests.add(new Request(shared, inRoot.withExcluded(done), root + LayerNames.SHARED));
+      requests.add(new Request(shared, inRoot.withExcluded(done), root + Layer.SHARED));
     }
   }
 
   private boolean isWantedApplication(String name) {
-    return !name.equals(LayerNames.SHARED)
+    return !name.equals(Layer.SHARED)
         && (options.applications().isEmpty() || options.applications().contains(name));
   }
 

@@ -9,7 +9,7 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.NameScope.Profiled;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
@@ -68,7 +68,7 @@ public final class SecretKeys {
                 Octets.of(value.bytes().toByteArray()), value.contentType().map(Bytes::asUtf8));
         for (Dialect dialect : Dialect.values()) {
           entriesOf(new StoredKey(Octets.utf8(name.substring(file)), 0, stored, true, dialect))
-              .flatMap(entry -> PropertyName.toPath(Profiled.of(entry).name(), false).stream())
+              .flatMap(entry -> PropertyName.toPath(ProfileNames.plain(entry), false).stream())
               .forEach(path -> entries.add(Bytes.utf8(name.substring(0, file) + path)));
         }
       }

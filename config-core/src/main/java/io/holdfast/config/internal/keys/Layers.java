@@ -3,7 +3,8 @@ package io.holdfast.config.internal.keys;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +29,7 @@ import java.util.Optional;
  */
 public record Layers(
     List<Bytes> prefixes, List<String> profiles, List<String> runtimeProfiles, Dialect dialect) {
-  public static final String SHARED = LayerNames.SHARED;
+  public static final String SHARED = Layer.SHARED;
 
   /** Where a key belongs: a smaller layer wins over a larger one; the path is what follows it. */
   record Place(int layer, Bytes path) {}
@@ -40,9 +41,8 @@ public record Layers(
       List<String> profiles,
       List<String> runtimeProfiles) {
     List<Bytes> prefixes =
-        LayerNames.of(root, application.orElse(SHARED), profiles).stream()
-            .map(Bytes::utf8)
-            .toList();
+        new ApplicationKeys(root, application.orElse(SHARED))
+            .layers(profiles).stream().map(Bytes::utf8).toList();
     return new Layers(
         prefixes, List.copyOf(profiles), List.copyOf(runtimeProfiles), Dialect.SMALLRYE);
   }
@@ -68,14 +68,12 @@ public record Layers(
   /** The command that grants all that an instance needs. */
   public String grantCommand() {
     // The application's own layer follows those of its profiles.
-    String own = prefixes.get(profiles.size()).asUtf8();
-    String root = own.substring(0, own.lastIndexOf('/', own.length() - 2) + 1);
-    String application = own.substring(root.length(), own.length() - 1);
+    ApplicationKeys own = ApplicationKeys.of(prefixes.get(profiles.size()).asUtf8());
     return "`holdfast role grant-application ROLE "
-        + application
+        + own.application()
         + " --as instance"
         + String.join("", profiles.stream().map(profile -> " --profile " + profile).toList())
-        + (root.equals("config/") ? "" : " --prefix '" + root + "'")
+        + (own.root().equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + own.root() + "'")
         + "`";
   }
 

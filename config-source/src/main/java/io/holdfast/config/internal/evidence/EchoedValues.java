@@ -1,9 +1,9 @@
 package io.holdfast.config.internal.evidence;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.smallrye.common.expression.Expression;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.SmallRyeConfig;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
@@ -20,11 +20,8 @@ final class EchoedValues {
 
   /** The value that the next start would read. */
   static org.eclipse.microprofile.config.ConfigValue configured(Config config, String name) {
-    List<String> spellings = new ArrayList<>();
-    for (String profile : config.unwrap(SmallRyeConfig.class).getProfiles()) {
-      spellings.add("%" + profile + "." + name);
-    }
-    spellings.add(name);
+    List<String> spellings =
+        ProfileNames.spellings(config.unwrap(SmallRyeConfig.class).getProfiles(), name);
     for (ConfigSource source : config.getConfigSources()) {
       for (String spelling : spellings) {
         String raw = source.getName().equals(SOURCE) ? null : source.getValue(spelling);

@@ -2,6 +2,7 @@ package io.holdfast.config.internal.evidence;
 
 import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
@@ -150,7 +151,7 @@ public final class Reads {
 
   /** The store has the names of active profiles without their prefix. */
   private boolean isWanted(String name, StoredProperty property) {
-    return !name.startsWith("%")
+    return !ProfileNames.isMarked(name)
         && (property != null || absentBytes.get() + bytes(name) <= ABSENT_BYTES_MAX);
   }
 
@@ -310,7 +311,7 @@ public final class Reads {
       purgeAt = Math.max(PURGE_MIN, 2 * names.size());
     }
     for (String name : changed) {
-      if (!name.startsWith("%")) {
+      if (!ProfileNames.isMarked(name)) {
         Name known = entry(name, false);
         known.changedAt = present.number;
         known.examineAgain();

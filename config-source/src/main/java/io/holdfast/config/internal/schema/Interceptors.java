@@ -2,6 +2,7 @@ package io.holdfast.config.internal.schema;
 
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreInterceptor;
+import io.holdfast.formats.keys.ProfileNames;
 import io.smallrye.config.AbstractMappingConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
@@ -87,7 +88,7 @@ final class Interceptors {
         return ((Map<?, ?>) field(function, captured.getName()))
             .keySet().stream()
                 .map(Object::toString)
-                .allMatch(name -> name.startsWith("%") || RuntimeSettings.isOne(name));
+                .allMatch(name -> ProfileNames.isMarked(name) || RuntimeSettings.isOne(name));
       }
     }
     return isOfPlatform(function);

@@ -3,6 +3,7 @@ package io.holdfast.config.internal.schema;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.keys.Layers;
+import io.holdfast.formats.keys.ProfileNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -166,19 +167,17 @@ final class NeighborSources {
   }
 
   private Optional<String> withoutProfile(String name) {
-    int dot = name.indexOf('.');
-    if (!name.startsWith("%") || dot < 0) {
-      return Optional.of(name);
-    }
-    return Stream.of(name.substring(1, dot).split(","))
-        .filter(profile -> profiles.contains(profile.strip()))
-        .findAny()
-        .map(active -> name.substring(dot + 1));
+    Optional<ProfileNames.Prefix> prefix = ProfileNames.at(name, 0);
+    return prefix.isEmpty()
+        ? Optional.of(name)
+        : prefix
+            .filter(one -> one.profiles().stream().map(String::strip).anyMatch(profiles::contains))
+            .map(one -> name.substring(one.end()));
   }
 
   /** Within one source, the value for a profile wins. */
   private Optional<String> value(ConfigSource source, String name) {
-    return Stream.concat(profiles.stream().map(one -> "%" + one + "." + name), Stream.of(name))
+    return ProfileNames.spellings(profiles, name).stream()
         .map(source::getValue)
         .filter(value -> value != null)
         .findFirst();
@@ -229,7 +228,7 @@ final class NeighborSources {
     return lowerNames.contains(name)
         && lower.stream()
             .flatMap(source -> source.getPropertyNames().stream())
-            .filter(one -> one.startsWith("%") && one.endsWith(name) && one.contains(","))
+            .filter(one -> ProfileNames.isMarked(one) && one.endsWith(name) && one.contains(","))
             .anyMatch(one -> withoutProfile(one).equals(Optional.of(name)));
   }
 

@@ -4,12 +4,12 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.LayerNames;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
@@ -148,7 +148,7 @@ class SpringFilesIT {
   private static PropertySource<?> read(SortedMap<Octets, StoredValue> stored, String active) {
     List<String> profiles = new ArrayList<>(List.of(active.split(",", -1)));
     Collections.reverse(profiles);
-    List<String> layers = LayerNames.of("config/", "orders", profiles);
+    List<String> layers = new ApplicationKeys("config/", "orders").layers(profiles);
     List<StoredClaim> claims = new ArrayList<>();
     stored.forEach(
         (key, value) -> {

@@ -12,6 +12,7 @@ import io.holdfast.api.holdfastpb.AlertsResponse;
 import io.holdfast.api.holdfastpb.FiringAlert;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
@@ -165,7 +166,10 @@ public class AlertsResource {
         String name = application != null ? application : text(alert.labels, "application");
         if (APPLICATION.matcher(name).matches()) {
           String own = profile != null ? profile : text(alert.labels, "profile");
-          String layer = APPLICATION.matcher(own).matches() ? name + "," + own : name;
+          String layer =
+              APPLICATION.matcher(own).matches()
+                  ? new ApplicationKeys("", name).profilesPrefix() + own
+                  : name;
           byLayer.computeIfAbsent(layer, first -> new ArrayList<>()).add(alert);
         } else if (isFiring(alert)) {
           unmatched++;

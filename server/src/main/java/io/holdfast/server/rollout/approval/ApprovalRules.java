@@ -1,11 +1,11 @@
 package io.holdfast.server.rollout.approval;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,11 +20,11 @@ public final class ApprovalRules {
   public ApprovalRules(List<ApprovalRule> all, long revision) {
     this.all = all;
     this.revision = revision;
-    this.byKey = new PrefixIndex<>(all, rule -> new Target(rule.prefix()).prefixes());
+    this.byKey = new PrefixIndex<>(all, rule -> ApplicationKeys.of(rule.prefix()).ownPrefixes());
     this.byApplication =
         new PrefixIndex<>(
             all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList(),
-            ProtectedProperties::prefixes);
+            one -> one.application().ownPrefixes());
   }
 
   public List<ApprovalRule> all() {
@@ -34,7 +34,7 @@ public final class ApprovalRules {
   /** The base layers in which a rule can refuse a write. */
   public static Stream<KeyRange> baseLayersOf(ApprovalRule rule) {
     return ProtectedProperties.of(rule).stream()
-        .map(one -> KeyRange.prefix(one.application() + "/"));
+        .map(one -> KeyRange.prefix(one.application().target()));
   }
 
   /** The revision at which they were read. */

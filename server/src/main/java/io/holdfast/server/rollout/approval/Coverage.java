@@ -103,7 +103,7 @@ public final class Coverage {
   private boolean isOverridden(ProtectedProperties properties, String name, Dialect dialect) {
     return countsOverrides
         && properties.profiles().stream()
-            .map(profile -> properties.application() + "," + profile + "/")
+            .map(properties.application()::layer)
             .allMatch(
                 layer ->
                     namesByLayer

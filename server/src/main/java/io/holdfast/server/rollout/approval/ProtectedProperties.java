@@ -4,10 +4,12 @@ import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.NameScope;
-import io.holdfast.formats.keys.NameScope.Profiled;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
@@ -16,7 +18,6 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Target;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,12 +33,11 @@ import java.util.stream.Stream;
  * The properties that a rule's prefix stands for: {@code config/shop,prod/mail/} is {@code mail}
  * and everything below it, in the application {@code config/shop}, for the profile {@code prod}.
  *
- * @param application its base layer without the slash
  * @param profiles empty for all
  */
 record ProtectedProperties(
-    ApprovalRule rule, String application, Set<String> profiles, NameScope scope) {
-  private static final String DEFAULT_ROOT = "config/";
+    ApprovalRule rule, ApplicationKeys application, Set<String> profiles, NameScope scope) {
+
   private static final Pattern VARIABLE = Pattern.compile("[A-Z0-9_]+");
   private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^A-Za-z0-9]");
   private static final Pattern PROFILE = Pattern.compile("[^()&|!,\\s]+");
@@ -56,40 +56,36 @@ record ProtectedProperties(
   static List<ProtectedProperties> of(ApprovalRule rule) {
     String prefix = rule.prefix();
     List<ProtectedProperties> readings = new ArrayList<>();
-    int start = prefix.startsWith(DEFAULT_ROOT) ? DEFAULT_ROOT.length() : 0;
-    while (start < prefix.length() && prefix.charAt(start) != '%') {
+    int start = prefix.startsWith(Layer.DEFAULT_ROOT) ? Layer.DEFAULT_ROOT.length() : 0;
+    while (start < prefix.length() && !ProfileNames.isMarked(prefix.substring(start))) {
       int end = prefix.indexOf('/', start);
       // A folder has no property name, so take that of a key in it.
-      Profiled key = Profiled.of(PropertyName.of(prefix.substring(end + 1) + "x").orElseThrow());
+      String key = PropertyName.of(prefix.substring(end + 1) + "x").orElseThrow();
+      String plain = ProfileNames.plain(key);
       NameScope name =
-          new NameScope(
-              ListNames.root(key.name().substring(0, Math.max(0, key.name().length() - 2))));
-      int comma = prefix.indexOf(',', start);
-      if (comma >= 0 && comma < end) {
-        Set<String> profile = Set.of(prefix.substring(comma + 1, end));
-        return List.of(new ProtectedProperties(rule, prefix.substring(0, comma), profile, name));
+          new NameScope(ListNames.root(plain.substring(0, Math.max(0, plain.length() - 2))));
+      String folder = prefix.substring(0, end + 1);
+      ApplicationKeys application = ApplicationKeys.of(folder).withoutProfile();
+      Optional<String> profile = application.profileOf(folder);
+      if (profile.isPresent()) {
+        return List.of(new ProtectedProperties(rule, application, Set.of(profile.get()), name));
       }
-      readings.add(new ProtectedProperties(rule, prefix.substring(0, end), key.profiles(), name));
+      readings.add(new ProtectedProperties(rule, application, ProfileNames.named(key), name));
       start = end + 1;
     }
     return readings;
   }
 
-  /** What the keys of the application's layers start with. */
-  List<String> prefixes() {
-    return new Target(application + "/").prefixes();
-  }
-
   Optional<Place> placeOf(Key key) {
-    return new Target(application + "/")
-        .layerOf(key)
+    String name = new String(key.bytes(), StandardCharsets.UTF_8);
+    return application
+        .ownLayerOf(name)
         .map(
             layer ->
                 new Place(
                     layer,
-                    layer.substring(
-                        Math.min(application.length() + 1, layer.length() - 1), layer.length() - 1),
-                    new String(key.bytes(), StandardCharsets.UTF_8).substring(layer.length())));
+                    application.profileOf(layer).orElse(""),
+                    name.substring(layer.length())));
   }
 
   /** Whether the key's own property is protected. */
@@ -103,7 +99,7 @@ record ProtectedProperties(
   }
 
   private boolean isInheritable(String property) {
-    return !profiles.isEmpty() && !property.startsWith("%") && covers(property, true);
+    return !profiles.isEmpty() && !ProfileNames.isMarked(property) && covers(property, true);
   }
 
   private boolean isFor(String profile) {
@@ -113,15 +109,14 @@ record ProtectedProperties(
   private boolean covers(String property, boolean inProfile) {
     WorkMeter.hold(property.length());
     // Quotes are removed for a Spring application, which can uncover a profile prefix.
-    return covers(Profiled.of(property), inProfile)
-        || (property.contains("\"")
-            && covers(Profiled.of(SpringNames.unquoted(property)), inProfile));
+    return coversName(property, inProfile)
+        || (property.contains("\"") && coversName(SpringNames.unquoted(property), inProfile));
   }
 
-  private boolean covers(Profiled given, boolean inProfile) {
-    boolean selected = inProfile || given.profiles().stream().anyMatch(profiles::contains);
-    String plain = NameScope.segmented(given.name());
-    return (selected && scope.contains(given.name()))
+  private boolean coversName(String given, boolean inProfile) {
+    boolean selected = inProfile || ProfileNames.named(given).stream().anyMatch(profiles::contains);
+    String plain = NameScope.segmented(ProfileNames.plain(given));
+    return (selected && scope.contains(ProfileNames.plain(given)))
         || (VARIABLE.matcher(plain).matches() && coversVariable(plain, selected));
   }
 
@@ -133,7 +128,7 @@ record ProtectedProperties(
           || (given.startsWith("_") && isWithin(given.substring(given.indexOf('_', 1) + 1), own));
     }
     return profiles.stream()
-        .map(profile -> variable("%" + profile + "."))
+        .map(profile -> variable(ProfileNames.under(profile, "")))
         .anyMatch(
             front -> given.startsWith(front) && isWithin(given.substring(front.length()), own));
   }
@@ -150,8 +145,8 @@ record ProtectedProperties(
   boolean isReachableFrom(Place place) {
     String front =
         StoredDocument.of(place.path, Optional.of(Syntax.JSON.mediaType())).orElseThrow().prefix();
-    return scope.overlaps(Profiled.of(front).name())
-        || scope.overlaps(Profiled.of(SpringNames.unquoted(front)).name())
+    return scope.overlaps(ProfileNames.plain(front))
+        || scope.overlaps(ProfileNames.plain(SpringNames.unquoted(front)))
         || inheritable(place).isPresent();
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
@@ -10,8 +11,8 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.LayerAlerts;
 import io.holdfast.server.rollout.LayerAlerts.Alert;
 import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Run;
@@ -71,16 +72,16 @@ public final class AlertUseCases {
     if (report.ttlSeconds < 0 || report.ttlSeconds > TTL_MAX.toSeconds()) {
       throw StepRunner.invalid("the time to live of an alert can be up to 7 days");
     }
-    Target layer = Target.parse(report.layer);
+    ApplicationKeys layer = RolloutKeys.parseTarget(report.layer);
     return steps.take(
         urgent, reader -> report(reader, steps.permissions(who.caller()), layer, report));
   }
 
   private StepRunner.Attempt<List<Listed>> report(
-      RolloutReader reader, Permissions permissions, Target layer, Report report) {
+      RolloutReader reader, Permissions permissions, ApplicationKeys layer, Report report) {
     FiringAlerts stored = new FiringAlerts(steps, reader);
     LayerAlerts none =
-        new LayerAlerts(layer.prefix(), permissions.user(), reach(permissions, layer), List.of());
+        new LayerAlerts(layer.target(), permissions.user(), reach(permissions, layer), List.of());
     Optional<LayerAlerts> before = stored.find(none.key());
     LayerAlerts after =
         none.with(merged(before.map(LayerAlerts::alerts).orElse(List.of()), report)).limited();
@@ -96,21 +97,21 @@ public final class AlertUseCases {
   }
 
   /** The layers whose rollouts the caller may abort; none if that is all. */
-  private static List<String> reach(Permissions permissions, Target layer) {
-    Target application = layer.withoutProfile();
+  private static List<String> reach(Permissions permissions, ApplicationKeys layer) {
+    ApplicationKeys application = layer.withoutProfile();
     boolean reports = permissions.mayWriteReports(application);
     Predicate<String> mayAbort =
         prefix ->
             permissions.may(KeyRange.prefix(prefix), AccessKind.WRITE)
                 || (reports && permissions.may(KeyRange.prefix(prefix), AccessKind.READ));
-    if (application.prefixes().stream().allMatch(mayAbort)
-        || (reports && !permissions.mayReadSome(application.prefixes()))) {
+    if (application.ownPrefixes().stream().allMatch(mayAbort)
+        || (reports && !permissions.mayReadSome(application.ownPrefixes()))) {
       return List.of();
     }
     List<String> layers =
-        Stream.of(layer.prefix(), application.prefix()).distinct().filter(mayAbort).toList();
+        Stream.of(layer.target(), application.target()).distinct().filter(mayAbort).toList();
     if (layers.isEmpty()) {
-      throw unrecorded(layer.prefix(), permissions.denied());
+      throw unrecorded(layer.target(), permissions.denied());
     }
     return layers;
   }
@@ -152,7 +153,7 @@ public final class AlertUseCases {
 
   /** At a limit, deletes the user's keys whose alerts have all expired. */
   private static void makeRoom(FiringAlerts stored, LayerAlerts added, Transaction transaction) {
-    Target application = new Target(added.layer()).withoutProfile();
+    ApplicationKeys application = ApplicationKeys.of(added.layer()).withoutProfile();
     String suffix = LayerAlerts.suffixOf(added.user());
     List<Key> own =
         stored.reader().keys(ALL).stream()
@@ -215,7 +216,7 @@ public final class AlertUseCases {
     if (layer.isEmpty()) {
       return stored.in(List.of(ALL), one -> FiringAlerts.maySee(permissions, one));
     }
-    Target application = Target.parse(layer).withoutProfile();
+    ApplicationKeys application = RolloutKeys.parseTarget(layer).withoutProfile();
     return stored.in(
         LayerAlerts.concerning(application, List.of(layer)),
         one -> FiringAlerts.belongsTo(one, application) && FiringAlerts.maySee(permissions, one));
@@ -223,9 +224,9 @@ public final class AlertUseCases {
 
   /** Removes those of {@link #list} whose layer the caller may write, and returns them. */
   public CompletionStage<Response<List<Listed>>> clear(Requester who, String layer, String name) {
-    Target checked = Target.parse(layer);
+    ApplicationKeys checked = RolloutKeys.parseTarget(layer);
     return steps.take(
-        who, reader -> clear(reader, steps.permissions(who.caller()), checked.prefix(), name));
+        who, reader -> clear(reader, steps.permissions(who.caller()), checked.target(), name));
   }
 
   private StepRunner.Attempt<List<Listed>> clear(
@@ -248,7 +249,7 @@ public final class AlertUseCases {
     }
     if (found.isEmpty()
         && (permissions.may(KeyRange.prefix(layer), AccessKind.WRITE)
-            || permissions.mayWriteReports(new Target(layer).withoutProfile()))) {
+            || permissions.mayWriteReports(ApplicationKeys.of(layer).withoutProfile()))) {
       return steps.nothing(reader, List.of());
     } else if (cleared.isEmpty()) {
       throw permissions.denied();

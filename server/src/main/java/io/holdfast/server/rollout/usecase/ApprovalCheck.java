@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
@@ -285,7 +286,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
         EtcdError.APPROVAL_REQUIRED,
         Texts.shortened(rule.prefix())
             + " changes only through an approved draft"
-            + (rule.prefix().contains(",")
+            + (Layer.hasProfile(rule.prefix())
                 ? ", as do the base values that its profile inherits"
                 : "")
             + "; see holdfast draft create");

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -9,7 +10,6 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Signature;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Findings;
@@ -258,12 +258,12 @@ record Controls(StepRunner steps) {
    * The rollouts in progress that reach an application, or one of its profiles, and that the caller
    * may abort.
    */
-  List<Stored> abortable(RolloutReader reader, Requester who, Target layer) {
+  List<Stored> abortable(RolloutReader reader, Requester who, ApplicationKeys layer) {
     Permissions permissions = steps.permissions(who.caller());
     List<Stored> reaching =
         steps
-            .active(reader, layer.withoutProfile().prefix())
-            .filter(one -> one.rollout().meets(List.of(layer.prefix())))
+            .active(reader, layer.withoutProfile().target())
+            .filter(one -> one.rollout().meets(List.of(layer.target())))
             .toList();
     List<Stored> own =
         reaching.stream()

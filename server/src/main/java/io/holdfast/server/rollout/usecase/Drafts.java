@@ -1,5 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -16,7 +18,6 @@ import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Signature;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -49,7 +50,7 @@ record Drafts(StepRunner steps) {
   private StepRunner.Attempt<Status> create(
       RolloutReader reader, Requester who, NewDraft request, List<Change> wanted, boolean revert) {
     Permissions permissions = steps.permissions(who.caller());
-    Target target = check(request);
+    ApplicationKeys target = check(request);
     permissions.checkChanges(wanted);
     List<Change> changes =
         againstPresent(reader, wanted, new LayerOrder(reader, permissions, target));
@@ -149,7 +150,7 @@ record Drafts(StepRunner steps) {
                 steps.index().of(reader, added.target()).filter(one -> one.scope().equals(scope)));
   }
 
-  private static Target check(NewDraft request) {
+  private static ApplicationKeys check(NewDraft request) {
     if (!NAME.matcher(request.name()).matches()) {
       throw StepRunner.invalid(
           "a name has up to 100 ASCII letters, digits, dots, hyphens and underscores, and starts"
@@ -158,8 +159,8 @@ record Drafts(StepRunner steps) {
     if (request.message().length() > MESSAGE_CHARS_MAX) {
       throw StepRunner.invalid("a message can have up to 1,000 characters");
     }
-    Target target = Target.parse(request.target());
-    if (target.application().contains(",")) {
+    ApplicationKeys target = RolloutKeys.parseTarget(request.target());
+    if (Layer.hasProfile(target.application())) {
       throw StepRunner.invalid("the target is an application's prefix, without a profile");
     }
     return target;
@@ -199,19 +200,19 @@ record Drafts(StepRunner steps) {
     return changes;
   }
 
-  private static List<String> layers(Target target, List<Change> changes) {
+  private static List<String> layers(ApplicationKeys target, List<Change> changes) {
     List<String> layers =
         changes.stream()
             .map(
                 change ->
                     target
-                        .layerOf(change.key())
+                        .ownLayerOf(change.key().toString())
                         .orElseThrow(
                             () ->
                                 StepRunner.invalid(
                                     Texts.shortened(change.key().toString())
                                         + " is not a key under "
-                                        + Texts.shortened(target.prefix())
+                                        + Texts.shortened(target.target())
                                         + " or its profiles")))
             .distinct()
             .toList();

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
@@ -11,7 +12,6 @@ import io.holdfast.server.rollout.LayerAlerts;
 import io.holdfast.server.rollout.LayerAlerts.Alert;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Requester;
@@ -37,19 +37,19 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
         .flatMap(key -> find(key).stream());
   }
 
-  static boolean belongsTo(Key key, Target application) {
+  static boolean belongsTo(Key key, ApplicationKeys application) {
     return layerOf(key).withoutProfile().equals(application);
   }
 
-  private static Target layerOf(Key key) {
+  private static ApplicationKeys layerOf(Key key) {
     String layer = LayerAlerts.layerOf(key.toString());
-    return new Target(layer.endsWith("/") ? layer : layer + "/");
+    return ApplicationKeys.of(layer.endsWith("/") ? layer : layer + "/");
   }
 
   /** The rollouts in progress that these alerts concern. */
   List<Rollout> activeFor(LayerAlerts alerts) {
     return steps
-        .active(reader, new Target(alerts.layer()).withoutProfile().prefix())
+        .active(reader, ApplicationKeys.of(alerts.layer()).withoutProfile().target())
         .map(RolloutReader.Stored::rollout)
         .filter(alerts::blocks)
         .toList();
@@ -110,11 +110,11 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
 
   /** Whether the caller has reported the alerts in a key, or is concerned by them. */
   static boolean maySee(Permissions permissions, Key key) {
-    Target layer = layerOf(key);
-    Target application = layer.withoutProfile();
-    return key.equals(LayerAlerts.key(layer.prefix(), permissions.user()))
-        || permissions.may(KeyRange.prefix(application.prefix()), AccessKind.WRITE)
+    ApplicationKeys layer = layerOf(key);
+    ApplicationKeys application = layer.withoutProfile();
+    return key.equals(LayerAlerts.key(layer.target(), permissions.user()))
+        || permissions.may(KeyRange.prefix(application.target()), AccessKind.WRITE)
         || permissions.mayReadSome(
-            layer.equals(application) ? application.prefixes() : List.of(layer.prefix()));
+            layer.equals(application) ? application.ownPrefixes() : List.of(layer.target()));
   }
 }

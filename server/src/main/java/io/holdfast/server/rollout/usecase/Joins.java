@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.apply.Command;
@@ -14,7 +15,6 @@ import io.holdfast.server.rollout.RolloutJson;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
@@ -81,7 +81,8 @@ final class Joins {
   private List<Summary> restarting(RolloutReader reader, Joining joining) {
     String folder = joining.application() + "/";
     return steps.index().active(reader).stream()
-        .filter(one -> one.restart() && folder.startsWith(new Target(one.target()).readers()))
+        .filter(
+            one -> one.restart() && folder.startsWith(ApplicationKeys.of(one.target()).readers()))
         .toList();
   }
 

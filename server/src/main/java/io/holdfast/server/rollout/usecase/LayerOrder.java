@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
@@ -19,7 +20,6 @@ import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Value;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  * Keeps the order of the keys that set one property, of which the last modified one wins. It uses
  * only the keys that the caller may read.
  */
-record LayerOrder(RolloutReader reader, Permissions permissions, Target target) {
+record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys target) {
   /**
    * The changes that restore the properties from before a rollout.
    *
@@ -55,7 +55,7 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
                       one ->
                           one.after().isPresent()
                               && reader.held(one.key()).value().equals(one.after()))
-                  .flatMap(one -> target.layerOf(one.key()).stream())
+                  .flatMap(one -> target.ownLayerOf(one.key().toString()).stream())
                   .distinct()
                   .toList();
           if (touched.isEmpty()) {
@@ -160,7 +160,7 @@ record LayerOrder(RolloutReader reader, Permissions permissions, Target target) 
   }
 
   private Layers layers() {
-    return key -> target.layerOf(Key.of(key));
+    return key -> target.ownLayerOf(key);
   }
 
   private Map<Octets, StoredValue> read(RolloutReader at, Collection<String> layers) {

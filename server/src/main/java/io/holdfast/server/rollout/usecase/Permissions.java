@@ -1,6 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
-import io.holdfast.formats.keys.LayerNames;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
@@ -18,7 +18,6 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
@@ -63,7 +62,7 @@ record Permissions(AuthState auth, Caller caller) {
         .anyMatch(one -> auth.allowsSome(caller, KeyRange.prefix(one), AccessKind.READ));
   }
 
-  boolean mayWriteReports(Target target) {
+  boolean mayWriteReports(ApplicationKeys target) {
     return may(KeyRange.prefix(RolloutKeys.INSTANCES + target.readers()), AccessKind.WRITE);
   }
 
@@ -72,16 +71,17 @@ record Permissions(AuthState auth, Caller caller) {
    */
   boolean mayReport(Rollout rollout) {
     return mayWriteReports(rollout.place())
-        && (mayReadSome(rollout.draft().layers()) || !mayReadSome(rollout.place().prefixes()));
+        && (mayReadSome(rollout.draft().layers()) || !mayReadSome(rollout.place().ownPrefixes()));
   }
 
   /** False if the caller has nothing to do with its application, so it need not be read. */
   boolean mayKnow(Summary record) {
-    Target target = new Target(record.target());
+    ApplicationKeys target = ApplicationKeys.of(record.target());
     return is(record.author())
-        || mayReadSome(target.prefixes())
+        || mayReadSome(target.ownPrefixes())
         || mayWriteReports(target)
-        || target.ranges().stream()
+        || target.ownPrefixes().stream()
+            .map(KeyRange::prefix)
             .anyMatch(keys -> auth.allowsSome(caller, keys, AccessKind.WRITE));
   }
 
@@ -162,10 +162,10 @@ record Permissions(AuthState auth, Caller caller) {
   }
 
   /** The owner of the shared layer may override the schemas of the applications that read it. */
-  boolean mayOverrideSchemas(Target target) {
+  boolean mayOverrideSchemas(ApplicationKeys target) {
     return auth.hasPrivilege(caller, Privilege.OVERRIDE_SCHEMA)
-        || (target.application().equals(LayerNames.SHARED)
-            && may(KeyRange.prefix(SchemaKey.prefixOf(target.prefix())), AccessKind.WRITE));
+        || (target.isShared()
+            && may(KeyRange.prefix(SchemaKey.prefixOf(target.target())), AccessKind.WRITE));
   }
 
   StoreException denied() {

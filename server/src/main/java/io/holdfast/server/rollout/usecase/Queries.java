@@ -2,6 +2,7 @@ package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -17,7 +18,6 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
@@ -175,7 +175,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   private boolean isSecret(Rollout rollout, Change change) {
-    int layer = rollout.place().layerOf(change.key()).orElse("").length();
+    int layer = rollout.place().ownLayerOf(change.key().toString()).orElse("").length();
     return steps.member().config().encryption().rules().cover(KeyRange.single(change.key()))
         || Secrets.isKey(
             change.key().toString().substring(layer),
@@ -214,7 +214,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return reader.rules().stream()
         .filter(
             rule ->
-                permissions.mayReadSome(new Target(rule.prefix()).prefixes())
+                permissions.mayReadSome(ApplicationKeys.of(rule.prefix()).ownPrefixes())
                     || ApprovalRules.baseLayersOf(rule)
                         .anyMatch(layer -> permissions.may(layer, AccessKind.READ)))
         .toList();

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import com.google.common.collect.Maps;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
@@ -18,7 +19,6 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Progression;
@@ -92,12 +92,12 @@ final class RolloutDriver {
     /** When a look first found each assignment, by the instance's ID. Replaced as a whole. */
     Map<String, Long> assignedNanos = Map.of();
 
-    Tracked(Target target, long nowNanos) {
+    Tracked(ApplicationKeys target, long nowNanos) {
       reports =
           new ChangeNotifier.Counter(
               List.of(
                   RolloutKeys.INSTANCES + target.readers(), Assignment.PREFIX + target.readers()));
-      keys = new ChangeNotifier.Counter(target.prefixes());
+      keys = new ChangeNotifier.Counter(target.ownPrefixes());
       conflictCheckNanos = nowNanos;
       changesNotBeforeNanos = nowNanos;
     }

@@ -1,11 +1,11 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import java.util.List;
@@ -53,7 +53,7 @@ record RolloutFinder(RecordIndex index, RolloutReader reader, Permissions permis
                 one ->
                     qualifier.isEmpty()
                         || qualifier.equals(one.draftId())
-                        || qualifier.startsWith(new Target(one.target()).application()))
+                        || qualifier.startsWith(ApplicationKeys.of(one.target()).application()))
             .filter(permissions::mayKnow)
             .flatMap(one -> reader.find(one.name()).stream())
             .filter(

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
@@ -18,7 +19,6 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Requester;
@@ -48,7 +48,8 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   public CompletionStage<Removal> remove(Caller caller, String application) {
     Requester who = Requester.of(caller);
     return steps
-        .take(who, reader -> new Search(steps, reader, new Target(application)).attempt(who))
+        .take(
+            who, reader -> new Search(steps, reader, ApplicationKeys.of(application)).attempt(who))
         .thenApply(Response::body);
   }
 
@@ -59,7 +60,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
 
   @Override
   public void findEarlierVersions(String prefix, EarlierVersions versions) {
-    Target application = new Target(prefix);
+    ApplicationKeys application = ApplicationKeys.of(prefix);
     versions.include(KeyRange.prefix(RolloutKeys.INSTANCES + application.readers()));
     versions.include(KeyRange.prefix(Assignment.PREFIX + application.readers()));
     alertsOf(application).forEach(versions::include);
@@ -72,31 +73,31 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     return pair;
   }
 
-  private static List<KeyRange> alertsOf(Target application) {
-    return application.prefixes().stream()
+  private static List<KeyRange> alertsOf(ApplicationKeys application) {
+    return application.ownPrefixes().stream()
         .map(layers -> KeyRange.prefix(LayerAlerts.PREFIX + layers))
         .toList();
   }
 
-  private static boolean contains(Target application, String prefix) {
-    return application.prefixes().stream().anyMatch(prefix::startsWith);
+  private static boolean contains(ApplicationKeys application, String prefix) {
+    return application.ownPrefixes().stream().anyMatch(prefix::startsWith);
   }
 
-  private static boolean isRecordOf(KeyValue record, Target application) {
+  private static boolean isRecordOf(KeyValue record, ApplicationKeys application) {
     return RolloutJson.rollout(record)
         .map(rollout -> contains(application, rollout.target()))
         .orElse(false);
   }
 
   /** For a part of a draft or upload, or a key that a mirror has written. */
-  private static boolean belongsTo(KeyValue part, Target application) {
+  private static boolean belongsTo(KeyValue part, ApplicationKeys application) {
     String key = Key.of(part.key()).toString();
     if (key.startsWith(MirroredKeys.PREFIX + RolloutKeys.RECORDS)) {
       return isRecordOf(part, application);
     } else if (key.startsWith(MIRRORED_ALERTS)) {
       return contains(application, key.substring(MIRRORED_ALERTS.length()));
     }
-    List<KeyRange> layers = application.ranges();
+    List<KeyRange> layers = application.ownPrefixes().stream().map(KeyRange::prefix).toList();
     return ChangeCodec.changesIn(part.value()).stream()
         .map(Change::key)
         .anyMatch(changed -> layers.stream().anyMatch(layer -> layer.contains(changed)));
@@ -115,13 +116,13 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   private static final class Search {
     private final StepRunner steps;
     private final RolloutReader reader;
-    private final Target application;
+    private final ApplicationKeys application;
     private final Transaction transaction;
     private final List<String> notes = new ArrayList<>();
     private final List<String> remaining = new ArrayList<>();
     private int drafts;
 
-    Search(StepRunner steps, RolloutReader reader, Target application) {
+    Search(StepRunner steps, RolloutReader reader, ApplicationKeys application) {
       this.steps = steps;
       this.reader = reader;
       this.application = application;
@@ -153,7 +154,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     private Optional<Stored> find(Summary one) {
       boolean concerned =
           contains(application, one.target())
-              || (application.prefix().startsWith(one.target())
+              || (application.target().startsWith(one.target())
                   && reader.keys(RolloutKeys.parts(one.draftId())).stream()
                       .anyMatch(this::belongsToApplication));
       return concerned ? reader.find(one.name()) : Optional.empty();

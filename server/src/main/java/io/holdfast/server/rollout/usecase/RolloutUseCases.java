@@ -22,7 +22,6 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Target;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Names;
@@ -231,7 +230,7 @@ public final class RolloutUseCases {
             reader -> {
               List<Stored> found =
                   name.isEmpty()
-                      ? urgent.abortable(reader, who, Target.parse(target))
+                      ? urgent.abortable(reader, who, RolloutKeys.parseTarget(target))
                       : List.of(
                           steps
                               .lookup(reader, steps.permissions(who.caller()))
@@ -318,7 +317,7 @@ public final class RolloutUseCases {
   }
 
   private Operation ruleChange(RolloutReader reader, String prefix, Optional<String> role) {
-    Key key = RolloutKeys.approval(Target.parse(prefix).prefix());
+    Key key = RolloutKeys.approval(RolloutKeys.parseTarget(prefix).target());
     if (role.isEmpty()) {
       if (reader.pair(key).isEmpty()) {
         throw StepRunner.invalid("there is no approval rule for " + Texts.shortened(prefix));

@@ -1,7 +1,8 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredDocument;
-import io.holdfast.server.input.CommaList;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.machine.Findings;
@@ -25,12 +26,11 @@ final class UntriedProfiles {
     static Audience of(String key, List<String> layers) {
       String layer = layers.stream().filter(key::startsWith).findFirst().orElse("");
       String path = key.substring(layer.length());
-      int end = path.replace('/', '.').indexOf('.');
       return new Audience(
           layer,
-          path.startsWith("%") && end > 1
-              ? CommaList.of(path.substring(1, end))
-              : StoredDocument.profileOf(path).stream().toList());
+          ProfileNames.inPath(path)
+              .map(ProfileNames.Prefix::profiles)
+              .orElse(StoredDocument.profileOf(path).stream().toList()));
     }
 
     boolean includes(Instance instance) {
@@ -39,7 +39,7 @@ final class UntriedProfiles {
     }
 
     private static boolean runs(Instance instance, String profile) {
-      return instance.prefixes().stream().anyMatch(own -> own.endsWith("," + profile + "/"));
+      return instance.prefixes().stream().anyMatch(own -> Layer.hasProfile(own, profile));
     }
   }
 

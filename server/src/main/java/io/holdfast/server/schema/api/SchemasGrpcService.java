@@ -33,6 +33,8 @@ import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.SchemaKey;
@@ -50,7 +52,6 @@ import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.SchemaFile;
 import io.holdfast.server.schema.StoredSchema;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
@@ -138,11 +139,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   }
 
   private static boolean areProfiles(List<String> names) {
-    return names.size() <= PROFILES_MAX && names.stream().allMatch(SchemasGrpcService::isName);
-  }
-
-  private static boolean isName(String name) {
-    return !name.isEmpty() && !name.contains("/") && !name.contains(",");
+    return names.size() <= PROFILES_MAX && names.stream().allMatch(Layer::isName);
   }
 
   private static Optional<Mode> mode(String name) {
@@ -318,7 +315,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   }
 
   private static ApplicationKeys place(PropertiesRequest request) {
-    if (!isName(request.getApplication()) || !areProfiles(request.getProfilesList())) {
+    if (!Layer.isName(request.getApplication()) || !areProfiles(request.getProfilesList())) {
       throw invalid("expected an application and up to 16 profiles, without slashes or commas");
     }
     return new ApplicationKeys(request.getPrefix(), request.getApplication());

@@ -3,6 +3,7 @@ package io.holdfast.server.schema.application;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.KeyRange;

@@ -2,12 +2,14 @@ package io.holdfast.server.schema.application;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.Octets;
@@ -49,7 +51,7 @@ public record ApplicationRule(
     String name = PropertyName.of(path).orElse("");
     Optional<String> type = value.isEmpty() ? Optional.empty() : value.get().contentType();
     if (name.isEmpty()
-        || name.startsWith("%")
+        || ProfileNames.isMarked(name)
         || name.contains("[")
         || layers.stream().anyMatch(one -> one.isDocument(key))
         || mayBeReferenced(name, layers)

@@ -5,6 +5,9 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.schema.PropertySchema.Trait;
@@ -140,8 +143,8 @@ public final class Comparison {
             && profiles.isEmpty()
             && changed.stream()
                 .flatMap(key -> after.place().layerOf(key.toString()).stream())
-                .anyMatch(layer -> layer.endsWith(",default/"));
-    return ownEntry ? profiles : ApplicationKeys.profilesInEffect(profiles, dialect);
+                .anyMatch(layer -> Layer.hasProfile(layer, ProfileExpression.DEFAULT));
+    return ownEntry ? profiles : dialect.inEffect(profiles);
   }
 
   /** What the changed keys name comes first, in case there are too many. */
@@ -169,8 +172,7 @@ public final class Comparison {
         WorkMeter.part(
             () -> {
               List<String> active = inEffect(profiles);
-              List<Declarations> declared =
-                  schemas.apply(ApplicationKeys.profilesInEffect(profiles, dialect));
+              List<Declarations> declared = schemas.apply(dialect.inEffect(profiles));
               return compare(
                   new Side(new Resolution(from, active, declared, dialect)),
                   new Side(new Resolution(to, active, declared, dialect)),

@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
@@ -73,7 +74,7 @@ final class EffectiveConfig {
       for (StoredClaim claim : claims) {
         if (claim.equals(winners.get(claim.name()))
             && claim.property().isListed()
-            && !claim.name().startsWith("%")) {
+            && !ProfileNames.isMarked(claim.name())) {
           relaxed.computeIfAbsent(identity(claim.name()), first -> new ArrayList<>(1)).add(claim);
           bindable.add(claim);
         }
@@ -180,7 +181,7 @@ final class EffectiveConfig {
     List<String> names = new ArrayList<>(winners.size());
     winners.forEach(
         (name, claim) -> {
-          if (claim.property().isListed() && !name.startsWith("%")) {
+          if (claim.property().isListed() && !ProfileNames.isMarked(name)) {
             names.add(name);
           }
         });

@@ -2,8 +2,10 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
@@ -44,7 +46,7 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
 
     Finder(ApplicationKeys place) {
       ownLayer = place.target();
-      sharedLayer = place.sharedLayer();
+      sharedLayer = place.shared().target();
     }
 
     void add(StoredLayers.Parsed parsed) {
@@ -76,7 +78,7 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
       String name = claim.name();
       return parsed.key().document().isEmpty()
           && (parsed.layer().equals(ownLayer) || parsed.layer().equals(sharedLayer))
-          && !name.startsWith("%")
+          && !ProfileNames.isMarked(name)
           && !name.endsWith(".name")
           && !name.endsWith(".value")
           && claim.property().value().indexOf('$') < 0;

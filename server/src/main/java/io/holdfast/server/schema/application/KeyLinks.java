@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
@@ -32,11 +33,7 @@ final class KeyLinks {
 
   /** The name of the outermost list, or the whole name; without the prefixes of profiles. */
   static String rootOf(String name) {
-    int start = 0;
-    while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
-      start = name.indexOf('.', start) + 1;
-    }
-    return ListNames.root(name.substring(start));
+    return ListNames.root(ProfileNames.plain(name));
   }
 
   /** The usual paths of the keys that give a root: with dots, and with slashes. */

@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -10,7 +11,6 @@ import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.input.CommaList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -53,7 +53,7 @@ record NamedProfiles(Set<List<String>> found, Dialect dialect) {
 
   private void addFrom(StoredKey key) {
     key.document().flatMap(StoredDocument::profile).ifPresent(this::add);
-    if (key.document().isEmpty() && key.key().toString().contains("%")) {
+    if (key.document().isEmpty()) {
       key.read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
           .map(StoredClaim::name)
           .forEach(this::addPrefixes);
@@ -71,13 +71,10 @@ record NamedProfiles(Set<List<String>> found, Dialect dialect) {
   /** {@code %eu.%prod.name} needs both profiles. */
   private void addPrefixes(String name) {
     List<String> needed = new ArrayList<>(0);
-    int start = 0;
-    while (name.startsWith("%", start) && name.indexOf('.', start) > start + 1) {
-      int dot = name.indexOf('.', start);
-      List<String> alternatives = CommaList.of(name.substring(start + 1, dot));
+    for (ProfileNames.Prefix prefix : ProfileNames.prefixes(name)) {
+      List<String> alternatives = prefix.profiles().stream().filter(one -> !one.isEmpty()).toList();
       alternatives.forEach(this::add);
       alternatives.stream().limit(1).forEach(needed::add);
-      start = dot + 1;
     }
     if (needed.size() > 1) {
       add(needed.stream().distinct().toList());

@@ -1,10 +1,12 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.KeyRange;
@@ -18,13 +20,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The keys of an application's layers at one revision, each parsed once. Not thread-safe. */
 public final class StoredLayers {
-  private static final Pattern PROFILE_PREFIX = Pattern.compile("%([^.,]+)[.,]");
-
   private static final long ENTRY_BYTES = 40;
 
   private record Parsing(Octets key, StoredValue value, boolean documents, Dialect dialect) {
@@ -108,9 +106,8 @@ public final class StoredLayers {
               stored -> {
                 stored.document().flatMap(StoredDocument::profile).ifPresent(profiles::add);
                 stored.read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
-                    .map(claim -> PROFILE_PREFIX.matcher(claim.name()))
-                    .filter(Matcher::lookingAt)
-                    .forEach(prefix -> profiles.add(prefix.group(1)));
+                    .flatMap(claim -> ProfileNames.at(claim.name(), 0).stream())
+                    .forEach(prefix -> profiles.add(prefix.profiles().get(0)));
               });
     }
     return profiles;

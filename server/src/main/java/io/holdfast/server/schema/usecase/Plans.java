@@ -2,6 +2,7 @@ package io.holdfast.server.schema.usecase;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.MemberContext;
@@ -11,7 +12,6 @@ import io.holdfast.server.schema.KnownApplications;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.Viewer;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
 import java.util.List;

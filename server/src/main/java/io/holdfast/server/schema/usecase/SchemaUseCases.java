@@ -2,6 +2,7 @@ package io.holdfast.server.schema.usecase;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -30,7 +31,6 @@ import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.TeamSecrets;
 import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Warnings;
 import io.holdfast.formats.text.WorkMeter;
@@ -19,7 +20,6 @@ import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.SchemaStore;
-import io.holdfast.server.schema.application.ApplicationKeys;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.transport.PeerSecurity;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;

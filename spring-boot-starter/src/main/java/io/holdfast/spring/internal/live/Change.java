@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ final class Change {
     this.after = after;
     Map<String, Set<String>> direct = new HashMap<>();
     for (String name : before.snapshot.differences(after.snapshot)) {
-      if (!name.startsWith("%") && before.snapshot.differsIn(name, after.snapshot)) {
+      if (!ProfileNames.isMarked(name) && before.snapshot.differsIn(name, after.snapshot)) {
         names.add(name);
         if (!Values.isReserved(name) && sources.overriding(name, sources.store()).isEmpty()) {
           String uniform = SpringNames.uniform(name);

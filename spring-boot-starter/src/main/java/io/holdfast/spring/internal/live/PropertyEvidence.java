@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.Evidence.State;
@@ -149,7 +150,7 @@ public final class PropertyEvidence {
               Evidence evidence =
                   key.map(stronger -> new Evidence(name, State.OVERRIDDEN, stronger))
                       .orElseGet(() -> of(name));
-              if (!name.startsWith("%")
+              if (!ProfileNames.isMarked(name)
                   && (present.isListed(name)
                       || present.stored().isListed(name)
                       || evidence.state() != State.UNREAD)) {

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
 import java.util.Collections;
@@ -31,7 +32,7 @@ final class Values {
     this.snapshot = snapshot;
     this.names =
         snapshot.listedNames().stream()
-            .filter(name -> !name.startsWith("%") && !isReserved(name))
+            .filter(name -> !ProfileNames.isMarked(name) && !isReserved(name))
             .sorted()
             .toArray(String[]::new);
     this.withPlaceholders =

@@ -1,0 +1,90 @@
+package io.holdfast.formats.keys;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The only parser of the profile prefixes in property names and key paths. {@code %prod,test.name}
+ * applies under either profile, and {@code %eu.%prod.name} under both together.
+ */
+public final class ProfileNames {
+  /** A regular expression for one prefix in the text of a file. */
+  static final String IN_TEXT = "%[^.\\s]++\\.";
+
+  /**
+   * One prefix.
+   *
+   * @param profiles any of them selects the name
+   * @param end the index after its separator
+   */
+  public record Prefix(List<String> profiles, int end) {}
+
+  private ProfileNames() {}
+
+  /** Whether a name or path starts like a prefix. No application binds such a name as it is. */
+  public static boolean isMarked(String name) {
+    return name.startsWith("%");
+  }
+
+  /** The name of a property under one profile. */
+  public static String under(String profile, String name) {
+    return "%" + profile + "." + name;
+  }
+
+  /** The names that give a property within one source. Both lists have the strongest first. */
+  public static List<String> spellings(List<String> profiles, String name) {
+    return Stream.concat(profiles.stream().map(one -> under(one, name)), Stream.of(name)).toList();
+  }
+
+  /** The prefix that starts at an index of a name. */
+  public static Optional<Prefix> at(String name, int start) {
+    int end = endOf(name, start);
+    return end == start
+        ? Optional.empty()
+        : Optional.of(new Prefix(List.of(name.substring(start + 1, end - 1).split(",", -1)), end));
+  }
+
+  /** The first prefix of a key's path, where a slash may stand for the dot. */
+  public static Optional<Prefix> inPath(String path) {
+    return isMarked(path) ? at(path.replace('/', '.'), 0) : Optional.empty();
+  }
+
+  /** All prefixes of a name, from left to right. */
+  public static List<Prefix> prefixes(String name) {
+    List<Prefix> all = new ArrayList<>(0);
+    for (Optional<Prefix> next = at(name, 0); next.isPresent(); next = at(name, next.get().end)) {
+      all.add(next.get());
+    }
+    return all;
+  }
+
+  /** The profiles in all prefixes of a name. */
+  public static Set<String> named(String name) {
+    Set<String> named = new HashSet<>();
+    prefixes(name).forEach(prefix -> named.addAll(prefix.profiles));
+    return named;
+  }
+
+  /** How many characters all prefixes of a name have. */
+  public static int length(String name) {
+    int length = 0;
+    for (int end = endOf(name, 0); end > length; end = endOf(name, end)) {
+      length = end;
+    }
+    return length;
+  }
+
+  /** The name without its prefixes. */
+  public static String plain(String name) {
+    return name.substring(length(name));
+  }
+
+  private static int endOf(String name, int start) {
+    int dot = name.startsWith("%", start) ? name.indexOf('.', start) : -1;
+    return dot > start + 1 ? dot + 1 : start;
+  }
+}
