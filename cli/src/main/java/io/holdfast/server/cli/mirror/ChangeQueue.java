@@ -9,6 +9,7 @@ import io.holdfast.driver.WatchResync;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -18,7 +19,16 @@ import java.util.concurrent.TimeUnit;
 final class ChangeQueue implements WatchListener {
   private static final int BATCHES_MAX = 16;
 
-  private final BlockingQueue<List<WatchEvent>> batches = new ArrayBlockingQueue<>(BATCHES_MAX);
+  private static final Batch NONE = new Batch(List.of(), false);
+
+  /**
+   * The events of whole revisions.
+   *
+   * @param listing whether they are instead the differences from the source's current state
+   */
+  record Batch(List<WatchEvent> events, boolean listing) {}
+
+  private final BlockingQueue<Batch> batches = new ArrayBlockingQueue<>(BATCHES_MAX);
   private final PrintWriter err;
   private volatile RuntimeException end;
 
@@ -31,22 +41,23 @@ final class ChangeQueue implements WatchListener {
    *
    * @throws HoldfastException when there will be no more
    */
-  List<WatchEvent> next(Duration patience) {
+  Batch next(Duration patience) {
+    // The watch adds nothing after its end, except a batch without events that ends the wait.
+    if (end != null && batches.isEmpty()) {
+      throw end;
+    }
     try {
-      List<WatchEvent> events = batches.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
-      if (events == null && end != null) {
-        throw end;
-      }
-      return events == null ? List.of() : events;
+      return Objects.requireNonNullElse(
+          batches.poll(patience.toMillis(), TimeUnit.MILLISECONDS), NONE);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return List.of();
+      return NONE;
     }
   }
 
   @Override
   public void onEvents(WatchBatch batch) {
-    put(batch.events());
+    put(new Batch(batch.events(), false));
   }
 
   /** What happened in between is compacted away: what differs now is all that matters here. */
@@ -60,12 +71,12 @@ final class ChangeQueue implements WatchListener {
       err.println("holdfast: some deletions may have been missed; run without --rev to avoid this");
       err.flush();
     }
-    put(resync.differences());
+    put(new Batch(resync.differences(), true));
   }
 
-  private void put(List<WatchEvent> events) {
+  private void put(Batch batch) {
     try {
-      batches.put(events);
+      batches.put(batch);
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
@@ -85,6 +96,6 @@ final class ChangeQueue implements WatchListener {
                 why instanceof HoldfastException known
                     ? known
                     : new HoldfastException(ErrorState.CONNECTION_LOST, String.valueOf(why)));
-    put(List.of());
+    batches.offer(NONE);
   }
 }

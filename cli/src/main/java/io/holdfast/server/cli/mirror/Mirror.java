@@ -2,12 +2,9 @@ package io.holdfast.server.cli.mirror;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.Operation;
-import io.holdfast.driver.PutRequest;
-import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchRequest;
@@ -18,54 +15,47 @@ import io.holdfast.server.cli.access.CommandFailure;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Keeps a range of keys in another store as it is in the first one. */
 final class Mirror {
-  /** What a store takes at once, unless it is told otherwise. */
-  private static final int OPERATIONS_MAX = 128;
-
-  private static final int BYTES_MAX = 1 << 20;
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** Not copied: the destination's leader would continue the source's rollouts. */
   private static final Bytes ROLLOUTS = Bytes.utf8(Assignment.ROLLOUTS);
 
   /**
-   * Where the keys come from.
+   * One of the two clusters.
    *
    * @param explain says in a person's words why it refused
    */
-  record Source(Connection store, Function<HoldfastException, CommandFailure> explain) {}
+  record Side(Connection store, Function<HoldfastException, CommandFailure> explain) {}
 
-  private final Source source;
-  private final Connection target;
+  private final Side source;
+  private final Side target;
+  private final Destination destination;
   private final KeyRange range;
   private final PrefixMapping renaming;
   private final Layers layers;
   private final PrintWriter err;
 
-  /** What is to be written next, by its key: each once, the last one counts. */
-  private final Map<Bytes, Operation> gathered = new LinkedHashMap<>();
-
-  private int gatheredBytes;
+  private long lastSplitRevision;
   private long written;
   private Instant reported = Instant.now();
 
   Mirror(
-      Source source,
-      Connection target,
+      Side source,
+      Side target,
       KeyRange range,
       PrefixMapping renaming,
       Layers layers,
       PrintWriter err) {
     this.source = source;
     this.target = target;
+    this.destination = new Destination(target.store(), renaming, err);
     this.range = range;
     this.renaming = renaming;
     this.layers = layers;
@@ -83,8 +73,9 @@ final class Mirror {
     WatchRequest all = WatchRequest.of(range);
     WatchRequest request = revision > 0 ? all.fromRevision(revision) : all.listingFirst();
     ChangeQueue changes = new ChangeQueue(err);
-    try (Watch watch = source.store().watch(request, changes)) {
-      while (!watch.isClosed()) {
+    Watch watch = source.store().watch(request, changes);
+    try (watch) {
+      while (!Thread.currentThread().isInterrupted()) {
         take(changes);
       }
     }
@@ -92,66 +83,80 @@ final class Mirror {
   }
 
   private void take(ChangeQueue changes) {
-    List<WatchEvent> events;
+    ChangeQueue.Batch batch;
     try {
-      events = changes.next(REPORT_INTERVAL);
+      batch = changes.next(REPORT_INTERVAL);
     } catch (HoldfastException ended) {
       throw source.explain().apply(ended);
     }
-    for (List<List<WatchEvent>> part : EventOrder.parts(events, layers, renaming)) {
-      part.forEach(this::add);
-      write();
-    }
+    List<WatchEvent> events =
+        batch.events().stream()
+            .filter(event -> !renaming.of(event.keyValue().key()).startsWith(ROLLOUTS))
+            .toList();
+    EventOrder.parts(events, layers, renaming).forEach(part -> write(part, batch.listing()));
     report();
   }
 
-  /** Gathers the change of a key and that of its content type, which must share a revision. */
-  private void add(List<WatchEvent> together) {
-    if (renaming.of(together.get(0).keyValue().key()).startsWith(ROLLOUTS)) {
-      return;
+  /**
+   * A schema may accept a revision, or a listing, only as a whole. So it is split only if the
+   * destination cannot take it at once. Several revisions share a transaction if they fit.
+   */
+  private void write(List<List<WatchEvent>> units, boolean listing) {
+    long revision = revisionOf(units.get(0));
+    boolean several = revision != revisionOf(units.get(units.size() - 1));
+    try {
+      if (destination.write(units, listing || !several)) {
+        written += units.stream().mapToInt(List::size).sum();
+        return;
+      }
+    } catch (HoldfastException refused) {
+      if (listing || !several) {
+        throw failure(refused, listing, revision);
+      }
+      // The halves tell which revision is refused, and those before it still arrive.
     }
-    int bytes =
-        together.stream()
-            .map(WatchEvent::keyValue)
-            .mapToInt(pair -> renaming.of(pair.key()).length() + pair.value().length())
-            .sum();
-    if (gathered.size() + together.size() > OPERATIONS_MAX || gatheredBytes + bytes > BYTES_MAX) {
-      write();
+    if (!listing && !several && revision != lastSplitRevision) {
+      lastSplitRevision = revision;
+      err.println(
+          "holdfast: warning: revision "
+              + revision
+              + " is written in several parts, so readers may see a partial update. One revision"
+              + " takes 10,000 keys and 8 MiB on Holdfast, and 128 keys and 1 MiB on etcd");
+      err.flush();
     }
-    for (WatchEvent event : together) {
-      Bytes renamed = renaming.of(event.keyValue().key());
-      gathered.put(
-          renamed,
-          event.type() == WatchEvent.Type.PUT
-              ? PutRequest.of(renamed, event.keyValue().value())
-              : DeleteRequest.of(KeyRange.single(renamed)));
-    }
-    gatheredBytes += bytes;
+    int middle = several ? revisionStartNearMiddle(units) : units.size() / 2;
+    write(units.subList(0, middle), listing);
+    write(units.subList(middle, units.size()), listing);
   }
 
-  private void write() {
-    if (gathered.isEmpty()) {
-      return;
-    }
-    TxnRequest request = TxnRequest.of(gathered.values().toArray(Operation[]::new));
-    boolean isWritten = false;
-    while (!isWritten) {
-      try {
-        target.txn(request);
-        isWritten = true;
-      } catch (HoldfastException failed) {
-        // It says the same each time, so twice does no harm.
-        if (!failed.errorState().isTransient()) {
-          throw failed;
-        }
-        err.println("holdfast: destination unreachable, retrying: " + failed.getMessage());
-        err.flush();
-        LockSupport.parkNanos(PAUSE.toNanos());
-      }
-    }
-    written += gathered.size();
-    gathered.clear();
-    gatheredBytes = 0;
+  private static int revisionStartNearMiddle(List<List<WatchEvent>> units) {
+    return IntStream.range(1, units.size())
+        .filter(at -> revisionOf(units.get(at)) != revisionOf(units.get(at - 1)))
+        .boxed()
+        .min(Comparator.comparingInt(at -> Math.abs(at - units.size() / 2)))
+        .orElseThrow();
+  }
+
+  private static long revisionOf(List<WatchEvent> unit) {
+    return unit.get(0).keyValue().modRevision();
+  }
+
+  private CommandFailure failure(HoldfastException refused, boolean listing, long revision) {
+    String outcome =
+        listing
+            ? "The copy is incomplete; run the command again once the cause is removed."
+            : "All changes before revision %d are mirrored%s; continue with --rev %d."
+                .formatted(
+                    revision,
+                    revision == lastSplitRevision ? ", and perhaps parts of it" : "",
+                    revision);
+    return target
+        .explain()
+        .apply(refused)
+        .withOutcome(
+            refused.errorState() == ErrorState.SCHEMA_VIOLATION
+                ? outcome + " With --override-schema, the destination accepts these values."
+                : outcome);
   }
 
   private void report() {

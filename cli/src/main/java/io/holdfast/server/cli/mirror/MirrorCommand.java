@@ -134,8 +134,8 @@ public final class MirrorCommand implements Callable<Integer> {
                 override,
                 to ->
                     new Mirror(
-                            new Mirror.Source(from, failure -> source.explain(reading, failure)),
-                            to,
+                            new Mirror.Side(from, failure -> source.explain(reading, failure)),
+                            new Mirror.Side(to, failure -> target.explain(writing, failure)),
                             KeyRange.prefix(prefix),
                             new PrefixMapping(prefix, renamed),
                             Layers.of(Optional.ofNullable(root)),
