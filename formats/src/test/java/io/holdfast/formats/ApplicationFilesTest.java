@@ -134,12 +134,13 @@ class ApplicationFilesTest {
   void aConditionWithoutALayerNeedsADocument(String condition) {
     String text = "a: 1\n---\nspring: {profiles: " + condition + "}\na: 2\n";
     String refusal =
-        assertThrows(
+        Keys.worded(
+            assertThrows(
                 InvalidFileException.class,
                 () ->
                     new Keys()
-                        .importing(new ImportOptions("a.yaml").withDialect(Dialect.SMALLRYE), text))
-            .getMessage();
+                        .importing(
+                            new ImportOptions("a.yaml").withDialect(Dialect.SMALLRYE), text)));
     assertTrue(refusal.matches("line 3, column 10: .*--document.*"), refusal);
     assertEquals(
         Map.of("shop/a.yaml", text),

@@ -81,7 +81,7 @@ class InvalidFilesTest {
   }
 
   private static String refused(String name, String text) {
-    return assertThrows(InvalidFileException.class, () -> new Keys().importing(name, text))
-        .getMessage();
+    return Keys.worded(
+        assertThrows(InvalidFileException.class, () -> new Keys().importing(name, text)));
   }
 }

@@ -13,7 +13,9 @@ import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredKey.Profiles;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -82,6 +84,11 @@ final class Keys {
   /** Those of the last import or export. */
   String notes() {
     return String.join("\n", notes);
+  }
+
+  /** As {@code holdfast import} prints it. */
+  static String worded(IllegalArgumentException error) {
+    return Message.of(error).worded(Remedy.FLAGS);
   }
 
   /** Counts every write. */

@@ -113,9 +113,9 @@ class OtherFormatsTest {
   void ofSeveralConfigMapsOneIsChosen() {
     String two = CONFIG_MAP + "---\nkind: ConfigMap\nmetadata: {name: other}\ndata: {a: b}\n";
     assertEquals(
-        "line 10, column 1: choose one ConfigMap with --config-map NAME; the file has shop, other",
-        assertThrows(InvalidFileException.class, () -> new Keys().importing("a.yaml", two))
-            .getMessage());
+        "line 10, column 1: the file has the ConfigMaps shop, other; use --config-map to choose one",
+        Keys.worded(
+            assertThrows(InvalidFileException.class, () -> new Keys().importing("a.yaml", two))));
     assertEquals(
         Map.of("a", "b"),
         new Keys().importing(new ImportOptions("a.yaml").withConfigMap("other"), two).seen());

@@ -81,10 +81,10 @@ class SavedFilesTest {
     byte[] mixed = "a=Ã¼\nprice=5 £\n".getBytes(StandardCharsets.ISO_8859_1);
     for (byte[] saved : List.of(windows, mixed)) {
       String refusal =
-          assertThrows(
+          Keys.worded(
+              assertThrows(
                   InvalidFileException.class,
-                  () -> imported(new ImportOptions("a.properties"), saved))
-              .getMessage();
+                  () -> imported(new ImportOptions("a.properties"), saved)));
       assertTrue(refusal.matches("line 2, column 9: .*--encoding.*"), refusal);
     }
     ImportOptions named = new ImportOptions("a.properties").withEncoding("cp1252");

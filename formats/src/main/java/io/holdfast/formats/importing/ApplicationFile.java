@@ -13,6 +13,8 @@ import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
+import io.holdfast.formats.text.UnusableFileException;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,6 +37,15 @@ public final class ApplicationFile {
    * @param spring whether only Spring has files of this name
    */
   public record Source(String path, String profile, int rank, boolean spring) {}
+
+  /** The options that apply to a folder of such files. */
+  public static final Remedy.Wording WORDING =
+      remedy ->
+          switch (remedy.option()) {
+            case DIALECT, LITERAL -> Remedy.FLAGS.of(remedy);
+            case AS_WRITTEN -> Optional.of(remedy.option().flag() + " GLOB");
+            default -> Optional.empty();
+          };
 
   private static final String STEM = "application";
 
@@ -116,10 +127,9 @@ public final class ApplicationFile {
       for (String profile : section.condition().map(dialect::layersOf).orElse(List.of(""))) {
         units.computeIfAbsent(profile, any -> new HashSet<>()).addAll(own);
         if (units.size() > ApplicationProperties.PROFILES_MAX + 1) {
-          throw new IllegalArgumentException(
-              "more than "
-                  + ApplicationProperties.PROFILES_MAX
-                  + " profiles; use import --document");
+          throw new UnusableFileException(
+              "more than " + ApplicationProperties.PROFILES_MAX + " profiles",
+              ApplicationProperties.WHOLE);
         }
       }
     }
@@ -249,6 +259,6 @@ public final class ApplicationFile {
   }
 
   List<String> warnings() {
-    return warnings.lines();
+    return warnings.messages().stream().map(one -> one.worded(WORDING)).toList();
   }
 }

@@ -13,6 +13,8 @@ import io.holdfast.formats.parse.TreeProperties;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,7 @@ import java.util.regex.Pattern;
  */
 final class ApplicationProperties {
   static final int PROFILES_MAX = 100;
+  static final Remedy WHOLE = Option.DOCUMENT.to("store the file whole");
 
   /** Each section of a Spring file is compared with all properties before it. */
   private static final int SPRING_SECTIONS_MAX = 200;
@@ -56,7 +59,7 @@ final class ApplicationProperties {
       List<Section> sections, Dialect dialect, Warnings warnings) {
     if (dialect == Dialect.SPRING && sections.size() > SPRING_SECTIONS_MAX) {
       throw new InvalidFileException(
-          Position.START, "more than " + SPRING_SECTIONS_MAX + " sections; use --document");
+          Position.START, "more than " + SPRING_SECTIONS_MAX + " sections", WHOLE);
     }
     ApplicationProperties all = new ApplicationProperties(dialect);
     for (Section section : sections) {
@@ -136,8 +139,8 @@ final class ApplicationProperties {
     if (profiles.isEmpty()) {
       throw new InvalidFileException(
           condition.position(),
-          "no layer matches this profile condition (it has !, & or default); use --document to"
-              + " store the file whole, so that each application evaluates it");
+          "no layer matches this profile condition (it has !, & or default)",
+          Option.DOCUMENT.to("store the file whole, so that each application evaluates it"));
     }
     Map<String, Entry> entries = new HashMap<>(propertiesOf(section));
     entries.keySet().removeIf(Section::isCondition);
@@ -148,7 +151,7 @@ final class ApplicationProperties {
       override(byProfile.computeIfAbsent(profile, name -> new TreeMap<>()), entries, dialect);
       if (byProfile.size() > PROFILES_MAX) {
         throw new InvalidFileException(
-            condition.position(), "more than " + PROFILES_MAX + " profiles; use --document");
+            condition.position(), "more than " + PROFILES_MAX + " profiles", WHOLE);
       }
     }
   }
@@ -192,8 +195,9 @@ final class ApplicationProperties {
     if (path.isEmpty()) {
       throw new InvalidFileException(
           entry.position(),
-          "no key can have this name (it is empty, or has \\/); use --document to store"
-              + " the file whole, or --names keys");
+          "no key can have this name (it is empty, or has \\/)",
+          WHOLE,
+          Option.NAMES.as("keys", "keep the names as written"));
     }
     return path.get();
   }

@@ -12,6 +12,8 @@ import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,9 +78,9 @@ final class ConfigMapFile {
   }
 
   static FileKeys read(
-      List<Tree> documents, Optional<String> wanted, Optional<Dialect> known, Warnings warnings) {
+      List<Tree> documents, ImportOptions options, Optional<Dialect> known, Warnings warnings) {
     Dialect dialect = known.orElse(Dialect.SMALLRYE);
-    Tree.Mapping configMap = choose(documents, wanted);
+    Tree.Mapping configMap = choose(documents, options.configMap());
     if (objects(documents).count() > 1) {
       warnings.add("the other objects in the file are skipped");
     }
@@ -100,7 +103,8 @@ final class ConfigMapFile {
             .thenComparing(Tree.Member::name));
     files.forEach(
         file ->
-            ApplicationProperties.override(properties, embedded(file, known, warnings), dialect));
+            ApplicationProperties.override(
+                properties, embedded(file, known, options.asWritten(), warnings), dialect));
     for (Tree.Member member : members(configMap, "binaryData")) {
       literals.put(
           member.name(),
@@ -123,8 +127,9 @@ final class ConfigMapFile {
     if (chosen.size() != 1) {
       throw new InvalidFileException(
           (chosen.isEmpty() ? all.get(0) : chosen.get(1)).position(),
-          "choose one ConfigMap with --config-map NAME; the file has "
-              + all.stream().map(ConfigMapFile::name).collect(Collectors.joining(", ")));
+          "the file has the ConfigMaps "
+              + all.stream().map(ConfigMapFile::name).collect(Collectors.joining(", ")),
+          Option.CONFIG_MAP.to("choose one"));
     }
     return chosen.get(0);
   }
@@ -134,7 +139,7 @@ final class ConfigMapFile {
   }
 
   private static Map<String, Entry> embedded(
-      Tree.Member file, Optional<Dialect> known, Warnings warnings) {
+      Tree.Member file, Optional<Dialect> known, boolean asWritten, Warnings warnings) {
     Dialect dialect = known.orElse(Dialect.SMALLRYE);
     String text = KeyRecords.scalar(file.value()).toString();
     String prefix =
@@ -143,7 +148,12 @@ final class ConfigMapFile {
     Map<String, Entry> properties = new HashMap<>();
     try {
       Syntax syntax = Syntax.ofName(file.name()).orElseThrow();
-      List<Section> sections = dialect.sections(syntax, text, own);
+      Supplier<List<Section>> parser = () -> dialect.sections(syntax, text, own);
+      List<Section> sections =
+          asWritten
+              ? parser.get()
+              : CheckoutContent.parse(
+                  text.getBytes(StandardCharsets.UTF_8), syntax == Syntax.PROPERTIES, parser);
       SpringChecks.check(syntax, new FileText(text, StandardCharsets.UTF_8), sections, known, own);
       for (Entry entry : ApplicationProperties.merge(sections, dialect, own).values()) {
         String name = prefix + entry.name();
@@ -152,14 +162,21 @@ final class ConfigMapFile {
     } catch (InvalidFileException invalid) {
       throw new InvalidFileException(
           file.position(),
-          "in "
-              + file.name()
-              + ", "
-              + invalid
-                  .getMessage()
-                  .replace("use --document", "save this entry as a file and use --document"));
+          "in " + file.name() + ", " + invalid.getMessage(),
+          invalid.remedies().stream().map(ConfigMapFile::forEntry).toArray(Remedy[]::new));
     }
-    own.lines().forEach(line -> warnings.add("in " + file.name() + ", " + line));
+    own.messages()
+        .forEach(
+            one ->
+                warnings.add(
+                    "in " + file.name() + ", " + one.text(),
+                    one.remedies().toArray(Remedy[]::new)));
     return properties;
+  }
+
+  private static Remedy forEntry(Remedy remedy) {
+    return remedy.option() == Option.DOCUMENT
+        ? Option.DOCUMENT.to("store this entry whole, after saving it as a file")
+        : remedy;
   }
 }

@@ -7,6 +7,7 @@ import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,6 +18,8 @@ import java.util.Set;
 
 /** Reads the JSON of {@code consul kv export}: a list of keys with values in base64. */
 final class ConsulFile {
+  private static final Remedy OTHER_PREFIX = Remedy.Option.STRIP_PREFIX.to("remove another prefix");
+
   private ConsulFile() {}
 
   static boolean matches(List<Tree> documents) {
@@ -63,13 +66,14 @@ final class ConsulFile {
     for (Entry entry : entries.values()) {
       if (!entry.name().startsWith(prefix)) {
         throw new InvalidFileException(
-            entry.position(), "this key does not start with " + prefix + "; change --strip-prefix");
+            entry.position(), "this key does not start with " + prefix, OTHER_PREFIX);
       }
       keys.put(entry.name().substring(prefix.length()), entry.value());
     }
-    String stripped =
-        prefix.isEmpty() ? "" : ", without the prefix " + prefix + " (--strip-prefix)";
-    return FileKeys.of("a Consul export" + stripped, Kind.KEYS, keys);
+    return prefix.isEmpty()
+        ? FileKeys.of("a Consul export", Kind.KEYS, keys)
+        : FileKeys.of(
+            "a Consul export, without the prefix " + prefix, Kind.KEYS, keys, OTHER_PREFIX);
   }
 
   /** The longest end of the folder that all keys start with. */

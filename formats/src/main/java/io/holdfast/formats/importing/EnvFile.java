@@ -5,6 +5,7 @@ import io.holdfast.formats.importing.ImportOptions.Names;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.EnvParser;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,9 +40,10 @@ final class EnvFile {
     }
     variables.forEach(one -> keys.put(ApplicationProperties.path(one, false), one.value()));
     return FileKeys.of(
-        "a .env file: A_B gives the properties A_B and a.b, but not a-b (--names keys: only A_B)",
+        "a .env file: A_B gives the properties A_B and a.b, but not a-b",
         Kind.PROPERTIES,
-        keys);
+        keys,
+        Option.NAMES.as("keys", "get only A_B"));
   }
 
   /** As SmallRye Config names the property of an environment variable. */

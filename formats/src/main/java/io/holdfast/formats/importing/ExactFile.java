@@ -5,6 +5,7 @@ import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class ExactFile {
           file.position(),
           "count does not match the " + keys.size() + " keys; export again, or correct count");
     }
-    return new FileKeys("an exact export", Kind.TYPED_KEYS, keys);
+    return new FileKeys(new Message("an exact export"), Kind.TYPED_KEYS, keys);
   }
 
   private static long order(Tree.Mapping record) {

@@ -1,7 +1,9 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -14,7 +16,7 @@ import java.util.TreeMap;
  * @param keys by their names within a folder; those of a profile start with {@code %name}. Their
  *     revisions are 0, unless the file records their order
  */
-public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredValue> keys) {
+public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredValue> keys) {
   /** What the file's entries are, which decides how much an import interprets. */
   public enum Kind {
     /** Keys and values, and nothing more. Stored keys keep their content types. */
@@ -33,11 +35,12 @@ public record FileKeys(String description, Kind kind, SortedMap<Octets, StoredVa
     CONDITIONAL
   }
 
-  static FileKeys of(String description, Kind kind, Map<String, Octets> values) {
+  static FileKeys of(
+      String description, Kind kind, Map<String, Octets> values, Remedy... otherReadings) {
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     values.forEach(
         (key, value) -> keys.put(Octets.utf8(key), StoredValue.of(value, Optional.empty())));
-    return new FileKeys(description, kind, keys);
+    return new FileKeys(new Message(description, otherReadings), kind, keys);
   }
 
   boolean isOrdered() {

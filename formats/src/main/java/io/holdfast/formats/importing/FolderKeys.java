@@ -9,6 +9,7 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.LayerUpdate;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -128,9 +129,8 @@ final class FolderKeys {
         && StoredDocument.of(path, kept).isPresent()
         && STRUCTURE.matcher(text.get()).find()) {
       warnings.add(
-          "applications read "
-              + path
-              + " as a document because of its name; --names properties keeps it one value");
+          "applications read " + path + " as a document because of its name",
+          Option.NAMES.as("properties", "keep it one value"));
       return kept;
     }
     return Optional.of(StoredValue.VERBATIM);
@@ -147,7 +147,8 @@ final class FolderKeys {
       }
       warnings.add(
           "the folder also has keys of this file without their quotes or \\/; they get the same"
-              + " values, and --replace deletes them");
+              + " values",
+          Option.REPLACE.to("delete them"));
     }
   }
 
@@ -174,7 +175,8 @@ final class FolderKeys {
               + stronger.size()
               + " of its entries, such as "
               + stronger.get(0)
-              + "; delete them, or use --replace");
+              + "; delete them",
+          Option.REPLACE.to("delete all other keys"));
     }
   }
 

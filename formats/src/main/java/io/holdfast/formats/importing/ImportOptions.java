@@ -4,6 +4,7 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.text.Remedy;
 import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.UnsupportedCharsetException;
@@ -50,6 +51,8 @@ public final class ImportOptions {
   private Optional<String> stripPrefix = Optional.empty();
   private Optional<String> root = Optional.empty();
   private Optional<Dialect> dialect = Optional.empty();
+  private Remedy.Wording wording = Remedy.FLAGS;
+  private boolean asWritten;
   private boolean storedSpellings;
   private boolean literal;
   private boolean document;
@@ -64,6 +67,26 @@ public final class ImportOptions {
 
   String fileName() {
     return fileName;
+  }
+
+  /** How the caller names these options in messages; never null. */
+  public ImportOptions withWording(Remedy.Wording value) {
+    wording = value;
+    return this;
+  }
+
+  public Remedy.Wording wording() {
+    return wording;
+  }
+
+  /** Whether to accept what {@link CheckoutContent} refuses. */
+  public ImportOptions withAsWritten(boolean value) {
+    asWritten = value;
+    return this;
+  }
+
+  boolean asWritten() {
+    return asWritten;
   }
 
   public ImportOptions withFormat(Format value) {

@@ -10,7 +10,10 @@ import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy.Option;
+import io.holdfast.formats.text.UnusableFileException;
 import io.holdfast.formats.text.Warnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -161,9 +164,8 @@ public final class ImportPlan {
   public void keepEncrypted(Optional<Predicate<Octets>> encrypted) {
     if (encrypted.isEmpty()) {
       warnings.add(
-          "if "
-              + folder
-              + " is encrypted at rest, its profiles need a rule of their own; --inline-profiles keeps sections in it");
+          "if " + folder + " is encrypted at rest, its profiles need a rule of their own",
+          Option.INLINE_PROFILES.to("keep sections in it"));
       return;
     }
     for (String layer : folders()) {
@@ -200,10 +202,11 @@ public final class ImportPlan {
   public SortedMap<Octets, Optional<StoredValue>> changes(SortedMap<Octets, StoredValue> stored) {
     KeyUpdate update = update(stored);
     if (!update.conflicts().isEmpty()) {
-      throw new IllegalArgumentException(
+      throw new UnusableFileException(
           "one revision cannot keep the order of the keys: "
               + update.describeConflicts()
-              + ". Use holdfast import --in-steps, or set each property in only one of them");
+              + ". Set each property in only one of them",
+          Option.IN_STEPS.to("write several revisions"));
     }
     update.notes().forEach(warnings::add);
     return update.changes();
@@ -254,7 +257,8 @@ public final class ImportPlan {
             });
       } else if (options.replace() && own.others().findAny().isPresent()) {
         warnings.add(
-            target.getKey() + " keeps keys that the file lacks; --replace-profiles deletes them");
+            target.getKey() + " keeps keys that the file lacks",
+            Option.REPLACE_PROFILES.to("delete them"));
       } else if (options.document() || file.kind() == Kind.CONDITIONAL) {
         own.checkDocument();
       }
@@ -313,7 +317,7 @@ public final class ImportPlan {
         .forEach(
             one ->
                 warnings.add(
-                    "warning: %s and %s both set %s, and the file does not record which wins; applications get the former. Remove one, or export with --style exact"
+                    "warning: %s and %s both set %s, and the file does not record which wins; applications get the former. Remove one, or import an exact export"
                         .formatted(one.winner(), one.loser(), one.property())));
   }
 
@@ -330,13 +334,20 @@ public final class ImportPlan {
   }
 
   /** What was recognized, where profiles go, and all warnings so far; none quotes a value. */
-  public List<String> notes() {
-    List<String> notes = new ArrayList<>(List.of("read as " + file.description()));
+  public List<Message> messages() {
+    List<Message> notes = new ArrayList<>(List.of(file.description().after("read as ")));
     if (wanted.size() > 1 && !inPlace) {
       notes.add(
-          "profile sections go to " + String.join(" and ", folders().subList(1, wanted.size())));
+          new Message(
+              "profile sections go to "
+                  + String.join(" and ", folders().subList(1, wanted.size()))));
     }
-    notes.addAll(warnings.lines());
+    notes.addAll(warnings.messages());
     return notes;
+  }
+
+  /** The {@link #messages}, in the wording of the options. */
+  public List<String> notes() {
+    return messages().stream().map(one -> one.worded(options.wording())).toList();
   }
 }

@@ -13,8 +13,10 @@ import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.parse.YamlErrors;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -55,7 +57,10 @@ final class KeyFileReader {
    *     where there is a position
    */
   FileKeys read(byte[] content) {
-    return options.document() ? document(content) : keys(content);
+    Supplier<FileKeys> parser = () -> options.document() ? document(content) : keys(content);
+    boolean properties =
+        options.format().or(this::formatByName).equals(Optional.of(Format.PROPERTIES));
+    return options.asWritten() ? parser.get() : CheckoutContent.parse(content, properties, parser);
   }
 
   /** The one that the file was read in. */
@@ -73,7 +78,8 @@ final class KeyFileReader {
       known = signs.get();
       if (dialect() == Dialect.SPRING) {
         warnings.add(
-            "it has Spring Boot's properties, and is read by Spring's rules (--dialect smallrye overrides that)");
+            "it has Spring Boot's properties, and is read by Spring's rules",
+            Option.DIALECT.as("smallrye", "override that"));
       }
     }
   }
@@ -109,7 +115,7 @@ final class KeyFileReader {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "--document needs a file whose name ends with .yaml, .yml, .json or"
+                        "a document needs a file whose name ends with .yaml, .yml, .json or"
                             + " .properties"));
     Octets value =
         options
@@ -152,7 +158,10 @@ final class KeyFileReader {
       keys = tree(text, syntax(format, text.text()));
     }
     String encoding = text.charset().equals(StandardCharsets.UTF_8) ? "" : " in " + text.charset();
-    return new FileKeys(keys.description() + encoding, keys.kind(), keys.keys());
+    return new FileKeys(
+        new Message(keys.description().text() + encoding, keys.description().remedies()),
+        keys.kind(),
+        keys.keys());
   }
 
   private Optional<Format> formatByName() {
@@ -194,7 +203,7 @@ final class KeyFileReader {
     }
     if (is(Format.CONFIGMAP, ConfigMapFile.matches(documents))) {
       guess(() -> ConfigMapFile.signs(documents, options.configMap()));
-      return ConfigMapFile.read(documents, options.configMap(), known, warnings);
+      return ConfigMapFile.read(documents, options, known, warnings);
     }
     return mappings(file, syntax, documents);
   }
@@ -245,7 +254,8 @@ final class KeyFileReader {
             position ->
                 new InvalidFileException(
                     position,
-                    "expected a YAML mapping, but found NAME=value; use --format env or"
-                        + " --format properties"));
+                    "expected a YAML mapping, but found NAME=value",
+                    Option.FORMAT.as("env", "read variables"),
+                    Option.FORMAT.as("properties", "read properties")));
   }
 }

@@ -12,6 +12,9 @@ import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
+import io.holdfast.formats.text.Remedy.Option;
+import io.holdfast.formats.text.UnusableFileException;
 import io.holdfast.formats.text.Warnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +30,10 @@ import java.util.regex.Pattern;
 
 /** Puts the keys of a file into folders: those of a profile into that profile's layer. */
 final class Placement {
+  private static final Remedy LAYER = Option.LAYER.to("name the application's folder");
+  private static final Remedy NO_PROFILE =
+      Option.PROFILE.as(Remedy.NONE, "ignore the profile in its name");
+
   /** A key of one or more profiles, without their prefix. */
   private record Profiled(List<String> profiles, String path, StoredValue value) {}
 
@@ -47,18 +54,20 @@ final class Placement {
           "the file belongs to the profile "
               + profile.get()
               + " and goes to "
-              + layers.get().folder(profile.get())
-              + " (--profile '' ignores the profile in its name)");
+              + layers.get().folder(profile.get()),
+          NO_PROFILE);
       return;
     }
     if (profile.isPresent() && !Layer.hasProfile(folder, profile.get())) {
       if (options.profile().isPresent() || ProfileLayers.isAmbiguous(folder)) {
-        throw new IllegalArgumentException(
+        throw new UnusableFileException(
             "cannot tell the layer of the profile "
                 + profile.get()
                 + " for the folder '"
                 + folder
-                + "'; name the application's folder with --layer, or use --profile ''");
+                + "'",
+            LAYER,
+            NO_PROFILE);
       }
       warnings.add("the profile in the file's name is ignored for the folder '" + folder + "'");
     }
@@ -76,8 +85,8 @@ final class Placement {
       warnings.add(
           "keys of a profile stay in "
               + folder
-              + " as %profile keys, which works only if that is the application's folder; name"
-              + " that folder with --layer");
+              + " as %profile keys, which works only if that is the application's folder",
+          LAYER);
     }
   }
 
@@ -109,8 +118,8 @@ final class Placement {
             .matcher(fileName);
     if (name.matches()) {
       warnings.add(
-          "warning: the file applies to all profiles; if it belongs to one, as in Spring Cloud Config, add --profile "
-              + name.group(1));
+          "warning: the file applies to all profiles",
+          Option.PROFILE.as(name.group(1), "give it to one, as in Spring Cloud Config"));
     }
   }
 
@@ -146,8 +155,9 @@ final class Placement {
       }
     }
     if (byProfile.size() > ApplicationProperties.PROFILES_MAX) {
-      throw new IllegalArgumentException(
-          "more than " + ApplicationProperties.PROFILES_MAX + " profiles; use --document");
+      throw new UnusableFileException(
+          "more than " + ApplicationProperties.PROFILES_MAX + " profiles",
+          ApplicationProperties.WHOLE);
     }
     byProfile.forEach(
         (profile, byCount) -> {

@@ -9,6 +9,7 @@ import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.List;
@@ -58,14 +59,16 @@ final class PropertiesFile {
       if (!isName && !path.equals(entry.name())) {
         warnings.add(
             entry.position(),
-            "a slash is kept as part of the property's name; --names keys makes it a folder");
+            "a slash is kept as part of the property's name",
+            Option.NAMES.as("keys", "make it a folder"));
       }
     }
     if (hasFolders) {
       return FileKeys.of(
-          "properties whose slashes separate folders (--names properties keeps them in the names)",
+          "properties whose slashes separate folders",
           exported ? Kind.FLAT_EXPORT : Kind.FLAT,
-          keys);
+          keys,
+          Option.NAMES.as("properties", "keep them in the names"));
     }
     return FileKeys.of("properties", exported ? Kind.FLAT : Kind.PROPERTIES, keys);
   }

@@ -1,7 +1,6 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
@@ -9,6 +8,7 @@ import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import io.holdfast.formats.text.WorkMeter;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,7 @@ final class SpringChecks {
 
   private static final String EXPRESSION =
       " contains #{, and Spring Boot rejects a stored expression in @Value; replace it with its"
-          + " result, store it with put --literal if it is plain text, or list the property in the"
+          + " result, or list the property in the"
           + " application's holdfast.config.allow-expressions";
 
   private SpringChecks() {}
@@ -60,7 +60,11 @@ final class SpringChecks {
           .filter(entry -> entry.value().toString().contains("#{"))
           .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
           .forEach(
-              entry -> warnings.add(entry.position(), "warning: " + entry.name() + EXPRESSION));
+              entry ->
+                  warnings.add(
+                      entry.position(),
+                      "warning: " + entry.name() + EXPRESSION,
+                      Option.LITERAL.to("store it as plain text")));
     }
     if (dialect.isEmpty()) {
       WorkMeter.part(() -> firstDifference(syntax, file.text(), read))
@@ -68,8 +72,9 @@ final class SpringChecks {
               position ->
                   warnings.add(
                       position,
-                      "read as SmallRye Config does, but Spring Boot reads this differently; "
-                          + DialectSigns.REMEDY));
+                      "read as SmallRye Config does, but Spring Boot reads this differently",
+                      Option.DIALECT.as("spring", "read it by Spring's rules"),
+                      Option.DIALECT.as("smallrye", "confirm this reading")));
     } else if (dialect.get() == Dialect.SPRING) {
       entries(read)
           .filter(entry -> BOOTSTRAP.matcher(entry.name()).lookingAt())

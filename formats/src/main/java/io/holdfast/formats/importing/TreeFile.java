@@ -10,6 +10,7 @@ import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ final class TreeFile {
     Limits limits = new Limits(length);
     documents.forEach(document -> addMembers(keys, "", document, limits));
     if (documents.size() > 1) {
-      warnings.add("with --names keys all documents apply, whatever profile they name");
+      warnings.add("with names as keys all documents apply, whatever profile they name");
     }
     return FileKeys.of(syntax.label() + " with keys as written", Kind.KEYS, keys);
   }
@@ -102,11 +103,10 @@ final class TreeFile {
     }
     if (keys.keySet().stream().anyMatch(name -> name.contains("/") || name.contains("."))) {
       return FileKeys.of(
-          "flat "
-              + syntax.label()
-              + " whose names are keys (--names properties reads them as an application does)",
+          "flat " + syntax.label() + " whose names are keys",
           export ? Kind.FLAT_EXPORT : Kind.FLAT,
-          keys);
+          keys,
+          Option.NAMES.as("properties", "read them as an application does"));
     }
     return FileKeys.of(syntax.label(), Kind.FLAT, keys);
   }
@@ -117,8 +117,8 @@ final class TreeFile {
           && !Section.isCondition(member.name())) {
         warnings.add(
             member.position(),
-            "a name with dots or slashes stays one segment, as in SmallRye Config; nest it, or"
-                + " use --names keys");
+            "a name with dots or slashes stays one segment, as in SmallRye Config; nest it",
+            Option.NAMES.as("keys", "keep the names as written"));
       }
     }
     if (document.text("apiVersion").isPresent() && document.text("kind").isPresent()) {

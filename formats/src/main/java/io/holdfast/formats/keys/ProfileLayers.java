@@ -2,6 +2,8 @@ package io.holdfast.formats.keys;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Remedy.Option;
+import io.holdfast.formats.text.UnusableFileException;
 import java.util.Optional;
 
 /**
@@ -28,8 +30,9 @@ public record ProfileLayers(String application, String rest) {
   public static Optional<ProfileLayers> of(String folder, Optional<String> layer) {
     String application = layer.map(ProfileLayers::asFolder).orElse(folder);
     if (!folder.startsWith(application)) {
-      throw new IllegalArgumentException(
-          "the folder " + folder + " is not within " + application + "; change --layer");
+      throw new UnusableFileException(
+          "the folder " + folder + " is not within " + application,
+          Option.LAYER.to("name the application's folder"));
     }
     if (!application.endsWith("/")
         || Layer.hasProfile(application)

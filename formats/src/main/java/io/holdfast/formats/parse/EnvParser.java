@@ -3,6 +3,7 @@ package io.holdfast.formats.parse;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.Warnings;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +70,9 @@ public final class EnvParser {
     Matcher assignment = ASSIGNMENT.matcher(line);
     if (!assignment.lookingAt()) {
       throw new InvalidFileException(
-          position, "expected NAME=value; if this is not a .env file, use --format");
+          position,
+          "expected NAME=value, as in a .env file",
+          Option.FORMAT.to("choose another format"));
     }
     String rest = line.substring(assignment.end());
     String value = rest.stripLeading();

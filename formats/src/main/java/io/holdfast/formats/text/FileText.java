@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
  * @param charset the encoding that it was read in
  */
 public record FileText(String text, Charset charset) {
-  private static final String REMEDY = "; save it as UTF-8, or import it with --encoding NAME";
 
   /**
    * Decodes UTF-8 or UTF-16, whichever the first bytes indicate.
@@ -31,6 +30,12 @@ public record FileText(String text, Charset charset) {
     }
   }
 
+  /** Decodes UTF-8 or UTF-16, and replaces the bytes that are invalid. */
+  public static String lenient(byte[] bytes) {
+    return SavedText.withoutMark(
+        new String(bytes, SavedText.utf16(bytes).orElse(StandardCharsets.UTF_8)));
+  }
+
   /**
    * Decodes the given encoding.
    *
@@ -43,7 +48,10 @@ public record FileText(String text, Charset charset) {
           SavedText.withoutMark(charset.newDecoder().decode(in).toString()), charset);
     } catch (CharacterCodingException invalid) {
       String before = SavedText.withoutMark(new String(bytes, 0, in.position(), charset));
-      throw new InvalidFileException(Position.after(before), "not valid " + charset + REMEDY);
+      throw new InvalidFileException(
+          Position.after(before),
+          "not valid " + charset + "; save it as UTF-8",
+          Remedy.Option.ENCODING.to("name another encoding"));
     }
   }
 

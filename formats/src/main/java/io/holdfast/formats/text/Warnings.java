@@ -8,16 +8,17 @@ import java.util.Optional;
 
 /** What the user should know about a file that was read. Each text is reported once. */
 public final class Warnings {
-  private final Map<String, Optional<Position>> first = new LinkedHashMap<>();
-  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<Message, Optional<Position>> first = new LinkedHashMap<>();
+  private final Map<Message, Integer> counts = new HashMap<>();
 
-  public void add(String text) {
-    first.putIfAbsent(text, Optional.empty());
+  public void add(String text, Remedy... remedies) {
+    first.putIfAbsent(new Message(text, remedies), Optional.empty());
   }
 
-  public void add(Position position, String text) {
-    first.putIfAbsent(text, Optional.of(position));
-    counts.merge(text, 1, Integer::sum);
+  public void add(Position position, String text, Remedy... remedies) {
+    Message message = new Message(text, remedies);
+    first.putIfAbsent(message, Optional.of(position));
+    counts.merge(message, 1, Integer::sum);
   }
 
   /** Adds what a second reading of the same file has found. */
@@ -27,14 +28,20 @@ public final class Warnings {
   }
 
   /** Each with the line of its first occurrence. */
-  public List<String> lines() {
+  public List<Message> messages() {
     return first.entrySet().stream()
-        .map(one -> one.getValue().map(at -> place(at, one.getKey())).orElse("") + one.getKey())
+        .map(
+            one -> one.getKey().after(one.getValue().map(at -> place(at, one.getKey())).orElse("")))
         .toList();
   }
 
-  private String place(Position position, String text) {
-    int more = counts.get(text) - 1;
+  /** The texts of the {@link #messages}. */
+  public List<String> lines() {
+    return messages().stream().map(Message::text).toList();
+  }
+
+  private String place(Position position, Message message) {
+    int more = counts.get(message) - 1;
     return "line " + position.line() + (more > 0 ? " (and " + more + " more)" : "") + ": ";
   }
 }

@@ -172,6 +172,7 @@ public final class DraftSource {
               .withRoot(root(target))
               .withDialect(fileOptions.dialect().orElse(null))
               .withLiteral(literal)
+              .withAsWritten(true)
               .withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

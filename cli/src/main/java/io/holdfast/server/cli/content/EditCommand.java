@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -97,6 +98,8 @@ public final class EditCommand implements Callable<Integer> {
         new ImportOptions("")
             .withFormat(Format.YAML)
             .withNames(Names.KEYS)
+            .withAsWritten(true)
+            .withWording(remedy -> Optional.empty())
             .withReplace(true, false)
             .withRoot(undertaking.root().orElse(null));
     undertaking.runAtOnce(

@@ -4,12 +4,15 @@ import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.text.Remedy;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.DialectOption;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** How {@code import} and {@code diff} read a file. */
 public final class FileOptions {
@@ -75,6 +78,14 @@ public final class FileOptions {
           "Store profile sections in FOLDER as %%profile keys instead of in the profile layers.")
   private boolean inlineProfiles;
 
+  @Option(
+      names = "--as-written",
+      description = "Accept a file that looks encrypted, unrendered or in a merge conflict.")
+  private boolean asWritten;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   @Mixin private DialectOption dialect = new DialectOption();
 
   Optional<Dialect> dialect() {
@@ -83,6 +94,16 @@ public final class FileOptions {
 
   Optional<String> profile() {
     return Optional.ofNullable(profile).filter(name -> !name.isEmpty());
+  }
+
+  /** Not every command that reads a file has all flags of an import. */
+  private Optional<String> flag(Remedy remedy) {
+    return Remedy.FLAGS
+        .of(remedy)
+        .filter(
+            any ->
+                remedy.option() == Remedy.Option.LITERAL
+                    || command.findOption(remedy.option().flag()) != null);
   }
 
   ImportOptions forFile(String file) {
@@ -97,7 +118,9 @@ public final class FileOptions {
           .withConfigMap(configMap)
           .withStripPrefix(stripPrefix)
           .withInlineProfiles(inlineProfiles)
-          .withDocument(document);
+          .withDocument(document)
+          .withAsWritten(asWritten)
+          .withWording(this::flag);
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailure(ExitCodes.USAGE, invalid.getMessage(), "");
     }

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.content;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Message;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
@@ -35,9 +36,11 @@ public final class ImportedFile {
     } catch (IOException unreadable) {
       throw new CommandFailure(ExitCodes.USAGE, label(file) + ": " + Reasons.of(unreadable), "");
     } catch (InvalidFileException invalid) {
-      throw new CommandFailure(ExitCodes.USAGE, label(file) + ", " + invalid.getMessage(), "");
+      throw new CommandFailure(
+          ExitCodes.USAGE, label(file) + ", " + Message.of(invalid).worded(options.wording()), "");
     } catch (IllegalArgumentException unfit) {
-      throw new CommandFailure(ExitCodes.USAGE, label(file) + ": " + unfit.getMessage(), "");
+      throw new CommandFailure(
+          ExitCodes.USAGE, label(file) + ": " + Message.of(unfit).worded(options.wording()), "");
     }
     if (plan.file().keys().isEmpty()) {
       // As a failed export leaves it.

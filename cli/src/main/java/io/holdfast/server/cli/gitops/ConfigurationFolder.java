@@ -5,9 +5,11 @@ import static io.holdfast.formats.layers.Layer.SHARED;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.importing.CheckoutContent;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Message;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.Reasons;
@@ -22,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +40,8 @@ final class ConfigurationFolder {
 
   private final Path directory;
   private final FolderOptions options;
-  private final List<PathMatcher> excluded = new ArrayList<>();
+  private final Predicate<String> excluded;
+  private final Predicate<String> asWritten;
   private final SortedMap<String, List<Source>> applications = new TreeMap<>();
   private final List<String> skipped = new ArrayList<>();
 
@@ -45,13 +50,8 @@ final class ConfigurationFolder {
     this.directory = directory;
     this.options = options;
     options.check();
-    for (String glob : options.excluded()) {
-      try {
-        excluded.add(directory.getFileSystem().getPathMatcher("glob:" + glob));
-      } catch (PatternSyntaxException invalid) {
-        throw CommandFailure.usage("--exclude " + glob + ": " + invalid.getDescription(), "");
-      }
-    }
+    excluded = matcher("--exclude", options.excluded());
+    asWritten = matcher("--as-written", options.asWritten());
     List<String> flat = new ArrayList<>();
     for (String name : list("")) {
       if (Files.isDirectory(directory.resolve(name))) {
@@ -65,6 +65,18 @@ final class ConfigurationFolder {
     addFlat(flat);
   }
 
+  private Predicate<String> matcher(String option, List<String> globs) {
+    List<PathMatcher> matchers = new ArrayList<>();
+    for (String glob : globs) {
+      try {
+        matchers.add(directory.getFileSystem().getPathMatcher("glob:" + glob));
+      } catch (PatternSyntaxException invalid) {
+        throw CommandFailure.usage(option + " " + glob + ": " + invalid.getDescription(), "");
+      }
+    }
+    return path -> matchers.stream().anyMatch(glob -> glob.matches(Path.of(path)));
+  }
+
   /** Leaves out what is excluded, and folders such as .git and a mounted ConfigMap's ..data. */
   private List<String> list(String folder) {
     try (Stream<Path> entries = Files.list(directory.resolve(folder))) {
@@ -72,7 +84,7 @@ final class ConfigurationFolder {
           .filter(
               entry -> !entry.getFileName().toString().startsWith(".") || !Files.isDirectory(entry))
           .map(entry -> entry.getFileName().toString())
-          .filter(name -> excluded.stream().noneMatch(glob -> glob.matches(Path.of(folder, name))))
+          .filter(name -> !excluded.test(folder.isEmpty() ? name : folder + "/" + name))
           .sorted()
           .toList();
     } catch (IOException unreadable) {
@@ -220,11 +232,17 @@ final class ConfigurationFolder {
       if (Files.size(file) > FILE_MEBIBYTES_MAX << 20 || !Files.isRegularFile(file)) {
         throw invalid(source.path(), "not a regular file of up to " + FILE_MEBIBYTES_MAX + " MiB");
       }
-      return new ApplicationFile(source, Files.readAllBytes(file), dialect);
+      byte[] content = Files.readAllBytes(file);
+      Supplier<ApplicationFile> parser = () -> new ApplicationFile(source, content, dialect);
+      boolean properties = Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES;
+      return asWritten.test(source.path())
+          ? parser.get()
+          : CheckoutContent.parse(content, properties, parser);
     } catch (IOException unreadable) {
       throw invalid(source.path(), Reasons.of(unreadable));
     } catch (InvalidFileException invalid) {
-      throw CommandFailure.usage(TerminalText.line(file + ", " + invalid.getMessage()), "");
+      throw CommandFailure.usage(
+          TerminalText.line(file + ", " + Message.of(invalid).worded(ApplicationFile.WORDING)), "");
     } catch (IllegalArgumentException unfit) {
       throw invalid(source.path(), unfit.getMessage());
     }

@@ -51,6 +51,13 @@ final class FolderOptions {
       description = "Skip the files and folders whose path in DIR matches. Repeatable.")
   private List<String> excluded = new ArrayList<>();
 
+  @Option(
+      names = "--as-written",
+      paramLabel = "glob",
+      description =
+          "Accept these files although they look encrypted, unrendered or in a merge conflict. Repeatable.")
+  private List<String> asWritten = new ArrayList<>();
+
   @Option(names = "--external-links", description = "Follow symbolic links that lead out of DIR.")
   private boolean externalLinks;
 
@@ -106,6 +113,10 @@ final class FolderOptions {
     return known;
   }
 
+  List<String> asWritten() {
+    return asWritten;
+  }
+
   List<String> excluded() {
     return excluded;
   }
@@ -136,6 +147,7 @@ final class FolderOptions {
     profiles.forEach(name -> words.add("--profile=" + name));
     known.forEach(name -> words.add("--known-applications=" + name));
     excluded.forEach(glob -> words.add("--exclude=" + glob));
+    asWritten.forEach(glob -> words.add("--as-written=" + glob));
     if (externalLinks) {
       words.add("--external-links");
     }

@@ -103,10 +103,10 @@ class ConfigServerFilesTest extends GitOpsFixture {
     String file = folder.resolve("orders-prod.yml").toString();
     run(new ImportCommand(), "config/orders", file, "--dry-run", ROOT)
         .exits(0)
-        .says("add --profile prod");
+        .says("use --profile prod");
     run(new ImportCommand(), "config/orders", file, "--dry-run", "--profile=", ROOT)
         .exits(0)
-        .omits("add --profile");
+        .omits("use --profile");
   }
 
   @Test

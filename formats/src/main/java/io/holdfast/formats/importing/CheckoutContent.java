@@ -1,0 +1,176 @@
+package io.holdfast.formats.importing;
+
+import io.holdfast.formats.exporting.ExactExport;
+import io.holdfast.formats.text.FileText;
+import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.Remedy;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Recognizes what a checkout can hold in place of configuration: ciphertext, a pointer, a template
+ * or a merge conflict. Almost any text is a valid properties file, so parsing does not find them.
+ * Stored documents are never checked, and no message quotes the file.
+ */
+public final class CheckoutContent {
+  /** What a symbolic link is in a checkout with {@code core.symlinks=false}. */
+  public static final String LINK_AS_TEXT =
+      "this is a symbolic link that Git wrote as text; check it out with core.symlinks=true";
+
+  private static final String CONFLICT = "a marker of a merge conflict; resolve the conflict";
+  private static final String TEMPLATE = "an unrendered template, such as Helm's; render it first";
+  private static final int HEADER_BYTES = 64;
+  private static final int PATH_LENGTH_MAX = 4096;
+
+  private record Sign(Pattern pattern, String problem) {
+    Sign(String regex, String problem) {
+      this(Pattern.compile(regex), problem);
+    }
+  }
+
+  private static final List<Sign> AT_START =
+      List.of(
+          new Sign("\0GITCRYPT\0", "encrypted with git-crypt; run git-crypt unlock"),
+          new Sign(
+              "version https://(?:git-lfs|hawser)\\.github\\.com/spec/",
+              "a Git LFS pointer instead of the file; run git lfs pull"),
+          new Sign(
+              "\\s*+(?:age-encryption\\.org/v|-----BEGIN AGE ENCRYPTED FILE-----)",
+              encrypted("age")),
+          new Sign("\\s*+-----BEGIN PGP (?:SIGNED )?MESSAGE-----", encrypted("PGP")),
+          new Sign("Salted__|U2FsdGVkX1", encrypted("OpenSSL or transcrypt")),
+          // As Cygwin writes one. In properties it would be a comment.
+          new Sign("!<symlink>", LINK_AS_TEXT));
+
+  private static final Pattern LINK =
+      Pattern.compile(
+          "(?i)(?:(?:\\.{0,2}|[a-z]:)/[^=:\\r\\n]++|[^=:#!\\s]+\\.(?:ya?ml|json|properties|env))\\R?");
+
+  private static final List<Sign> IN_VALUES =
+      List.of(
+          new Sign("ENC\\[AES256_GCM,data:", encrypted("SOPS")),
+          new Sign("\\$ANSIBLE_VAULT;\\d", encrypted("Ansible Vault")),
+          // Applications have templates of their own, so only Helm's names count.
+          new Sign(
+              "\\{\\{(?:[^{}]{0,200}?[\\s($-])?(?:\\.(?:Values|Release|Chart|Files)\\.|include \")",
+              TEMPLATE));
+
+  /** Git writes its markers at the start of a line, also within a value of several lines. */
+  private static final Pattern MARKER = Pattern.compile("(?:<{7}|>{7}|\\|{7})(?:\\s|$)");
+
+  /** Within a value these can be an underline or a banner, and a template of the application. */
+  private static final Pattern POSSIBLE_MARKER =
+      Pattern.compile("(?:<{7,}+|>{7,}+|\\|{7,}+|={7,}+)(?:\\s|$)");
+
+  private static final Pattern POSSIBLE_TEMPLATE = Pattern.compile("\\{[{%]");
+  private static final Pattern UNQUOTED_TEMPLATE = Pattern.compile("(?:^|\\s)\\{[{%]");
+
+  private static final Pattern SECRET_OBJECT =
+      Pattern.compile("(?m)(?:^kind|\"kind\") ?: *+[\"']?(SealedSecret|ExternalSecret)\\b");
+  private static final Pattern CONFIG_MAP = Pattern.compile("kind\"? ?: *+[\"']?ConfigMap\\b");
+  private static final Pattern EXACT_EXPORT =
+      Pattern.compile("[\\s{\"']*+" + ExactExport.MARKER + "[\"']?:");
+
+  private CheckoutContent() {}
+
+  private static String encrypted(String tool) {
+    return "encrypted with " + tool + ", which the store does not decrypt; decrypt the file first";
+  }
+
+  /**
+   * Checks a file, and then parses it.
+   *
+   * @param properties whether each line that continues no other starts with a name
+   * @throws InvalidFileException if it is not configuration, or the parser throws that
+   */
+  public static <T> T parse(byte[] content, boolean properties, Supplier<T> parser) {
+    // All signs are ASCII, and ciphertext is not valid in any encoding.
+    String text = FileText.lenient(content);
+    checkWhole(content, text);
+    checkLines(text, properties);
+    try {
+      return parser.get();
+    } catch (InvalidFileException invalid) {
+      throw cause(text, invalid.position().line()).orElse(invalid);
+    }
+  }
+
+  private static void checkWhole(byte[] content, String text) {
+    // A binary header can look like UTF-16.
+    String header =
+        new String(content, 0, Math.min(content.length, HEADER_BYTES), StandardCharsets.ISO_8859_1);
+    for (Sign sign : AT_START) {
+      if (sign.pattern.matcher(text).lookingAt() || sign.pattern.matcher(header).lookingAt()) {
+        throw refusal(1, sign.problem);
+      }
+    }
+    if (text.length() <= PATH_LENGTH_MAX && LINK.matcher(text).matches()) {
+      throw refusal(1, LINK_AS_TEXT);
+    }
+    // An import takes the ConfigMap from several objects, and skips the others.
+    Matcher object = SECRET_OBJECT.matcher(text);
+    if (text.contains("apiVersion") && object.find() && !CONFIG_MAP.matcher(text).find()) {
+      throw refusal(
+          Position.after(text.substring(0, object.start())).line(),
+          "a Kubernetes " + object.group(1) + ", whose values only its controller can read");
+    }
+  }
+
+  private static void checkLines(String text, boolean properties) {
+    // It restores whatever was stored.
+    List<Sign> signs = EXACT_EXPORT.matcher(text).lookingAt() ? List.of() : IN_VALUES;
+    boolean continued = false;
+    Iterator<String> lines = text.lines().iterator();
+    for (int number = 1; lines.hasNext(); number++) {
+      String line = lines.next();
+      String start = line.stripLeading();
+      if (!continued && (start.startsWith("#") || (properties && start.startsWith("!")))) {
+        continue;
+      }
+      boolean startsWithName = properties && !continued;
+      if (MARKER.matcher(line).lookingAt()
+          || (startsWithName && POSSIBLE_MARKER.matcher(start).lookingAt())) {
+        throw refusal(number, CONFLICT);
+      }
+      if (startsWithName && POSSIBLE_TEMPLATE.matcher(start).lookingAt()) {
+        throw refusal(number, TEMPLATE);
+      }
+      int comment = properties ? -1 : line.indexOf(" # ");
+      for (Sign sign : signs) {
+        if (sign.pattern.matcher(comment < 0 ? line : line.substring(0, comment)).find()) {
+          throw refusal(number, sign.problem);
+        }
+      }
+      continued = properties && line.endsWith("\\");
+    }
+  }
+
+  /** A marker ends a block of YAML, and the parser may fail only a few lines later. */
+  private static Optional<InvalidFileException> cause(String text, int failedLine) {
+    Optional<InvalidFileException> cause = Optional.empty();
+    Iterator<String> lines = text.lines().iterator();
+    for (int number = 1; number <= failedLine && lines.hasNext(); number++) {
+      String line = lines.next();
+      if (POSSIBLE_MARKER.matcher(line).lookingAt()) {
+        cause = Optional.of(new InvalidFileException(new Position(number, 1), CONFLICT));
+      } else if (number == failedLine && UNQUOTED_TEMPLATE.matcher(line).find()) {
+        return Optional.of(
+            new InvalidFileException(new Position(number, 1), TEMPLATE + ", or quote the value"));
+      } else if (number < failedLine && !line.isBlank() && !line.startsWith(" ")) {
+        cause = Optional.empty();
+      }
+    }
+    return cause;
+  }
+
+  private static InvalidFileException refusal(int line, String problem) {
+    return new InvalidFileException(
+        new Position(line, 1), problem, Remedy.Option.AS_WRITTEN.to("store such text on purpose"));
+  }
+}
