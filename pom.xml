@@ -30,6 +30,7 @@
     <module>common</module>
     <module>raft</module>
     <module>store</module>
+    <module>support</module>
     <module>cli</module>
     <module>server</module>
     <module>testing</module>

@@ -41,6 +41,12 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-support</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <!-- Only for the assembly of the program's commands; ArchitectureTest enforces that. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-cli</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -205,7 +211,7 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-cli</artifactId>
+      <artifactId>holdfast-support</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -18,7 +18,7 @@ final class BuildIfStale {
     Path root = Path.of(arguments[0]).normalize();
     boolean demo = arguments[1].equals("demo");
     String modules =
-        "api,formats,driver,common,raft,store,cli,server"
+        "api,formats,driver,common,raft,store,support,cli,server"
             + (demo ? ",config-core,config-source,integration-tests/demo" : "");
     Path target = Files.createDirectories(root.resolve("server/target"));
     Path stamp = target.resolve(demo ? "demo.stamp" : "holdfast.stamp");

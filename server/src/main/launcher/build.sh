@@ -9,7 +9,7 @@ demo_stamp="$target/demo.stamp"
 # Whether anything that goes into what is asked for is newer than its last build. Directories count
 # too: their time changes when a file in them is removed.
 is_stale() {
-  newest_build=$stamp modules="api formats driver common raft store cli server"
+  newest_build=$stamp modules="api formats driver common raft store support cli server"
   [ -f "$app/quarkus-run.jar" ] || return 0
   if [ "$command" = demo ]; then
     [ -f "$demo_jar" ] || return 0
@@ -36,9 +36,9 @@ build() {
   : > "$stamp.next"
   # Formatting, tests and the relocated jar are the business of ./mvnw verify.
   if [ "$command" = demo ]; then
-    modules=api,formats,driver,config-core,config-source,common,raft,store,cli,server,integration-tests/demo tests=-DskipTests
+    modules=api,formats,driver,config-core,config-source,common,raft,store,support,cli,server,integration-tests/demo tests=-DskipTests
   else
-    modules=api,formats,driver,common,raft,store,cli,server tests=-Dmaven.test.skip=true
+    modules=api,formats,driver,common,raft,store,support,cli,server tests=-Dmaven.test.skip=true
   fi
   if ! (cd "$root" && JAVA_HOME=$java_home ./mvnw -B -ntp -pl "$modules" "$tests" \
       -Dholdfast.relocated.skip=true package) >"$log" 2>&1; then

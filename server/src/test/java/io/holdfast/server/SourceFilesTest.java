@@ -42,6 +42,7 @@ class SourceFilesTest {
               "common",
               "raft",
               "store",
+              "support",
               "cli",
               "server",
               "driver",
