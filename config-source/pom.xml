@@ -29,12 +29,9 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-formats</artifactId>
     </dependency>
-    <!-- Its sources are compiled into this module; see below. -->
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-config-core</artifactId>
-      <scope>provided</scope>
-      <optional>true</optional>
     </dependency>
     <!-- The specification implemented here; the runtime brings the implementation. -->
     <dependency>
@@ -140,24 +137,6 @@
 
   <build>
     <plugins>
-      <!-- The core has public classes of this library, so it belongs in its source and Javadoc jars. As a
-           dependency, it would also reach the applications of this build twice under the same names. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
-        <executions>
-          <execution>
-            <id>core</id>
-            <goals>
-              <goal>add-source</goal>
-            </goals>
-            <configuration>
-              <sources>${project.basedir}/../config-core/src/main/java</sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -184,7 +163,6 @@
               <!-- The beans and their annotations. Other classes extend types that are relocated
                    later, or optional, and each would be a warning in an application's build. -->
               <includes>
-                <include>io/holdfast/config/Live.class</include>
                 <include>io/holdfast/config/LiveConfig.class</include>
                 <include>io/holdfast/config/PinnedConfig.class</include>
                 <include>io/holdfast/config/RefreshScoped.class</include>
@@ -196,6 +174,13 @@
                 <!-- Without it WildFly does not see the health check that it adds. -->
                 <include>io/holdfast/config/inject/PortableFollowing.class</include>
                 <include>io/holdfast/config/inject/RequestInstances.class</include>
+              </includes>
+            </fileSet>
+            <fileSet>
+              <!-- A <dependency> would have to be packaged, which "mvnw test" does not do. -->
+              <directory>${project.basedir}/../config-core/target/classes</directory>
+              <includes>
+                <include>io/holdfast/config/Live.class</include>
               </includes>
             </fileSet>
           </fileSets>
@@ -216,6 +201,11 @@
                 <relocation>
                   <pattern>io.holdfast.driver</pattern>
                   <shadedPattern>io.holdfast.config.shaded.driver</shadedPattern>
+                </relocation>
+                <!-- Not below shaded.package, so that it is not shrunk. -->
+                <relocation>
+                  <pattern>io.holdfast.config.core</pattern>
+                  <shadedPattern>io.holdfast.config.internal.core</shadedPattern>
                 </relocation>
               </relocations>
             </configuration>
@@ -288,4 +278,43 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The core's interface Live is public API of this library. -->
+    <profile>
+      <id>publish</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourcepath>${project.build.sourceDirectory};${core.sources}</sourcepath>
+              <excludePackageNames>*.internal,*.internal.*,*.inject,*.core,*.core.*</excludePackageNames>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>core-sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <zip destfile="${project.build.directory}/${project.build.finalName}-sources.jar"
+                         basedir="${core.sources}" update="true"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+      <properties>
+        <core.sources>${maven.multiModuleProjectDirectory}/config-core/src/main/java</core.sources>
+      </properties>
+    </profile>
+  </profiles>
 </project>

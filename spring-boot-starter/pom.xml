@@ -93,6 +93,11 @@
               <relocations combine.children="append">
                 <!-- The ConfigSource, which holdfast-testing brings along, has its own copy of the core. -->
                 <relocation>
+                  <pattern>io.holdfast.config.core</pattern>
+                  <shadedPattern>io.holdfast.spring.internal.core</shadedPattern>
+                </relocation>
+                <!-- The names of the core's loggers. -->
+                <relocation>
                   <pattern>io.holdfast.config</pattern>
                   <shadedPattern>io.holdfast.spring.internal.core</shadedPattern>
                   <excludes>

@@ -1,10 +1,10 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredProperty;

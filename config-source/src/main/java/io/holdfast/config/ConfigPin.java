@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,12 @@
 package io.holdfast.config;
 
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.Change;
+import io.holdfast.config.core.ChangeListener;
+import io.holdfast.config.core.ChangeTeller;
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.ValueSaver;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.ConfigSetting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +46,7 @@ public final class ConfigWatch implements AutoCloseable {
   private final ChangeListener listener =
       new ChangeListener() {
         @Override
-        public void changed(ChangeTeller.Change change) {
+        public void changed(Change change) {
           teller.accept(change);
         }
 
@@ -95,8 +101,8 @@ public final class ConfigWatch implements AutoCloseable {
     teller.begin(
         change -> {
           prepareFor(change);
-          if (!change.event().names().isEmpty()) {
-            observer.accept(change.event());
+          if (!change.names().isEmpty()) {
+            observer.accept(ConfigChanged.of(change, Set.of()));
           }
         });
     joinRollouts();
@@ -113,11 +119,11 @@ public final class ConfigWatch implements AutoCloseable {
   public void follow(Predicate<ConfigChanged> takeOver, Consumer<ConfigChanged> observer) {
     sources.forEach(source -> source.store().saver().ifPresent(ValueSaver::leaveToFollower));
     save();
-    observers.begin(change -> observer.accept(change.event()));
+    observers.begin(change -> observer.accept(ConfigChanged.of(change, Set.of())));
     teller.begin(
         change -> {
           unsaved.putAll(change.snapshots());
-          if (change.event().names().isEmpty()) {
+          if (change.names().isEmpty()) {
             // Such as the promotion of a rollout, whose values can be saved from now on.
             if (!refused) {
               save();
@@ -127,7 +133,7 @@ public final class ConfigWatch implements AutoCloseable {
           boolean usable = false;
           try (ConfigPin pin = ConfigPin.at(change.snapshots())) {
             prepareFor(change);
-            usable = takeOver.test(change.event());
+            usable = takeOver.test(ConfigChanged.of(change, Set.of()));
             if (usable) {
               save();
             }
@@ -150,11 +156,11 @@ public final class ConfigWatch implements AutoCloseable {
   }
 
   /** Renewing the names takes as long as there are names, in all sources. */
-  private void prepareFor(ChangeTeller.Change change) {
+  private void prepareFor(Change change) {
     if (change.changesNames()) {
       RememberedNames.renew(config);
     }
-    applyLogLevels(change.event().names());
+    applyLogLevels(change.names());
   }
 
   private void applyLogLevels(Set<String> changed) {

@@ -1,11 +1,14 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.Change;
+import io.holdfast.config.core.ChangeApplier;
+import io.holdfast.config.core.ValueSaver;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
-import io.holdfast.config.internal.Outcome;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
-import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.RunningSchema;
 import java.util.List;
@@ -32,7 +35,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   }
 
   @Override
-  List<MicroProfileStore> stores() {
+  protected List<MicroProfileStore> stores() {
     return sources.stream().map(HoldfastConfigSource::store).toList();
   }
 
@@ -55,9 +58,12 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     conclude(first.read(() -> follower.start(first)), Set.of(), first);
 
     if (follower.hasDeferredChecks()) {
-      changed(ChangeTeller.Change.none(first.revision()));
+      changed(Change.none(first.revision()));
     }
-    begin(change -> apply(follower, change), follower::rejected, follower::applied);
+    begin(
+        change -> apply(follower, change),
+        one -> follower.rejected(new ConfigRejected(one.revision(), one.target(), one.reason())),
+        change -> follower.applied(ConfigChanged.of(change, outcome().restartRequired())));
   }
 
   @Override
@@ -93,11 +99,11 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     stores().forEach(store -> store.rollouts().attach(checks));
   }
 
-  private void apply(Follower follower, ChangeTeller.Change change) {
+  private void apply(Follower follower, Change change) {
     PinnedView before = applied;
     PinnedView after = before.with(change.snapshots());
     applied = after;
-    Set<String> names = change.event().names();
+    Set<String> names = change.names();
     try {
       if (!names.isEmpty()) {
         try (ConfigPin pin = ConfigPin.at(before.snapshots())) {

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.internal.StoreInterceptor;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;

@@ -1,12 +1,15 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.Change;
+import io.holdfast.config.core.ChangeListener;
+import io.holdfast.config.core.ValueSaver;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
-import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.ref.Cleaner;
@@ -86,7 +89,7 @@ class HoldfastConfigSource
 
   /** Called on the watch's thread. */
   @Override
-  public void changed(ChangeTeller.Change change) {
+  public void changed(Change change) {
     if (change.changesNames()) {
       changedNames = true;
     }

@@ -1,7 +1,12 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.schema.SchemaTarget;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.NamedSources;
+import io.holdfast.config.core.settings.SettingReader;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.config.internal.schema.SchemaFile;
-import io.holdfast.config.internal.schema.SchemaTarget;
 import io.holdfast.formats.keys.Dialect;
 import io.quarkus.runtime.annotations.StaticInitSafe;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.RolloutMembership;
+import io.holdfast.config.core.settings.SourceSettings;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,11 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.Change;
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.RolloutMembership;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
 import io.holdfast.formats.rollout.Evidence;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -36,11 +40,11 @@ final class MicroProfileStore extends LiveStore {
   }
 
   private void renewOutcome() {
-    tellReaders(ChangeTeller.Change.none(snapshot().revision()));
+    tellReaders(Change.none(snapshot().revision()));
   }
 
   @Override
-  Stream<HoldfastConfigSource> readers() {
+  protected Stream<HoldfastConfigSource> readers() {
     return readers.stream().map(WeakReference::get).filter(Objects::nonNull);
   }
 
@@ -51,23 +55,24 @@ final class MicroProfileStore extends LiveStore {
   }
 
   @Override
-  void changing(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+  protected void changing(
+      ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
     evidence.changed(former, next, names, ofRollout);
   }
 
   @Override
-  List<Evidence> recentEvidence() {
+  protected List<Evidence> recentEvidence() {
     return evidence.ofRecentChanges();
   }
 
   @Override
-  List<Evidence> evidenceOfRun(
+  protected List<Evidence> evidenceOfRun(
       String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
     return evidence.ofRun(run, concerned);
   }
 
   @Override
-  boolean hasStarted() {
+  protected boolean hasStarted() {
     return !RuntimeKind.isQuarkusStarting();
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.settings.SettingReader;
+import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.formats.keys.ProfileNames;
 import java.io.IOException;
 import java.io.InputStream;

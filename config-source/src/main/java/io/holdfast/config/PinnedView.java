@@ -1,7 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.internal.StoreView;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

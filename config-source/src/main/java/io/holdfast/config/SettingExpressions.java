@@ -1,5 +1,7 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
 import java.util.HashSet;

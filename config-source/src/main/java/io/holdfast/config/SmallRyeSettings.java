@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.formats.keys.ProfileNames;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;

@@ -277,7 +277,7 @@ class LiveConfigTest extends ApplicationWithStore {
   /** Quarkus keeps the Config of its static initialization, which shares the connection. */
   @Test
   void theEndOfAnApplicationClosesAStoreThatAnotherOfItsConfigsRefersTo() {
-    LiveStore shared = source(config()).orElseThrow().store();
+    MicroProfileStore shared = source(config()).orElseThrow().store();
     new ContainerWatch(config()).close(true);
     assertNotSame(shared, source(config()).orElseThrow().store());
   }
@@ -286,7 +286,7 @@ class LiveConfigTest extends ApplicationWithStore {
   void severalConfigsOfAnApplicationShareOneWatch() throws Exception {
     HoldfastConfigSource first = source(config()).orElseThrow();
     HoldfastConfigSource second = source(config()).orElseThrow();
-    assertSame(first.snapshot(), second.snapshot());
+    assertSame(first.store(), second.store());
     first.close();
     assertFalse(second.getPropertyNames().contains("fresh"));
     connection.put("config/demo/fresh", "1");

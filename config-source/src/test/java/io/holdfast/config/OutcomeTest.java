@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.inject.Following;
-import io.holdfast.config.internal.HealthData;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import io.smallrye.config.ConfigMapping;
@@ -32,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -325,8 +325,9 @@ class OutcomeTest extends ContainerWithStore {
     awaitTold(0);
   }
 
-  private Map<String, Object> health() {
-    return HealthData.of(bean(Following.class));
+  private Map<?, ?> health() {
+    return (Map<?, ?>)
+        BundledCore.call(BundledCore.type("status.HealthData"), "of", null, bean(Following.class));
   }
 
   /** The state of the store in the health check, without the revision. */
@@ -391,7 +392,7 @@ class OutcomeTest extends ContainerWithStore {
   /** Changes the properties, and returns those that need a restart. */
   private Set<String> restartRequiredAfter(String... names) throws InterruptedException {
     change(Stream.of(names).collect(Collectors.toMap(name -> name, name -> "2")));
-    return Set.of(health().getOrDefault("restart-required", "").toString().split(",", -1));
+    return Set.of(Objects.toString(health().get("restart-required"), "").split(",", -1));
   }
 
   @Test

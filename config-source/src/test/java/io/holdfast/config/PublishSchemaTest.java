@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.config.internal.schema.StoredSchemas;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -260,7 +259,8 @@ class PublishSchemaTest extends ContainerWithStore {
     other("1");
     ApplicationSchema own = read(keys(SCHEMAS).get(0));
     // In the packaged jar the driver is relocated, so the test's own connection has another type.
-    Constructor<?> constructor = StoredSchemas.class.getConstructors()[0];
+    Class<?> schemas = BundledCore.type("schema.StoredSchemas");
+    Constructor<?> constructor = schemas.getConstructors()[0];
     Class<?> drivers =
         Class.forName(constructor.getParameterTypes()[0].getPackageName() + ".Drivers");
     try (AutoCloseable library =
@@ -268,18 +268,17 @@ class PublishSchemaTest extends ContainerWithStore {
             drivers
                 .getMethod("connect", String.class, Properties.class)
                 .invoke(null, store.url(), new Properties())) {
-      StoredSchemas first =
-          (StoredSchemas)
-              constructor.newInstance(
-                  library, "config/demo/", own.id(), own.profiles(), SchemaJson.write(own));
+      Object first =
+          constructor.newInstance(
+              library, "config/demo/", own.id(), own.profiles(), SchemaJson.write(own));
       try (Lease second = run(other("2"))) {
-        first.supersedeAbandoned();
-        first.supersedeAbandoned();
+        BundledCore.call(schemas, "supersedeAbandoned", first);
+        BundledCore.call(schemas, "supersedeAbandoned", first);
         second.revoke().toCompletableFuture().join();
       }
-      first.supersedeAbandoned();
+      BundledCore.call(schemas, "supersedeAbandoned", first);
       assertEquals(List.of("2", "1"), versions());
-      first.supersedeAbandoned();
+      BundledCore.call(schemas, "supersedeAbandoned", first);
       assertEquals(List.of("1", "2"), versions());
     }
   }

@@ -88,7 +88,7 @@ class SavedValuesTest extends ApplicationWithStore {
     connection.put("config/demo/greeting", "old");
     SmallRyeConfig config = config();
     await(() -> ConfigWatch.isQuiet(config));
-    ValueSaver saver = source(config).orElseThrow().store().saver().orElseThrow();
+    Object saver = source(config).orElseThrow().store().saver().orElseThrow();
     synchronized (saver) {
       connection.put("config/demo/greeting", "new");
       await(() -> isAnyThreadIn(frame -> frame.toString().contains("ValueSaver.offer")));

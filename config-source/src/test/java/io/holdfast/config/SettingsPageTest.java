@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.config.core.settings.ConfigSetting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

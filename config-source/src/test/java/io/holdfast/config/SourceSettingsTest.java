@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SettingReader;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.driver.KeyRange;
 import java.io.IOException;
 import java.net.URL;

@@ -20,6 +20,10 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -57,6 +61,23 @@ class SourceFilesTest {
           .flatMap(module -> javaFilesBelow(ROOT.resolve(module).resolve("src/main/java")).stream())
           .toList();
 
+  /** Both libraries have released it, in the package of the ConfigSource. */
+  private static final Path LIVE =
+      ROOT.resolve("config-core/src/main/java/io/holdfast/config/Live.java");
+
+  @Test
+  void noPackageIsInTwoModules() {
+    Map<String, Set<Path>> folders = new TreeMap<>();
+    for (Path file : SOURCES) {
+      if (!file.equals(LIVE)) {
+        Path folder = ROOT.relativize(file.getParent());
+        String name = folder.toString().replaceFirst(".*?src.main.java.", "");
+        folders.computeIfAbsent(name, unused -> new TreeSet<>()).add(folder);
+      }
+    }
+    assertEquals(List.of(), folders.values().stream().filter(all -> all.size() > 1).toList());
+  }
+
   @Test
   void noSourceFileIsTooLongToRead() {
     assertTrue(SOURCES.size() > 100, "found only " + SOURCES.size() + " below " + ROOT);
@@ -72,18 +93,10 @@ class SourceFilesTest {
   void everyPackageHasAnOverviewAndThoseOfTheServerNameTheirThreads() throws IOException {
     List<Path> lacking = new ArrayList<>();
     for (Path folder : SOURCES.stream().map(Path::getParent).distinct().toList()) {
-      // The packages of config-core continue in the libraries that bundle it.
-      Path inModule =
-          Path.of(
-              folder
-                  .toString()
-                  .substring(folder.toString().lastIndexOf(Path.of("src", "main").toString())),
-              "package-info.java");
-      Path overview =
-          SOURCES.stream()
-              .filter(file -> !folder.toString().contains(SERVER) && file.endsWith(inModule))
-              .findAny()
-              .orElse(folder.resolve("package-info.java"));
+      if (folder.equals(LIVE.getParent())) {
+        continue;
+      }
+      Path overview = folder.resolve("package-info.java");
       if (!Files.exists(overview)
           || (folder.toString().contains(SERVER)
               && !THREADS.matcher(Files.readString(overview)).find())) {

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.config.SpringStore;
 import io.holdfast.driver.Connection;
 import io.holdfast.spring.internal.boot.ActuatorSupport;
+import io.holdfast.spring.internal.boot.SpringStore;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

@@ -2,9 +2,9 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
-import io.holdfast.config.internal.Outcome;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.Readers;

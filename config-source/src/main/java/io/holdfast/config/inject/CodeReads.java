@@ -1,12 +1,12 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.Live;
-import io.holdfast.config.internal.evidence.CallGraph;
-import io.holdfast.config.internal.evidence.CallGraph.Classes;
-import io.holdfast.config.internal.evidence.CallGraph.Target;
-import io.holdfast.config.internal.evidence.ClassFile.Code;
-import io.holdfast.config.internal.evidence.ClassFile.Kind;
-import io.holdfast.config.internal.evidence.ClassFile.Step;
+import io.holdfast.config.core.classfile.CallGraph;
+import io.holdfast.config.core.classfile.CallGraph.Classes;
+import io.holdfast.config.core.classfile.CallGraph.Target;
+import io.holdfast.config.core.classfile.ClassFile.Code;
+import io.holdfast.config.core.classfile.ClassFile.Kind;
+import io.holdfast.config.core.classfile.ClassFile.Step;
 import jakarta.inject.Inject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

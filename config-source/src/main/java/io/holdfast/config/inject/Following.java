@@ -1,11 +1,11 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigWatch;
-import io.holdfast.config.internal.ApplicationStatus;
+import io.holdfast.config.core.status.ApplicationStatus;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.config.core.status.StoreMetrics;
+import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.config.internal.FollowedStores;
-import io.holdfast.config.internal.Outcome;
-import io.holdfast.config.internal.StoreMetrics;
-import io.holdfast.config.internal.StoreStatus;
 import io.holdfast.config.internal.rollout.HealthBeans;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.SchemaFile;

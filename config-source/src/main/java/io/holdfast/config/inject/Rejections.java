@@ -1,6 +1,6 @@
 package io.holdfast.config.inject;
 
-import io.holdfast.config.internal.Outcome;
+import io.holdfast.config.core.status.Outcome;
 import io.holdfast.formats.keys.Secrets;
 import java.util.ArrayList;
 import java.util.Collections;

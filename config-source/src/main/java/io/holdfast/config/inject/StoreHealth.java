@@ -1,6 +1,6 @@
 package io.holdfast.config.inject;
 
-import io.holdfast.config.internal.HealthData;
+import io.holdfast.config.core.status.HealthData;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.inject.Inject;

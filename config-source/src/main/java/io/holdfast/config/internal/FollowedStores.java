@@ -1,7 +1,8 @@
 package io.holdfast.config.internal;
 
+import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.status.ApplicationStatus;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.config.internal.rollout.ReadinessCheck;
 import io.holdfast.config.internal.schema.Application;
 import java.util.List;
 import java.util.Optional;

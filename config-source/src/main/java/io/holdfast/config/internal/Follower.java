@@ -2,6 +2,7 @@ package io.holdfast.config.internal;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.evidence.Readers;
 import java.util.Set;
 

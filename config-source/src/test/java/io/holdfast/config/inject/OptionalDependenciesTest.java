@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.config.core.LiveStore;
 import jakarta.enterprise.inject.build.compatible.spi.MetaAnnotations;
 import jakarta.enterprise.inject.build.compatible.spi.ScannedClasses;
 import java.io.IOException;
@@ -23,9 +24,13 @@ class OptionalDependenciesTest {
 
     Without(String hidden) {
       super(
-          new URL[] {LiteFollowing.class.getProtectionDomain().getCodeSource().getLocation()},
+          new URL[] {location(LiteFollowing.class), location(LiveStore.class)},
           OptionalDependenciesTest.class.getClassLoader());
       this.hidden = hidden;
+    }
+
+    private static URL location(Class<?> type) {
+      return type.getProtectionDomain().getCodeSource().getLocation();
     }
 
     @Override

@@ -30,6 +30,8 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class Declarations {
   private static final String SERVER = "io.holdfast.server.";
+  private static final String CONFIG_SETTING =
+      "io.holdfast.config.internal.core.settings.ConfigSetting";
 
   private Declarations() {}
 
@@ -167,8 +169,7 @@ final class Declarations {
         fact.set("values", Facts.setOf(texts(property, "choices")));
         facts.put("driver property " + text(property, "propertyName"), fact);
       }
-      for (Object setting :
-          libraries.loadClass("io.holdfast.config.ConfigSetting").getEnumConstants()) {
+      for (Object setting : libraries.loadClass(CONFIG_SETTING).getEnumConstants()) {
         facts.put(
             text(setting, "key"), Facts.object().put("default", text(setting, "defaultValue")));
       }

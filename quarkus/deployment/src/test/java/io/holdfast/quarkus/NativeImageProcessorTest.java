@@ -32,7 +32,7 @@ class NativeImageProcessorTest {
 
     for (String name :
         List.of(
-            "SavedValuesEnvelope",
+            "internal.core.SavedValuesEnvelope",
             "HoldfastConfigSource",
             "shaded.grpc.internal.RetriableStream",
             "shaded.google.protobuf.UnsafeUtil",

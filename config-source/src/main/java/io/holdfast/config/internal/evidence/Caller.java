@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
+import io.holdfast.config.core.ChangeTeller;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
@@ -134,7 +135,7 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
       if (isIn(frame, "io.holdfast.config.inject.RefreshedBeans")) {
         return Purpose.REFRESH;
       }
-      if (isIn(frame, "io.holdfast.config.ChangeTeller")) {
+      if (isIn(frame, ChangeTeller.class.getName())) {
         return Purpose.RELOAD;
       }
       if (runsOnce(frame)) {

@@ -1,6 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredProperty;

@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
+import io.holdfast.config.core.classfile.ClassFile;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;

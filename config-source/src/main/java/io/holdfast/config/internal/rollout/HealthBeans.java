@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.rollout;
 
+import io.holdfast.config.core.rollout.ReadinessCheck;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.Instance;

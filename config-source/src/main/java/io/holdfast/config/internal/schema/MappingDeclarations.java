@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.Types;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.ConfigMappingInterface;

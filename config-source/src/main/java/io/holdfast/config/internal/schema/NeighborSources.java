@@ -1,8 +1,8 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
-import io.holdfast.config.internal.keys.Layers;
 import io.holdfast.formats.keys.ProfileNames;
 import java.util.ArrayList;
 import java.util.Collection;

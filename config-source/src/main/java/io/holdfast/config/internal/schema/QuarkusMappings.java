@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import io.holdfast.formats.keys.PropertyName;

@@ -1,5 +1,7 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.SchemaPublisher;
+import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.formats.schema.ApplicationSchema;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;

@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;

@@ -1,5 +1,8 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.Limits;
+import io.holdfast.config.core.schema.SchemaTarget;
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import io.holdfast.formats.keys.Secrets;

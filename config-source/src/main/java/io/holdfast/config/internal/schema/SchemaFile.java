@@ -1,5 +1,7 @@
 package io.holdfast.config.internal.schema;
 
+import io.holdfast.config.core.schema.SchemaOutput;
+import io.holdfast.config.core.schema.SchemaTarget;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

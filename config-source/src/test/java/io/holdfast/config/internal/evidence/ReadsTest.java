@@ -2,7 +2,7 @@ package io.holdfast.config.internal.evidence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package io.holdfast.spring.internal.boot;
 
-import io.holdfast.config.SpringStore;
-import io.holdfast.config.internal.HealthData;
-import io.holdfast.config.internal.StoreMetrics;
+import io.holdfast.config.core.status.HealthData;
+import io.holdfast.config.core.status.StoreMetrics;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.live.Names;

@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.boot;
 
-import io.holdfast.config.internal.rollout.ReadinessCheck;
+import io.holdfast.config.core.rollout.ReadinessCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,7 @@
 package io.holdfast.spring.internal.boot;
 
-import io.holdfast.config.SpringSettings;
-import io.holdfast.config.SpringStore;
-import io.holdfast.config.internal.schema.SchemaOutput;
-import io.holdfast.config.internal.schema.SchemaTarget;
+import io.holdfast.config.core.schema.SchemaOutput;
+import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.spring.internal.live.BeanTracker;
 import io.holdfast.spring.internal.live.ExpressionGuard;

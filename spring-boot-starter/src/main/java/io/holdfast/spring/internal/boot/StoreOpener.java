@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.boot;
 
-import io.holdfast.config.SpringStore;
+import io.holdfast.config.core.log.Loggers;
 import io.holdfast.spring.HoldfastConfig;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -53,7 +53,7 @@ public abstract class StoreOpener implements Ordered {
    */
   public void postProcessEnvironment(
       ConfigurableEnvironment environment, SpringApplication application) {
-    Logger core = Logger.getLogger(SpringStore.class.getPackageName());
+    Logger core = Logger.getLogger(Loggers.ROOT);
     Handler deferring = new DeferringHandler(logs.getLog(HoldfastConfig.class));
     core.addHandler(deferring);
     core.setUseParentHandlers(false);

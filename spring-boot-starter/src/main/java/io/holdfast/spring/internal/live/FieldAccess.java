@@ -1,9 +1,9 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.config.internal.evidence.CallGraph;
-import io.holdfast.config.internal.evidence.ClassFile;
-import io.holdfast.config.internal.evidence.ClassFile.Kind;
-import io.holdfast.config.internal.evidence.ClassFile.Step;
+import io.holdfast.config.core.classfile.CallGraph;
+import io.holdfast.config.core.classfile.ClassFile;
+import io.holdfast.config.core.classfile.ClassFile.Kind;
+import io.holdfast.config.core.classfile.ClassFile.Step;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.HashSet;

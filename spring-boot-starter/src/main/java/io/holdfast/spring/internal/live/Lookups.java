@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.config.core.classfile.ClassFile;
 import io.holdfast.formats.keys.SpringNames;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,10 +1,10 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.config.Live;
-import io.holdfast.config.internal.evidence.CallGraph;
-import io.holdfast.config.internal.evidence.ClassFile;
-import io.holdfast.config.internal.evidence.ClassFile.Kind;
-import io.holdfast.config.internal.evidence.ClassFile.Step;
+import io.holdfast.config.core.classfile.CallGraph;
+import io.holdfast.config.core.classfile.ClassFile;
+import io.holdfast.config.core.classfile.ClassFile.Kind;
+import io.holdfast.config.core.classfile.ClassFile.Step;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.ConfigChangedEvent;
 import java.lang.annotation.Annotation;

@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
 import java.util.HashSet;

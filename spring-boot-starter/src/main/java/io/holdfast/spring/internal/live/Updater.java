@@ -1,7 +1,7 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.config.internal.Outcome;
-import io.holdfast.config.internal.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.status.Outcome;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.config.internal.evidence.ClassFile;
+import io.holdfast.config.core.classfile.ClassFile;
 import io.holdfast.spring.internal.Declaration;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;

@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.schema;
 
-import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
 import java.lang.annotation.Annotation;

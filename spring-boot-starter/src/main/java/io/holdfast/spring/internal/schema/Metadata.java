@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.schema;
 
-import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.schema.BoundNames;

@@ -1,7 +1,7 @@
 package io.holdfast.spring.internal.schema;
 
-import io.holdfast.config.internal.schema.SchemaTarget;
-import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.config.core.schema.SchemaTarget;
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.SpringNames;

@@ -1,7 +1,7 @@
 package io.holdfast.spring.internal.schema;
 
-import io.holdfast.config.internal.schema.Limits;
-import io.holdfast.config.internal.schema.Unchecked;
+import io.holdfast.config.core.schema.Limits;
+import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;

@@ -1,0 +1,81 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.StoredProperty;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A change on its way to the application.
+ *
+ * @param properties the properties that differ, by name
+ * @param snapshots what it has led to, in each store that took part
+ * @param changesNames whether a property was added or removed, and not only values changed
+ * @param arrivedNanos when its first part arrived
+ */
+public record Change(
+    long revision,
+    Map<String, Difference> properties,
+    Map<LiveStore, ConfigSnapshot> snapshots,
+    boolean changesNames,
+    long arrivedNanos) {
+  /**
+   * One property before and after the change.
+   *
+   * @param source the key and revision of the last value that it had
+   */
+  public record Difference(
+      Optional<StoredProperty> before, Optional<StoredProperty> after, String source) {
+    private Difference and(Difference later) {
+      return new Difference(before, later.after, later.source);
+    }
+
+    /** Omits the values, which may be secrets. */
+    @Override
+    public String toString() {
+      return source;
+    }
+  }
+
+  /** A change of no property, which only wakes the thread. */
+  public static Change none(long revision) {
+    return new Change(revision, Map.of(), Map.of(), false, System.nanoTime());
+  }
+
+  /** The change between two snapshots of a store, which differ in the given names. */
+  static Change between(
+      LiveStore store,
+      ConfigSnapshot former,
+      ConfigSnapshot next,
+      Collection<String> names,
+      long arrivedNanos) {
+    Map<String, Difference> properties = new HashMap<>();
+    boolean changesNames = false;
+    for (String name : names) {
+      Optional<StoredProperty> before = former.property(name);
+      Optional<StoredProperty> after = next.property(name);
+      String source = after.or(() -> before).map(StoredProperty::provenance).orElse("");
+      properties.put(name, new Difference(before, after, source));
+      changesNames |= former.isListed(name) != next.isListed(name);
+    }
+    return new Change(
+        next.revision(), Map.copyOf(properties), Map.of(store, next), changesNames, arrivedNanos);
+  }
+
+  public Set<String> names() {
+    return properties.keySet();
+  }
+
+  /** This change and a later one as one. */
+  Change and(Change later) {
+    Map<String, Difference> merged = new HashMap<>(properties);
+    later.properties.forEach((name, one) -> merged.merge(name, one, Difference::and));
+    Map<LiveStore, ConfigSnapshot> all = new HashMap<>(snapshots);
+    all.putAll(later.snapshots);
+    return new Change(
+        later.revision, Map.copyOf(merged), all, changesNames || later.changesNames, arrivedNanos);
+  }
+}

@@ -1,0 +1,646 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Overlays;
+import io.holdfast.config.core.keys.StoredKeys;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.rollout.Candidate;
+import io.holdfast.config.core.rollout.Participant;
+import io.holdfast.config.core.schema.SchemaPublisher;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.status.InstanceReport;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.config.core.status.StoreStatus;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.rollout.Evidence;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The one watch behind a source, and the snapshot that it keeps current.
+ *
+ * <p>Each change of the store becomes one new snapshot, swapped in as a whole. While the store is
+ * away the last snapshot stays, and that is logged once. Each library has a subclass, which
+ * connects it to the application. Thread-safe.
+ */
+public abstract class LiveStore implements AutoCloseable {
+  private static final System.Logger LOG = Loggers.named("LiveStore");
+  private static final long REOPEN_SECONDS = 15;
+
+  private final SourceSettings settings;
+  private final Connection connection;
+  private final String endpoints;
+
+  /** Guards itself and the next two fields, and is taken before this object's own lock. */
+  private final StoredKeys keys;
+
+  private final Overlays overlays;
+  private long keysRevision;
+
+  private final CountDownLatch loaded = new CountDownLatch(1);
+  private final CountDownLatch loadedOrRefused = new CountDownLatch(1);
+  private volatile ConfigSnapshot told = ConfigSnapshot.EMPTY;
+  private volatile ConfigSnapshot snapshot = ConfigSnapshot.EMPTY;
+  private volatile Optional<Throwable> lastFailure = Optional.empty();
+  private final Optional<ValueSaver> saver;
+  private final Optional<InstanceReport> report;
+  private final Optional<SchemaPublisher> publisher;
+
+  /** From an earlier run, for a start without the store. */
+  private volatile Optional<SavedValues.Saved> saved = Optional.empty();
+
+  /** The keys that are unreadable, or too many, each with the reason. */
+  private volatile Map<String, String> problems = Map.of();
+
+  /** What the application began with, until a container has caught up from there. */
+  private Optional<ConfigSnapshot> initial = Optional.empty();
+
+  /** Whether a container reports the outcome of changes. */
+  private volatile boolean followed;
+
+  private volatile Outcome outcome = Outcome.APPLIED;
+
+  private final RolloutMembership rollouts =
+      new RolloutMembership(this::newParticipant, this::hasStarted);
+
+  private final StatusTracker contact = new StatusTracker();
+  private volatile boolean closed;
+
+  protected LiveStore(SourceSettings settings) {
+    this.settings = settings;
+    this.keys = new StoredKeys(settings.layers(), settings.documents());
+    this.overlays = new Overlays(keys, settings.layers(), settings.documents());
+    Properties properties = new Properties();
+    // Short, so that a start without a store can soon say why there is none; the URL may differ.
+    properties.setProperty("requestTimeout", "2s");
+    // Thousands of applications may lose a store together, and must not return together.
+    // The listeners of the watches never wait.
+    properties.setProperty("callbackThreads", "1");
+    properties.setProperty("watchReturn", "3s");
+    properties.setProperty("backoffMin", "1s");
+    properties.setProperty("backoffMax", "10s");
+    if (settings.report().isPresent()) {
+      // Each instance renews a lease, and there may be thousands.
+      properties.setProperty("batchRenewals", "true");
+      properties.setProperty("stickyHost", "true");
+      // The watches must leave a frozen member within a rollout's report timeout. The renewals
+      // keep the connection active, so it is hardly ever pinged.
+      properties.setProperty("keepAliveTime", "10s");
+      properties.setProperty("keepAliveTimeout", "5s");
+    }
+    settings.driverProperties().forEach(properties::setProperty);
+    this.connection = connect(settings, properties);
+    this.endpoints = String.join(", ", connection.endpoints());
+    this.report =
+        settings
+            .report()
+            .map(
+                names ->
+                    new InstanceReport(
+                        connection,
+                        names,
+                        settings.layers(),
+                        this::hasApplied,
+                        this::recentEvidence));
+    this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
+    this.saver =
+        settings
+            .savedValues()
+            .map(
+                file ->
+                    new ValueSaver(
+                        new SavedValues(
+                            file,
+                            settings.layers().toString(),
+                            new SavedValuesEnvelope(settings.savedValuesKey()))));
+  }
+
+  private static Connection connect(SourceSettings settings, Properties properties) {
+    try {
+      return Drivers.connect(settings.url(), properties);
+    } catch (InvalidUrlException unusable) {
+      String ofDriver = unusable.nearestProperty().map(ConfigSetting::driverKey).orElse("");
+      throw new IllegalArgumentException(
+          "invalid "
+              + ConfigSetting.URL.key()
+              + ": "
+              + unusable.getMessage()
+              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
+          unusable);
+    }
+  }
+
+  /**
+   * Connects and waits for the first snapshot.
+   *
+   * @param earlier see {@link RolloutMembership#joinAtStart}
+   * @param container whether a container may start, and then calls {@link #replay}
+   * @throws IllegalStateException if the store does not answer, unless the settings allow for that
+   */
+  protected final void open(Optional<RolloutMembership> earlier, boolean container) {
+    LOG.log(
+        System.Logger.Level.INFO,
+        "Holdfast config source: store {0}, profiles {1}, layers {2}",
+        endpoints,
+        settings.layers().profiles(),
+        settings.layers());
+    saved = saver.flatMap(ValueSaver::read);
+    if (saved.isPresent() && container) {
+      saver.ifPresent(ValueSaver::awaitFollower);
+    }
+    watch();
+    try {
+      boolean answered =
+          loadedOrRefused.await(settings.startupTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      if (loaded.getCount() > 0 && !startsFromSaved()) {
+        absentAtStart(answered ? "" : " within " + settings.startupTimeout().toMillis() + " ms");
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      close();
+      throw new IllegalStateException(
+          "interrupted while waiting for the configuration store", interrupted);
+    }
+    if (loaded.getCount() == 0) {
+      rollouts.joinAtStart(earlier, settings.startupTimeout());
+    }
+    if (container) {
+      synchronized (this) {
+        initial = Optional.of(snapshot);
+      }
+    } else {
+      rollouts.startedWithoutContainer();
+    }
+  }
+
+  /** What receives the changes at present. */
+  protected abstract Stream<? extends ChangeListener> readers();
+
+  /** Notes a change that the application can notice, before lookups see it. */
+  protected void changing(
+      ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {}
+
+  /** The evidence for the latest changes outside rollouts, without those that were applied. */
+  protected abstract List<Evidence> recentEvidence();
+
+  /**
+   * The evidence for the overlay of a run.
+   *
+   * @param concerned gives its properties in a snapshot, each with the key that overrides it
+   */
+  protected abstract List<Evidence> evidenceOfRun(
+      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned);
+
+  /** False while the runtime continues its start after the application's startup code. */
+  protected boolean hasStarted() {
+    return true;
+  }
+
+  private Optional<Participant> newParticipant() {
+    return report
+        .filter(instance -> settings.rollouts())
+        .map(instance -> new Participant(connection, instance, new Overlaid()));
+  }
+
+  public RolloutMembership rollouts() {
+    return rollouts;
+  }
+
+  /**
+   * Registers a container's listener, and gives it what has changed since the store was opened.
+   *
+   * @return the snapshot before that change
+   */
+  public synchronized ConfigSnapshot replay(Runnable registration, ChangeListener listener) {
+    ConfigSnapshot first = initial.orElse(snapshot);
+    initial = Optional.empty();
+    followed = true;
+    registration.run();
+    Set<String> names = first.differences(snapshot);
+    if (first.revision() != snapshot.revision() || !names.isEmpty()) {
+      listener.changed(Change.between(this, first, snapshot, names, System.nanoTime()));
+    }
+    return first;
+  }
+
+  Map<String, String> problems() {
+    return problems;
+  }
+
+  /** Passes to the instance report what became of the change after the given revision. */
+  void report(Outcome outcome, long revisionBefore) {
+    this.outcome = outcome;
+    report.ifPresent(instance -> instance.applied(outcome, revisionBefore));
+  }
+
+  /** Saves values that have proved usable, unless they are the saved ones or there are none. */
+  void saveIfLive(ConfigSnapshot usable) {
+    if (loaded.getCount() == 0 && usable.revision() > 0) {
+      saver.ifPresent(file -> file.save(usable));
+    }
+  }
+
+  /** The report may ask before the subclass is constructed. */
+  private boolean hasApplied() {
+    return loadedOrRefused.getCount() == 0
+        && hasTold()
+        && readers().allMatch(ChangeListener::hasApplied);
+  }
+
+  public Outcome outcome() {
+    return outcome;
+  }
+
+  /** Uses the values of an earlier run, if there are any and the store has not come meanwhile. */
+  private synchronized boolean startsFromSaved() {
+    if (saved.isEmpty() || loaded.getCount() == 0) {
+      return loaded.getCount() == 0;
+    }
+    snapshot = saved.get().snapshot();
+    told = snapshot;
+    contact.savedAt(saved.get().at());
+    contact.missingAtStart();
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "the configuration store at {0} {4}; starting with the saved values of"
+            + " revision {1}, written at {2}: {3}",
+        endpoints,
+        Long.toString(snapshot.revision()),
+        saved.get().at(),
+        lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(""),
+        StatusTracker.describe(lastFailure));
+    return true;
+  }
+
+  private void absentAtStart(String within) {
+    contact.missingAtStart();
+    String reason =
+        "cannot load values from the configuration store at "
+            + endpoints
+            + within
+            + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
+    if (!settings.startEmpty()) {
+      close();
+      throw new IllegalStateException(
+          reason
+              + advice().orElse(". Start the store, correct " + ConfigSetting.URL.key())
+              + ", or set "
+              + ConfigSetting.ON_ABSENT.key()
+              + "=start-empty to start without it",
+          lastFailure.orElse(null));
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "{0}; starting without them, they will be loaded when the store is available{1}",
+        reason,
+        advice().orElse(""));
+  }
+
+  private void watch() {
+    connection.watchAll(settings.layers().ranges(), new SnapshotKeeper());
+  }
+
+  /** The remedy, if the store has refused the credentials or denied a layer. */
+  private Optional<String> advice() {
+    return lastFailure.flatMap(failure -> StatusTracker.advice(failure, settings.layers()));
+  }
+
+  protected final void tellReaders(Change change) {
+    readers().forEach(reader -> reader.changed(change));
+  }
+
+  /** The values in force, unless they are saved ones, or there are none yet. */
+  public synchronized Optional<ConfigSnapshot> given() {
+    return loaded.getCount() == 0 ? Optional.of(snapshot) : Optional.empty();
+  }
+
+  public Optional<SchemaPublisher> publisher() {
+    return publisher;
+  }
+
+  public Optional<ValueSaver> saver() {
+    return saver;
+  }
+
+  public Duration age() {
+    return contact.age();
+  }
+
+  public ConfigSnapshot snapshot() {
+    return snapshot;
+  }
+
+  public String endpoints() {
+    return endpoints;
+  }
+
+  public StoreStatus status() {
+    return contact.status(endpoints, snapshot.revision());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    rollouts.close();
+    report.ifPresent(InstanceReport::close);
+    publisher.ifPresent(SchemaPublisher::close);
+    connection.close();
+    saver.ifPresent(ValueSaver::close);
+  }
+
+  /**
+   * Makes what the keys and the overlays say now the values in effect, as far as they fit.
+   *
+   * @return the properties that have changed
+   */
+  private List<String> swap() {
+    overlays.reached(keysRevision);
+    boolean fits = keys.size() <= settings.keysMax();
+    contact.takesOver(fits);
+    if (fits) {
+      return takeOver();
+    }
+    String tooMany =
+        "the application has "
+            + keys.size()
+            + " keys at revision "
+            + keysRevision
+            + ", more than "
+            + ConfigSetting.KEYS_MAX.key()
+            + "="
+            + settings.keysMax()
+            + " allows; keeping the values of revision "
+            + snapshot.revision();
+    LOG.log(System.Logger.Level.ERROR, tooMany);
+    lastFailure = Optional.of(new IllegalStateException(tooMany));
+    if (snapshot.beneath().isPresent()) {
+      // A rollback must not have to wait until the keys fit again.
+      return replace(snapshot.stored(), Set.of(), true, tooManyKeys());
+    }
+    reject(tooManyKeys());
+    return List.of();
+  }
+
+  private Map<String, String> tooManyKeys() {
+    return Map.of(
+        ConfigSetting.KEYS_MAX.key(),
+        "the application has more than "
+            + settings.keysMax()
+            + " keys; delete some, or raise the limit");
+  }
+
+  private List<String> takeOver() {
+    Map<String, Optional<StoredProperty>> updates = keys.takeUpdates();
+    boolean otherOverlays = overlays.takeChanged();
+    boolean fits = overlays.size() <= settings.keysMax();
+    Map<String, String> present = fits ? overlays.problems() : tooManyKeys();
+    // Under the lock, since the saved values may become the snapshot until the first listing.
+    synchronized (this) {
+      ConfigSnapshot next = snapshot.stored().with(keysRevision, updates);
+      if (fits && !overlays.isEmpty()) {
+        boolean same = snapshot.beneath().isPresent() && !otherOverlays && updates.isEmpty();
+        next = same ? snapshot.above(next) : overlays.onTopOf(next);
+      }
+      return replace(next, updates.keySet(), otherOverlays, present);
+    }
+  }
+
+  /**
+   * @param touched the stored properties that may have changed
+   * @param otherOverlays whether an overlay has come or gone: a promotion changes no property, but
+   *     its values are to be saved
+   */
+  private synchronized List<String> replace(
+      ConfigSnapshot next,
+      Set<String> touched,
+      boolean otherOverlays,
+      Map<String, String> present) {
+    long arrivedNanos = System.nanoTime();
+    ConfigSnapshot former = snapshot;
+    boolean overlaid = former.beneath().isPresent() || next.beneath().isPresent();
+    List<String> names =
+        (overlaid ? former.differences(next) : touched)
+            .stream().filter(name -> former.differsIn(name, next)).toList();
+    boolean changed = !names.isEmpty() || otherOverlays;
+    // The saver first: whoever reads a new value may end the application at once.
+    boolean first = loaded.getCount() > 0;
+    if (first && former.revision() > 0 && !changed) {
+      // The saved values are still those of the store, and no longer old.
+      saver.ifPresent(file -> file.save(next));
+    } else if (first || changed) {
+      saver.ifPresent(file -> file.offer(next));
+    }
+    if (changed && readers().findAny().isPresent()) {
+      changing(former, next, names, otherOverlays);
+    }
+    snapshot = next;
+    loaded.countDown();
+    boolean otherProblems = replaceProblems(present, first ? next : former);
+    // At the start there is nobody to tell, and every property is new.
+    if ((changed || otherProblems) && readers().findAny().isPresent()) {
+      tellReaders(Change.between(this, former, next, names, arrivedNanos));
+    }
+    told = next;
+    return names;
+  }
+
+  /** Returns whether they differ from the former ones. */
+  private boolean replaceProblems(Map<String, String> present, ConfigSnapshot before) {
+    if (present.equals(problems)) {
+      return false;
+    }
+    problems = present;
+    if (!followed) {
+      report(Outcome.APPLIED.withKeys(present), before.revision());
+    }
+    return true;
+  }
+
+  /** Keeps the snapshot, and reports why. */
+  private synchronized void reject(Map<String, String> reasons) {
+    if (replaceProblems(reasons, snapshot)) {
+      tellReaders(Change.none(snapshot.revision()));
+    }
+  }
+
+  /** Whether the listeners have been given the current snapshot. */
+  @SuppressWarnings("ReferenceEquality") // An overlay changes the snapshot, and not its revision.
+  public boolean hasTold() {
+    return told == snapshot;
+  }
+
+  /** What rollouts do with this store's values. */
+  private final class Overlaid implements Candidate {
+    @Override
+    public boolean reads(Bytes key) {
+      return settings.layers().contains(key);
+    }
+
+    @Override
+    public Set<String> overlay(String run, List<KeyChange> changes) {
+      synchronized (keys) {
+        overlays.add(run, changes);
+        return Set.copyOf(swap());
+      }
+    }
+
+    @Override
+    public void removeOverlay(String run, long revision) {
+      synchronized (keys) {
+        overlays.endAt(run, revision);
+        swap();
+      }
+    }
+
+    @Override
+    public boolean isOverlaid() {
+      return snapshot.beneath().isPresent();
+    }
+
+    @Override
+    public boolean isQuiet() {
+      return loaded.getCount() == 0 && hasTold() && readers().allMatch(ChangeListener::hasTold);
+    }
+
+    @Override
+    public Outcome outcome() {
+      return readers().anyMatch(ChangeListener::hasRefused)
+          ? outcome.with(Map.of("the change", "the follower of its ConfigWatch cannot use it"))
+          : outcome;
+    }
+
+    @Override
+    public List<Evidence> evidence(String run) {
+      return evidenceOfRun(
+          run,
+          present -> {
+            synchronized (keys) {
+              return overlays.concerned(run, present);
+            }
+          });
+    }
+  }
+
+  private final class SnapshotKeeper implements WatchListener {
+    @Override
+    public void onResync(WatchResync resync) {
+      ConfigSnapshot lastGood = ConfigSnapshot.EMPTY;
+      if (resync.storeReplaced()) {
+        publisher.ifPresent(SchemaPublisher::storeReplaced);
+      } else if (loaded.getCount() > 0) {
+        lastGood = saved.map(SavedValues.Saved::snapshot).orElse(lastGood);
+      }
+      synchronized (keys) {
+        replaceKeys(resync, lastGood);
+        swap();
+      }
+      report.ifPresent(instance -> instance.runs(snapshot.revision()));
+      if (resync.storeReplaced()) {
+        report.ifPresent(InstanceReport::storeReplaced);
+      }
+      loadedOrRefused.countDown();
+    }
+
+    private void replaceKeys(WatchResync resync, ConfigSnapshot lastGood) {
+      if (resync.storeReplaced()) {
+        keys.forget();
+        overlays.storeReplaced();
+      }
+      keys.replaceAll(resync.keyValues(), snapshot.stored().properties().keySet(), lastGood);
+      keysRevision = resync.revision();
+      if (resync.storeReplaced()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "the store at {0} was replaced or restored; replacing all previous values with"
+                + " its {1} keys of revision {2}",
+            endpoints,
+            Integer.toString(keys.size()),
+            Long.toString(resync.revision()));
+      }
+    }
+
+    @Override
+    public void onEvents(WatchBatch batch) {
+      synchronized (keys) {
+        keys.apply(batch.events());
+        keysRevision = batch.revision();
+        swap();
+      }
+      if (snapshot.revision() == batch.revision()) {
+        report.ifPresent(instance -> instance.tookOver(batch));
+      }
+    }
+
+    @Override
+    public void onConnected(String endpoint) {
+      contact.found(endpoint, snapshot, settings.layers());
+    }
+
+    @Override
+    public void onDisconnected(HoldfastException cause) {
+      lastFailure = Optional.of(cause);
+      contact.lost(cause, snapshot, loaded.getCount() == 0);
+      if (saved.isPresent()
+          && !StatusTracker.isTimeout(cause)) { // No reason to wait for it any longer.
+        loadedOrRefused.countDown();
+      }
+    }
+
+    /** Refused credentials say more than a timeout before or after them. */
+    @Override
+    public void onRetryFailed(HoldfastException cause) {
+      if (StatusTracker.refusesCredentials(cause)
+          && lastFailure.filter(StatusTracker::refusesCredentials).isEmpty()) {
+        onDisconnected(cause);
+      }
+    }
+
+    @Override
+    public void onClosed(Optional<Throwable> cause) {
+      if (closed || cause.isEmpty()) {
+        return;
+      }
+      lastFailure = cause;
+      contact.refused();
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "the configuration store rejected the watch; retrying every "
+              + REOPEN_SECONDS
+              + " s"
+              + advice().orElse(""),
+          cause.get());
+      loadedOrRefused.countDown();
+      CompletableFuture.delayedExecutor(REOPEN_SECONDS, TimeUnit.SECONDS)
+          .execute(LiveStore.this::reopen);
+    }
+  }
+
+  private void reopen() {
+    if (!closed) {
+      try {
+        watch();
+      } catch (HoldfastException closedMeanwhile) {
+        LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
+      }
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.status.StoreStatus;
+import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.ErrorReason;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How an application stands to its store: each turn is logged once, and can be asked for. */
+final class StatusTracker {
+  private static final System.Logger LOG = Loggers.named("StatusTracker");
+
+  private boolean there;
+  private Instant since = Instant.now();
+  private boolean foundBefore;
+
+  /** Whether a store that has given its values is gone. */
+  private boolean away;
+
+  private boolean missingAtStart;
+
+  /** False while the store has more keys than may be held. */
+  private boolean takingOver = true;
+
+  /** When the values in force were last known to be the store's, while they are not. */
+  private Instant currentUntil = Instant.now();
+
+  /** The application starts with values that were saved then. */
+  synchronized void savedAt(Instant saved) {
+    currentUntil = saved;
+  }
+
+  /** Whether what the store has sent last has come into force. */
+  synchronized void takesOver(boolean taken) {
+    noteIfCurrent();
+    takingOver = taken;
+  }
+
+  /** The store answers, but does not let itself be watched. */
+  synchronized void refused() {
+    turn(false);
+  }
+
+  synchronized Duration age() {
+    Duration age = Duration.between(currentUntil, Instant.now());
+    // A file may come from a machine whose clock is ahead.
+    return (there && takingOver) || age.isNegative() ? Duration.ZERO : age;
+  }
+
+  private void noteIfCurrent() {
+    if (there && takingOver) {
+      currentUntil = Instant.now();
+    }
+  }
+
+  /** The application starts without the store. */
+  synchronized void missingAtStart() {
+    missingAtStart = true;
+  }
+
+  /** The store answers, and its values are in force. */
+  synchronized void found(String endpoint, ConfigSnapshot snapshot, Layers layers) {
+    if (away) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "reconnected to the configuration store at {0}; values are live again",
+          endpoint);
+    } else if (!foundBefore) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "connected to the configuration store at {0}: {1} properties from {2}",
+          endpoint,
+          Integer.toString(snapshot.properties().size()),
+          layers);
+    }
+    foundBefore = true;
+    away = false;
+    turn(true);
+  }
+
+  /**
+   * The store does not answer.
+   *
+   * @param loaded whether it has given its values before
+   */
+  synchronized void lost(HoldfastException cause, ConfigSnapshot snapshot, boolean loaded) {
+    if (loaded) {
+      away = true;
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the configuration store {0}; serving the last known values of revision {1}: {2}",
+          describe(Optional.of(cause)),
+          Long.toString(snapshot.revision()),
+          cause.getMessage());
+    } else if (missingAtStart) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "still cannot load values from the configuration store: {0}",
+          cause.getMessage());
+    }
+    turn(false);
+  }
+
+  /** What the store does, for a sentence that starts with it. */
+  static String describe(Optional<Throwable> failure) {
+    if (failure.filter(StatusTracker::refusesCredentials).isPresent()) {
+      return "refuses the credentials";
+    }
+    return failure.filter(one -> is(one, ErrorState.PERMISSION_DENIED)).isPresent()
+        ? "denies access"
+        : "is unreachable";
+  }
+
+  /** A sentence to append, if the store has refused the credentials or denied a layer. */
+  static Optional<String> advice(Throwable failure, Layers layers) {
+    if (refusesCredentials(failure)) {
+      return Optional.of(
+          ". Check the user name and the password ("
+              + ConfigSetting.driverKey(DriverProperty.USER)
+              + " or the URL; "
+              + ConfigSetting.driverKey(DriverProperty.PASSWORD)
+              + " or "
+              + DriverProperty.PASSWORD_FILE.propertyName()
+              + ")");
+    }
+    return is(failure, ErrorState.PERMISSION_DENIED)
+        ? Optional.of(". " + layers.grantAdvice())
+        : Optional.empty();
+  }
+
+  /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
+  static boolean isTimeout(HoldfastException failure) {
+    return failure.reason() == ErrorReason.SLOW_RESPONSE;
+  }
+
+  static boolean refusesCredentials(Throwable failure) {
+    return is(failure, ErrorState.INVALID_AUTHORISATION);
+  }
+
+  /** The driver reports a failed sign-in as the cause of a watch that cannot connect. */
+  private static boolean is(Throwable failure, ErrorState state) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(one -> one instanceof HoldfastException known && known.errorState() == state);
+  }
+
+  private void turn(boolean nowThere) {
+    noteIfCurrent();
+    if (there != nowThere) {
+      there = nowThere;
+      since = Instant.now();
+    }
+  }
+
+  synchronized StoreStatus status(String endpoints, long revision) {
+    return new StoreStatus(endpoints, revision, there, since);
+  }
+}

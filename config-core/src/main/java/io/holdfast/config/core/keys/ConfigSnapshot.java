@@ -1,0 +1,106 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredProperty;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Every property as it stood at one revision. Immutable, so that readers need no lock.
+ *
+ * @param revision the revision; 0 before the store was ever reached
+ * @param properties the properties by name
+ * @param firstElements for each list, how many properties make up its element 0
+ * @param beneath what the stored keys alone give, if a rollout's changes are on top of them
+ */
+public record ConfigSnapshot(
+    long revision,
+    PersistentMap<StoredProperty> properties,
+    PersistentMap<Integer> firstElements,
+    Optional<ConfigSnapshot> beneath) {
+  public static final ConfigSnapshot EMPTY =
+      new ConfigSnapshot(0, PersistentMap.empty(), PersistentMap.empty(), Optional.empty());
+
+  /** What the store has after further changes: each property, or nothing where it is gone. */
+  public ConfigSnapshot with(long newRevision, Map<String, Optional<StoredProperty>> changes) {
+    Map<String, Optional<Integer>> counts = new HashMap<>();
+    changes.forEach(
+        (name, after) -> {
+          for (ListNames.Element element : ListNames.elements(name)) {
+            if (element.first()) {
+              String list = element.list();
+              int count =
+                  counts.getOrDefault(list, Optional.ofNullable(firstElements.get(list))).orElse(0)
+                      + (after.filter(StoredProperty::isListed).isPresent() ? 1 : 0)
+                      - (isListed(name) ? 1 : 0);
+              counts.put(list, count == 0 ? Optional.empty() : Optional.of(count));
+            }
+          }
+        });
+    return new ConfigSnapshot(
+        newRevision,
+        properties.with(changes),
+        counts.isEmpty() ? firstElements : firstElements.with(counts),
+        beneath);
+  }
+
+  /** These properties as the result of a rollout's changes to those of {@code stored}. */
+  public ConfigSnapshot above(ConfigSnapshot stored) {
+    return new ConfigSnapshot(stored.revision, properties, firstElements, Optional.of(stored));
+  }
+
+  /** This snapshot without the changes of rollouts. */
+  public ConfigSnapshot stored() {
+    return beneath.orElse(this);
+  }
+
+  /** Whether the property has another value in the other snapshot, or is listed in only one. */
+  public boolean differsIn(String name, ConfigSnapshot other) {
+    return isListed(name) != other.isListed(name)
+        || !property(name)
+            .map(StoredProperty::value)
+            .equals(other.property(name).map(StoredProperty::value))
+        || !property(name)
+            .map(ConfigSnapshot::isExpression)
+            .equals(other.property(name).map(ConfigSnapshot::isExpression));
+  }
+
+  /** Spring has no escape for this, so a literal value differs only in its mark. */
+  private static boolean isExpression(StoredProperty property) {
+    return !property.isLiteral() && property.value().contains("#{");
+  }
+
+  public Optional<StoredProperty> property(String name) {
+    return Optional.ofNullable(properties.get(name));
+  }
+
+  public boolean isListed(String name) {
+    StoredProperty property = properties.get(name);
+    return property != null && property.isListed();
+  }
+
+  /** The names that an application sees when it lists its properties. */
+  public Set<String> listedNames() {
+    Set<String> names = new HashSet<>();
+    properties.forEach(
+        (name, property) -> {
+          if (property.isListed()) {
+            names.add(name);
+          }
+        });
+    return names;
+  }
+
+  /** Whether this snapshot has the list as a whole, and so replaces that of weaker sources. */
+  public boolean hasList(String list) {
+    return firstElements.containsKey(list) || isListed(list);
+  }
+
+  /** The names whose properties differ in the other snapshot. */
+  public Set<String> differences(ConfigSnapshot other) {
+    return properties.differences(other.properties);
+  }
+}

@@ -1,0 +1,106 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.rollout.Value;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredClaim.Rank;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredKey.Reading;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Finds the layer and the content type of a key, and reads the properties that it gives. */
+final class KeyReader {
+  /** What follows a key's name in that of the key with its content type. */
+  private static final Bytes TYPE_OF = Bytes.utf8("\0content-type");
+
+  private final Layers layers;
+  private final boolean documents;
+
+  /** The content types among the keys that are read together. */
+  private final Map<Bytes, KeyValue> types = new HashMap<>();
+
+  /**
+   * @param together keys that are listed, or were changed, at once: a content type is written with
+   *     the key that it is of
+   */
+  KeyReader(Layers layers, boolean documents, List<KeyValue> together) {
+    this.documents = documents;
+    this.layers = layers;
+    for (KeyValue keyValue : together) {
+      if (isType(keyValue.key())) {
+        types.put(keyValue.key(), keyValue);
+      }
+    }
+  }
+
+  private static boolean isType(Bytes key) {
+    int length = key.length() - TYPE_OF.length();
+    return length > 0 && key.byteAt(length) == 0 && key.dropFirst(length).equals(TYPE_OF);
+  }
+
+  /**
+   * What a key gives the application.
+   *
+   * @param former what it gave before, which it keeps if it is unreadable now
+   */
+  Reading read(KeyValue keyValue, Supplier<List<StoredClaim>> former) {
+    return read(
+        keyValue.key(),
+        () ->
+            new StoredValue(
+                octets(keyValue.value()), contentType(keyValue), keyValue.modRevision()),
+        former);
+  }
+
+  /** What a key would give with a value that is not stored. */
+  Reading read(Bytes key, Value value, long modRevision) {
+    Optional<String> type = value.contentType().map(KeyReader::typeName);
+    return read(key, () -> new StoredValue(octets(value.bytes()), type, modRevision), List::of);
+  }
+
+  private Reading read(Bytes key, Supplier<StoredValue> value, Supplier<List<StoredClaim>> former) {
+    Optional<Layers.Place> place = layers.place(key);
+    if (place.isEmpty() || isType(key)) {
+      return Reading.of(List.of());
+    }
+    int layerLength = key.length() - place.get().path().length();
+    return new StoredKey(octets(key), layerLength, value.get(), documents, layers.dialect())
+        .read(
+            place.get().layer(),
+            new StoredKey.Profiles(layers.profiles(), layers.runtimeProfiles()),
+            former);
+  }
+
+  private static Octets octets(Bytes bytes) {
+    return Octets.of(bytes.toByteArray());
+  }
+
+  /** What a key gave in a saved snapshot, which has no ranks. */
+  List<StoredClaim> claimsIn(ConfigSnapshot saved, Bytes key) {
+    String text = key.asUtf8();
+    int layer = layers.place(key).orElseThrow().layer();
+    Rank rank = new Rank(layer, true, StoredClaim.NO_PROFILE, StoredClaim.NO_PROFILE, 0);
+    return saved.properties().entrySet().stream()
+        .filter(entry -> entry.getValue().key().equals(text))
+        .map(entry -> new StoredClaim(rank, entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  /** It counts only if nobody has written the key otherwise since. */
+  private Optional<String> contentType(KeyValue keyValue) {
+    return Optional.ofNullable(types.get(keyValue.key().concat(TYPE_OF)))
+        .filter(type -> type.modRevision() == keyValue.modRevision())
+        .map(type -> typeName(type.value()));
+  }
+
+  private static String typeName(Bytes type) {
+    return type.asUtf8().strip();
+  }
+}

@@ -1,0 +1,100 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which keys concern an application, and which of them win.
+ *
+ * <p>From the strongest to the weakest, for an application {@code shop} and a profile {@code prod}:
+ *
+ * <pre>
+ * config/shop,prod/
+ * config/shop/
+ * config/application,prod/
+ * config/application/
+ * </pre>
+ *
+ * <p>They are watched as one, so that a revision that changes several layers is seen as a whole.
+ *
+ * @param prefixes what the keys of each layer begin with, the strongest first
+ * @param profiles those that select layers and documents, the strongest first
+ * @param runtimeProfiles those that select names such as {@code %prod.greeting}, the strongest
+ *     first
+ */
+public record Layers(
+    List<Bytes> prefixes, List<String> profiles, List<String> runtimeProfiles, Dialect dialect) {
+  public static final String SHARED = Layer.SHARED;
+
+  /** Where a key belongs: a smaller layer wins over a larger one; the path is what follows it. */
+  record Place(int layer, Bytes path) {}
+
+  /** The layers below a root. Both lists of profiles have the strongest first. */
+  public static Layers of(
+      String root,
+      Optional<String> application,
+      List<String> profiles,
+      List<String> runtimeProfiles) {
+    List<Bytes> prefixes =
+        new ApplicationKeys(root, application.orElse(SHARED))
+            .layers(profiles).stream().map(Bytes::utf8).toList();
+    return new Layers(
+        prefixes, List.copyOf(profiles), List.copyOf(runtimeProfiles), Dialect.SMALLRYE);
+  }
+
+  /** The same layers for an application that reads them by other rules. */
+  public Layers readAs(Dialect other) {
+    return new Layers(prefixes, profiles, runtimeProfiles, other);
+  }
+
+  /** The range of each layer. */
+  public List<KeyRange> ranges() {
+    return prefixes.stream().distinct().map(KeyRange::prefix).toList();
+  }
+
+  /** What to do when reading a layer is denied. */
+  public String grantAdvice() {
+    return "Grant the user's role read permission on the prefixes "
+        + String.join(" ", prefixes.stream().map(Bytes::toString).toList())
+        + ", for example with "
+        + grantCommand();
+  }
+
+  /** The command that grants all that an instance needs. */
+  public String grantCommand() {
+    // The application's own layer follows those of its profiles.
+    ApplicationKeys own = ApplicationKeys.of(prefixes.get(profiles.size()).asUtf8());
+    return "`holdfast role grant-application ROLE "
+        + own.application()
+        + " --as instance"
+        + String.join("", profiles.stream().map(profile -> " --profile " + profile).toList())
+        + (own.root().equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + own.root() + "'")
+        + "`";
+  }
+
+  /** Whether the key is one of this application's. */
+  public boolean contains(Bytes key) {
+    return place(key).isPresent();
+  }
+
+  /** Where a key belongs, if it is one of this application's. */
+  Optional<Place> place(Bytes key) {
+    for (int layer = 0; layer < prefixes.size(); layer++) {
+      Bytes prefix = prefixes.get(layer);
+      if (key.startsWith(prefix) && key.length() > prefix.length()) {
+        return Optional.of(new Place(layer, key.dropFirst(prefix.length())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public String toString() {
+    return String.join(" > ", prefixes.stream().map(Bytes::toString).toList());
+  }
+}

@@ -1,0 +1,191 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredProperty;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The changes of the rollouts that this instance tries, on top of the stored keys. They give the
+ * properties that the same changes will give once they are stored. Not thread-safe.
+ */
+public final class Overlays {
+  /** Wins among equal ranks, as the promotion will by being the latest write. */
+  private static final long LATEST = Long.MAX_VALUE;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /**
+   * @param claims what replaces each key's stored claims; none for a delete
+   * @param problems the unreadable keys, which keep their stored claims
+   * @param end the revision of the stored keys from which it no longer applies
+   */
+  private record Overlay(
+      Map<Bytes, List<StoredClaim>> claims, Map<String, String> problems, long end) {}
+
+  private final StoredKeys keys;
+  private final KeyReader reader;
+  private final Dialect dialect;
+
+  /** By run. A later one wins over one that waits for its end. */
+  private final Map<String, Overlay> overlays = new LinkedHashMap<>();
+
+  private Map<Bytes, List<StoredClaim>> claims = Map.of();
+  private boolean changed;
+
+  /** Starts without any; the other arguments are those of {@code keys}. */
+  public Overlays(StoredKeys keys, Layers layers, boolean documents) {
+    this.keys = keys;
+    this.dialect = layers.dialect();
+    this.reader = new KeyReader(layers, documents, List.of());
+  }
+
+  /** Adds the changes of a run. */
+  public void add(String run, List<KeyChange> changes) {
+    Map<Bytes, List<StoredClaim>> read = new HashMap<>();
+    Map<String, String> problems = new HashMap<>();
+    for (KeyChange change : changes) {
+      StoredKey.Reading reading =
+          change
+              .value()
+              .map(value -> reader.read(change.key(), value, LATEST))
+              .orElseGet(() -> StoredKey.Reading.of(List.of()));
+      reading
+          .problem()
+          .ifPresentOrElse(
+              problem -> problems.put(change.key().toString(), problem),
+              () -> read.put(change.key(), reading.claims()));
+    }
+    overlays.put(run, new Overlay(read, problems, NEVER));
+    merge();
+  }
+
+  /** Ends a run's overlay once the stored keys have reached a revision; 0 for at once. */
+  public void endAt(String run, long revision) {
+    overlays.computeIfPresent(run, (key, one) -> new Overlay(one.claims, one.problems, revision));
+  }
+
+  /** Removes those that end at this revision of the stored keys, or before it. */
+  public void reached(long revision) {
+    if (overlays.values().removeIf(overlay -> overlay.end <= revision)) {
+      merge();
+    }
+  }
+
+  /** Removes those that wait for a revision of a store that was replaced. */
+  public void storeReplaced() {
+    reached(NEVER - 1);
+  }
+
+  private void merge() {
+    claims = new HashMap<>();
+    overlays.values().forEach(overlay -> claims.putAll(overlay.claims));
+    changed = true;
+  }
+
+  /** Whether one was added or removed since the last call. */
+  public boolean takeChanged() {
+    boolean was = changed;
+    changed = false;
+    return was;
+  }
+
+  public boolean isEmpty() {
+    return overlays.isEmpty();
+  }
+
+  /** How many keys give properties, stored or overlaid. */
+  public int size() {
+    return keys.sizeWith(claims);
+  }
+
+  /** The keys that are unreadable, stored or overlaid, each with the reason. */
+  public Map<String, String> problems() {
+    if (isEmpty()) {
+      return keys.problems();
+    }
+    Map<String, String> all = new HashMap<>(keys.problems());
+    if (!all.isEmpty()) {
+      claims.keySet().forEach(key -> all.remove(key.toString()));
+    }
+    overlays.values().forEach(overlay -> all.putAll(overlay.problems));
+    return all;
+  }
+
+  /** The values in effect, given the snapshot that the stored keys result in at present. */
+  public ConfigSnapshot onTopOf(ConfigSnapshot stored) {
+    Map<String, Optional<StoredProperty>> updates = keys.updatesWith(claims);
+    updates.replaceAll((name, property) -> property.map(Overlays::withoutRevision));
+    return stored.with(stored.revision(), updates).above(stored);
+  }
+
+  /**
+   * The properties that the overlay of a run changes, and those that it would change but for a
+   * stronger key, each with that key.
+   */
+  public Map<String, Optional<String>> concerned(String run, ConfigSnapshot present) {
+    Map<Bytes, List<StoredClaim>> own =
+        overlays.containsKey(run) ? overlays.get(run).claims : Map.of();
+    Set<String> ownKeys = own.keySet().stream().map(Bytes::toString).collect(Collectors.toSet());
+    Set<String> rewritten = new HashSet<>();
+    Set<String> lists = new HashSet<>();
+    own.forEach(
+        (key, after) -> {
+          Set<List<String>> one = entries(keys.claimsOf(key));
+          Set<List<String>> other = entries(after);
+          for (List<String> entry : Stream.concat(one.stream(), other.stream()).toList()) {
+            lists.add(dialect.root(entry.get(0)));
+            if (one.contains(entry) != other.contains(entry)) {
+              rewritten.add(entry.get(0));
+            }
+          }
+        });
+    Map<String, Optional<String>> concerned = new HashMap<>();
+    for (String name : rewritten) {
+      List<String> winners =
+          Stream.of(present, present.stored())
+              .flatMap(
+                  one -> one.property(name).or(() -> one.property(ListNames.root(name))).stream())
+              .map(StoredProperty::key)
+              .toList();
+      if (Collections.disjoint(winners, ownKeys)) {
+        concerned.put(name, Optional.of(winners.isEmpty() ? "a stronger layer" : winners.get(0)));
+      }
+    }
+    present.differences(present.stored()).stream()
+        .filter(name -> present.differsIn(name, present.stored()))
+        .filter(name -> lists.contains(dialect.root(name)))
+        .forEach(name -> concerned.put(name, Optional.empty()));
+    return concerned;
+  }
+
+  /** The name and the value of each claim. */
+  private static Set<List<String>> entries(List<StoredClaim> claims) {
+    return claims.stream()
+        .map(
+            claim ->
+                List.of(
+                    claim.name(),
+                    claim.property().value(),
+                    String.valueOf(claim.property().isLiteral())))
+        .collect(Collectors.toSet());
+  }
+
+  /** A value that is not stored yet has the revision 0. */
+  private static StoredProperty withoutRevision(StoredProperty property) {
+    return property.modRevision() == LATEST ? property.at(0) : property;
+  }
+}

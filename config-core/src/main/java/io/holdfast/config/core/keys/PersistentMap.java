@@ -1,0 +1,128 @@
+package io.holdfast.config.core.keys;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * An immutable map of which a changed copy costs as much as the change. Its entries lie in many
+ * small maps; a copy shares all that the change does not touch.
+ */
+public final class PersistentMap<V> extends AbstractMap<String, V> {
+  /** A power of two: with 100,000 entries, a change copies a hundred of them. */
+  private static final int PARTS = 1024;
+
+  /** Parts are shared in groups too, so that comparing a copy does not visit each. */
+  private static final int GROUP = 32;
+
+  private final List<List<Map<String, V>>> groups;
+  private final int size;
+
+  private PersistentMap(List<List<Map<String, V>>> groups, int size) {
+    this.groups = groups;
+    this.size = size;
+  }
+
+  static <V> PersistentMap<V> empty() {
+    return new PersistentMap<>(
+        Collections.nCopies(PARTS / GROUP, Collections.nCopies(GROUP, Map.of())), 0);
+  }
+
+  /** A copy in which these keys have other values, or none. */
+  PersistentMap<V> with(Map<String, Optional<V>> changes) {
+    List<List<Map<String, V>>> copy = new ArrayList<>(groups);
+    Set<Integer> owned = new HashSet<>();
+    int newSize = size;
+    for (Map.Entry<String, Optional<V>> change : changes.entrySet()) {
+      int part = partOf(change.getKey());
+      if (owned.add(part)) {
+        List<Map<String, V>> group = new ArrayList<>(copy.get(part / GROUP));
+        group.set(part % GROUP, new HashMap<>(part(part)));
+        copy.set(part / GROUP, group);
+      }
+      Map<String, V> entries = copy.get(part / GROUP).get(part % GROUP);
+      newSize -= entries.size();
+      change
+          .getValue()
+          .ifPresentOrElse(
+              value -> entries.put(change.getKey(), value), () -> entries.remove(change.getKey()));
+      newSize += entries.size();
+    }
+    return new PersistentMap<>(copy, newSize);
+  }
+
+  /** The keys whose values differ between the two maps; shared parts are skipped. */
+  Set<String> differences(PersistentMap<V> other) {
+    Set<String> keys = new HashSet<>();
+    for (int group = 0; group < groups.size(); group++) {
+      if (!groups.get(group).equals(other.groups.get(group))) {
+        for (int part = group * GROUP; part < (group + 1) * GROUP; part++) {
+          Map<String, V> mine = part(part);
+          Map<String, V> theirs = other.part(part);
+          if (!mine.equals(theirs)) {
+            Stream.concat(mine.keySet().stream(), theirs.keySet().stream())
+                .filter(key -> !Objects.equals(mine.get(key), theirs.get(key)))
+                .forEach(keys::add);
+          }
+        }
+      }
+    }
+    return keys;
+  }
+
+  private Map<String, V> part(int number) {
+    return groups.get(number / GROUP).get(number % GROUP);
+  }
+
+  private static int partOf(Object key) {
+    int hash = key.hashCode();
+    // Mixed: a small map tells its entries apart by their low bits, which must not all be the same.
+    return (hash ^ (hash >>> 10) ^ (hash >>> 20)) & (PARTS - 1);
+  }
+
+  @Override
+  public V get(Object key) {
+    return part(partOf(key)).get(key);
+  }
+
+  @Override
+  public boolean containsKey(Object key) {
+    return part(partOf(key)).containsKey(key);
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+
+  @Override
+  public Set<Map.Entry<String, V>> entrySet() {
+    return new AbstractSet<>() {
+      @Override
+      public Iterator<Map.Entry<String, V>> iterator() {
+        if (size == 0) {
+          return Collections.emptyIterator();
+        }
+        return groups.stream()
+            .flatMap(List::stream)
+            .flatMap(part -> Collections.unmodifiableMap(part).entrySet().stream())
+            .iterator();
+      }
+
+      @Override
+      public int size() {
+        return size;
+      }
+    };
+  }
+}

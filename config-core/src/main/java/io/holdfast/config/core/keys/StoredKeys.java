@@ -1,0 +1,223 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Precedence;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredProperty;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The application's keys as the watch delivers them, and the properties that result. A change costs
+ * the work of the keys and lists that it concerns. Not thread-safe.
+ */
+public final class StoredKeys {
+  private static final System.Logger LOG = Loggers.named("internal.keys.StoredKeys");
+
+  private final Layers layers;
+  private final boolean documents;
+  private final Map<Bytes, List<StoredClaim>> claims = new HashMap<>();
+
+  /** By {@link Dialect#root}: the elements of a list are decided together. */
+  private final Map<String, List<StoredClaim>> claimsByRoot = new HashMap<>();
+
+  /** Still in {@link #claimsByRoot} until {@link #takeUpdates} is called. */
+  private Set<StoredClaim> removed = identitySet();
+
+  /** Properties whose value may have changed since {@link #takeUpdates} was called last. */
+  private Set<String> touched = new HashSet<>();
+
+  private PersistentMap<String> problems = PersistentMap.empty();
+
+  /** Starts without keys; {@code documents} says whether their entries become properties. */
+  public StoredKeys(Layers layers, boolean documents) {
+    this.documents = documents;
+    this.layers = layers;
+  }
+
+  private static Set<StoredClaim> identitySet() {
+    return Collections.newSetFromMap(new IdentityHashMap<>());
+  }
+
+  /**
+   * Takes what the store has in place of everything before.
+   *
+   * @param formerNames the properties there were, which may not have come from here
+   * @param lastGood where an unreadable key that was not read here finds its former properties
+   */
+  public void replaceAll(
+      List<KeyValue> listing, Collection<String> formerNames, ConfigSnapshot lastGood) {
+    Map<Bytes, List<StoredClaim>> former = new HashMap<>(claims);
+    forget();
+    touched.addAll(formerNames);
+    KeyReader reader = new KeyReader(layers, documents, listing);
+    for (KeyValue keyValue : listing) {
+      Bytes key = keyValue.key();
+      put(
+          keyValue,
+          reader.read(
+              keyValue,
+              () -> former.containsKey(key) ? former.get(key) : reader.claimsIn(lastGood, key)));
+    }
+  }
+
+  /** Before the keys of another store are listed. */
+  public void forget() {
+    claims.clear();
+    claimsByRoot.clear();
+    removed = identitySet();
+    problems = PersistentMap.empty();
+  }
+
+  /** Takes the puts and deletes of one or more revisions. */
+  public void apply(List<WatchEvent> events) {
+    KeyReader reader =
+        new KeyReader(layers, documents, events.stream().map(WatchEvent::keyValue).toList());
+    for (WatchEvent event : events) {
+      List<StoredClaim> former = remove(event.keyValue().key());
+      if (event.type() == WatchEvent.Type.PUT) {
+        put(event.keyValue(), reader.read(event.keyValue(), () -> former));
+      }
+    }
+  }
+
+  private List<StoredClaim> remove(Bytes key) {
+    if (!problems.isEmpty() && problems.containsKey(key.toString())) {
+      problems = problems.with(Map.of(key.toString(), Optional.empty()));
+    }
+    List<StoredClaim> gone = claims.getOrDefault(key, List.of());
+    claims.remove(key);
+    for (StoredClaim claim : gone) {
+      removed.add(claim);
+      touched.add(claim.name());
+    }
+    return gone;
+  }
+
+  private void put(KeyValue keyValue, StoredKey.Reading reading) {
+    if (!reading.claims().isEmpty()) {
+      claims.put(keyValue.key(), reading.claims());
+    }
+    for (StoredClaim claim : reading.claims()) {
+      // An unreadable key keeps its former claims.
+      if (!removed.remove(claim)) {
+        claimsByRoot
+            .computeIfAbsent(layers.dialect().root(claim.name()), root -> new ArrayList<>(1))
+            .add(claim);
+      }
+      touched.add(claim.name());
+    }
+    if (reading.problem().isPresent()) {
+      problems = problems.with(Map.of(keyValue.key().toString(), reading.problem()));
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the key {0}, changed at revision {1}, is rejected and keeps its previous"
+              + " properties: {2}",
+          keyValue.key(),
+          Long.toString(keyValue.modRevision()),
+          reading.problem().get());
+    }
+  }
+
+  /** How many keys give properties. */
+  public int size() {
+    return claims.size();
+  }
+
+  /** The keys that are unreadable at present, each with the reason. Immutable. */
+  public Map<String, String> problems() {
+    return problems;
+  }
+
+  /** What has become of the properties that were touched since the last call. */
+  public Map<String, Optional<StoredProperty>> takeUpdates() {
+    Map<String, Optional<StoredProperty>> updates = new HashMap<>();
+    Set<String> roots = new HashSet<>();
+    for (String name : touched) {
+      clear(name, updates);
+      roots.add(layers.dialect().root(name));
+    }
+    for (String root : roots) {
+      List<StoredClaim> rivals = claimsByRoot.getOrDefault(root, new ArrayList<>());
+      rivals.removeIf(removed::contains);
+      if (rivals.isEmpty()) {
+        claimsByRoot.remove(root);
+      }
+      decide(rivals, updates);
+    }
+    // New sets: clearing one takes as long as it has ever been large.
+    touched = new HashSet<>();
+    removed = identitySet();
+    return updates;
+  }
+
+  private static void clear(String name, Map<String, Optional<StoredProperty>> updates) {
+    updates.put(name, Optional.empty());
+    // The comma-separated form of a list has no claim of its own.
+    ListNames.elements(name).forEach(element -> updates.put(element.list(), Optional.empty()));
+  }
+
+  private void decide(List<StoredClaim> rivals, Map<String, Optional<StoredProperty>> updates) {
+    rivals.forEach(claim -> clear(claim.name(), updates));
+    Precedence.winners(rivals, layers.dialect())
+        .forEach((name, claim) -> updates.put(name, Optional.of(claim.property())));
+  }
+
+  /** What a key gives at present. */
+  List<StoredClaim> claimsOf(Bytes key) {
+    return claims.getOrDefault(key, List.of());
+  }
+
+  /** What {@link #size} would be if these keys had these claims. */
+  int sizeWith(Map<Bytes, List<StoredClaim>> replacing) {
+    int size = size();
+    for (Map.Entry<Bytes, List<StoredClaim>> key : replacing.entrySet()) {
+      size += (key.getValue().isEmpty() ? 0 : 1) - (claims.containsKey(key.getKey()) ? 1 : 0);
+    }
+    return size;
+  }
+
+  /**
+   * What would become of the properties if these keys had these claims. Changes nothing, and is
+   * called after {@link #takeUpdates}.
+   */
+  Map<String, Optional<StoredProperty>> updatesWith(Map<Bytes, List<StoredClaim>> replacing) {
+    Map<String, Optional<StoredProperty>> updates = new HashMap<>();
+    Set<StoredClaim> replaced = identitySet();
+    Map<String, List<StoredClaim>> byRoot = new HashMap<>();
+    Function<StoredClaim, List<StoredClaim>> rivalsOf =
+        claim ->
+            byRoot.computeIfAbsent(
+                layers.dialect().root(claim.name()),
+                root -> new ArrayList<>(claimsByRoot.getOrDefault(root, List.of())));
+    replacing.forEach(
+        (key, added) -> {
+          replaced.addAll(claims.getOrDefault(key, List.of()));
+          added.forEach(claim -> rivalsOf.apply(claim).add(claim));
+        });
+    for (StoredClaim claim : replaced) {
+      clear(claim.name(), updates);
+      byRoot.put(layers.dialect().root(claim.name()), rivalsOf.apply(claim));
+    }
+    for (List<StoredClaim> rivals : byRoot.values()) {
+      rivals.removeIf(replaced::contains);
+      decide(rivals, updates);
+    }
+    return updates;
+  }
+}

@@ -1,0 +1,2 @@
+/** The names of the loggers. */
+package io.holdfast.config.core.log;

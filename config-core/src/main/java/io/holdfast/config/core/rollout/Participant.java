@@ -1,0 +1,379 @@
+package io.holdfast.config.core.rollout;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.status.InstanceReport;
+import io.holdfast.config.core.status.InstanceReport.Phase;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.Watch;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.formats.rollout.Assignment;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Offers an application to rollouts: watches its assignments, runs a {@link Trial} for each, and
+ * passes their results to the instance report. Thread-safe.
+ *
+ * <p>An integration calls {@link #join} before the application reads a value, {@link #attach} when
+ * its health checks can be called, {@link #startedOnce} after its startup code, and {@link #stop}.
+ */
+public final class Participant {
+  private static final System.Logger LOG = Loggers.named("internal.rollout.Participant");
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+  private static final long RETRY_MINUTES = 5;
+  private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final Connection connection;
+  private final InstanceReport report;
+  private final Trial.Context context;
+  private final Thread exitHook = new Thread(() -> stop(false), "holdfast-config-exit");
+
+  /** Held while stopping, and taken before this object's own lock. */
+  private final Object stopLock = new Object();
+
+  // Guarded by this.
+  private String id = newId();
+  private CompletableFuture<Void> pendingStart = CompletableFuture.completedFuture(null);
+  private final Map<Bytes, Assignment> assignments = new HashMap<>();
+  private final Map<String, Trial> trials = new TreeMap<>();
+  private final List<Trial> ended = new ArrayList<>();
+  private Optional<Watch> watch = Optional.empty();
+  private CompletableFuture<Boolean> retry = new CompletableFuture<>();
+  private boolean offered;
+  private boolean watching;
+  private boolean stopping;
+  private boolean orderly;
+  private boolean refusalLogged;
+  private boolean closed;
+
+  /** Does nothing yet. */
+  public Participant(Connection connection, InstanceReport report, Candidate candidate) {
+    this.connection = connection;
+    this.report = report;
+    this.context =
+        new Trial.Context(
+            draft -> Administration.of(connection).rollouts().overlay(draft),
+            candidate,
+            new ReadinessProbe(CHECK_TIMEOUT),
+            this::report);
+  }
+
+  private static String newId() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  private synchronized String id() {
+    return id;
+  }
+
+  /**
+   * Takes the free places of rollouts for starting instances, and applies their changes. Blocks.
+   *
+   * @param patience how long to retry reading the changes
+   */
+  public void join(Duration patience) {
+    Map<Bytes, Assignment> places = askForPlaces();
+    Map<String, Trial> begun = new TreeMap<>();
+    for (Assignment place : places.values()) {
+      Trial trial = new Trial(context, place, List.of());
+      trial.applyAtStart(patience);
+      begun.put(place.run(), trial);
+    }
+    if (!places.isEmpty()) {
+      begin(places, begun);
+    }
+  }
+
+  private Map<Bytes, Assignment> askForPlaces() {
+    Map<Bytes, Assignment> places = new HashMap<>();
+    try {
+      report
+          .join(id())
+          .forEach(
+              (key, value) ->
+                  Assignment.parse(key, value)
+                      .ifPresent(place -> places.put(Bytes.utf8(key), place)));
+    } catch (HoldfastException failure) {
+      LOG.log(
+          InstanceReport.isRefusal(failure) ? Level.DEBUG : Level.INFO,
+          "starting with the stored values: cannot ask for a place in a rollout: {0}",
+          failure.getMessage());
+      synchronized (this) {
+        // The store may have given a place to that ID.
+        id = newId();
+      }
+    }
+    return places;
+  }
+
+  private synchronized void begin(Map<Bytes, Assignment> places, Map<String, Trial> begun) {
+    assignments.putAll(places);
+    trials.putAll(begun);
+    pendingStart = new CompletableFuture<>();
+    watching = true;
+    begun.values().forEach(Trial::start);
+    offer();
+    report();
+  }
+
+  /** Joins with the places of a participant whose application has not started, and ends that. */
+  public void succeed(Participant former, Duration patience) {
+    String inherited = former.id();
+    synchronized (this) {
+      id = inherited;
+    }
+    join(patience);
+    report.flush();
+    former.close();
+  }
+
+  /** Not done while this instance has started with a change, and has not been attached. */
+  public synchronized CompletableFuture<Void> pendingStart() {
+    return pendingStart;
+  }
+
+  /**
+   * Lets rollouts choose this instance. Does not wait for the store. The checks run with the
+   * calling thread's context class loader.
+   *
+   * @param checks not asked before the first assignment
+   */
+  public synchronized void attach(Supplier<List<ReadinessCheck>> checks) {
+    context.probe().attach(checks);
+    pendingStart.complete(null);
+    offer();
+    report();
+  }
+
+  /** The application has started as soon as the condition holds. */
+  public void startedOnce(BooleanSupplier condition) {
+    context.probe().startedOnce(condition);
+  }
+
+  private void offer() {
+    if (!offered && !closed) {
+      offered = true;
+      JvmExit.add(exitHook);
+      watch();
+    }
+  }
+
+  private synchronized void watch() {
+    if (!closed) {
+      try {
+        String prefix = Assignment.prefixOf(report.application(), id);
+        WatchRequest request = WatchRequest.of(KeyRange.prefix(prefix)).listingFirst();
+        watch = Optional.of(connection.watch(request, new Listener()));
+      } catch (HoldfastException closedMeanwhile) {
+        LOG.log(Level.DEBUG, "cannot watch for rollouts", closedMeanwhile);
+      }
+    }
+  }
+
+  private synchronized void update(boolean replace, List<KeyValue> puts, List<Bytes> deletes) {
+    if (closed) {
+      return;
+    }
+    if (replace) {
+      assignments.clear();
+    }
+    deletes.forEach(assignments::remove);
+    for (KeyValue put : puts) {
+      Assignment.parse(put.key().asUtf8(), put.value().asUtf8())
+          .ifPresent(assignment -> assignments.put(put.key(), assignment));
+    }
+    reconcile();
+  }
+
+  /** Ends, starts and asks trials, so that they match the assignments. */
+  private void reconcile() {
+    Map<String, Assignment> byRun = new HashMap<>();
+    assignments.values().forEach(assignment -> byRun.put(assignment.run(), assignment));
+    ended.removeIf(Trial::isFinished);
+    for (String run : List.copyOf(trials.keySet())) {
+      if (!byRun.containsKey(run)) {
+        Trial trial = trials.remove(run);
+        trial.end();
+        ended.add(trial);
+      }
+    }
+    byRun.forEach(
+        (run, assignment) -> {
+          if (trials.containsKey(run)) {
+            trials.get(run).ask(assignment);
+          } else if (!stopping) {
+            Trial trial = new Trial(context, assignment, List.copyOf(ended));
+            trials.put(run, trial);
+            trial.start();
+          }
+        });
+    if (trials.isEmpty()) {
+      pendingStart.complete(null);
+    }
+    report();
+    notifyAll();
+  }
+
+  private synchronized void report() {
+    if (offered && !closed) {
+      // First: a trial has its result before it stops being a starting one.
+      boolean starting = trials.values().stream().anyMatch(Trial::isStarting);
+      boolean eligible = watching && (context.probe().isAttached() || !trials.isEmpty());
+      report.takesPart(
+          eligible ? Optional.of(id) : Optional.empty(),
+          orderly ? Phase.STOPPING : starting ? Phase.STARTING : Phase.RUNNING,
+          trials.values().stream().flatMap(trial -> trial.result().stream()).toList());
+    }
+  }
+
+  /** The ID stays while the watch reconnects: the leader takes its loss for a failure. */
+  private synchronized void connected() {
+    watching = true;
+    report();
+  }
+
+  private synchronized void refused(Throwable cause) {
+    if (closed) {
+      return;
+    }
+    leave();
+    if (!refusalLogged) {
+      refusalLogged = true;
+      boolean denied =
+          cause instanceof HoldfastException known
+              && known.errorState() == ErrorState.PERMISSION_DENIED;
+      LOG.log(
+          Level.INFO,
+          "this instance takes no part in staged rollouts: it cannot watch {0}; {1}",
+          Assignment.PREFIX + report.application() + "/",
+          denied
+              ? "grant it read permission on that prefix, or set holdfast.config.rollouts=false"
+              : cause.getMessage());
+    }
+    // Completed on closing, or the timer would keep an application alive that is gone.
+    retry = new CompletableFuture<>();
+    retry.completeOnTimeout(true, RETRY_MINUTES, TimeUnit.MINUTES).thenRun(this::watch);
+  }
+
+  private void leave() {
+    watching = false;
+    assignments.clear();
+    reconcile();
+  }
+
+  /**
+   * The application ends: reports whether that counts against the changes that it tries, and waits
+   * up to three seconds for the leader to take notice. A second caller waits for the first.
+   *
+   * @param undeployed whether a server has asked for it; if the JVM exits, only a signal counts
+   */
+  public void stop(boolean undeployed) {
+    synchronized (stopLock) {
+      if (announceStop(undeployed)) {
+        report.flush();
+        boolean noticed = awaitNoAssignments();
+        if (isOrderly() && !noticed) {
+          // The leader must find the report, or it takes the stop for a crash.
+          report.abandon();
+        } else if (!isOrderly() && JvmExit.hasBegun()) {
+          // Or the next rollout could choose this instance until its lease expires.
+          report.close();
+        }
+      }
+      close();
+    }
+  }
+
+  /** Returns whether there is something to tell. */
+  private synchronized boolean announceStop(boolean undeployed) {
+    if (closed || !watching) {
+      return false;
+    }
+    boolean requested = JvmExit.hasBegun() ? JvmExit.isBySignal() : undeployed;
+    stopping = true;
+    // Without a trial there is nothing to blame, and it only must not be chosen any more.
+    orderly = requested || (trials.isEmpty() && JvmExit.hasBegun());
+    for (Trial trial : trials.values()) {
+      orderly &= trial.stop(requested);
+    }
+    report();
+    return orderly || !trials.isEmpty();
+  }
+
+  private synchronized boolean isOrderly() {
+    return orderly;
+  }
+
+  private synchronized boolean awaitNoAssignments() {
+    long deadlineNanos = System.nanoTime() + FAREWELL_NANOS;
+    try {
+      while (!assignments.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return assignments.isEmpty();
+  }
+
+  /** Ends all trials, and removes the ID from the report unless that says that it is stopping. */
+  private synchronized void close() {
+    closed |= orderly;
+    leave();
+    closed = true;
+    retry.complete(false);
+    watch.ifPresent(Watch::close);
+    JvmExit.remove(exitHook);
+  }
+
+  private final class Listener implements WatchListener {
+    @Override
+    public void onResync(WatchResync resync) {
+      update(true, resync.keyValues(), List.of());
+    }
+
+    @Override
+    public void onEvents(WatchBatch batch) {
+      Map<Bytes, WatchEvent> last = new HashMap<>();
+      batch.events().forEach(event -> last.put(event.keyValue().key(), event));
+      update(
+          false,
+          last.values().stream()
+              .filter(event -> event.type() == WatchEvent.Type.PUT)
+              .map(WatchEvent::keyValue)
+              .toList(),
+          List.copyOf(last.keySet()));
+    }
+
+    @Override
+    public void onConnected(String endpoint) {
+      connected();
+    }
+
+    @Override
+    public void onClosed(Optional<Throwable> cause) {
+      cause.ifPresent(Participant.this::refused);
+    }
+  }
+}

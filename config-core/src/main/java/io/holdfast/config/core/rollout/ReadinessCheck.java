@@ -1,0 +1,21 @@
+package io.holdfast.config.core.rollout;
+
+import java.util.concurrent.Callable;
+
+/**
+ * One check that must be up for an application to be ready. The same object stands for it in every
+ * round.
+ *
+ * @param kind {@code readiness}, or the other kind of health check that it is
+ * @param title what it is called if it gives no response
+ * @param call may block and throw
+ */
+public record ReadinessCheck(String kind, String title, Callable<Response> call) {
+  /** Creates one of the kind {@code readiness}. */
+  public ReadinessCheck(String title, Callable<Response> call) {
+    this("readiness", title, call);
+  }
+
+  /** What a check returns, without its data: those may contain configuration values. */
+  public record Response(String name, boolean up) {}
+}

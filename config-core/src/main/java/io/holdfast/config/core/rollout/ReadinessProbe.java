@@ -1,0 +1,131 @@
+package io.holdfast.config.core.rollout;
+
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Calls all readiness checks in parallel, each on a new thread. A check is never interrupted, since
+ * that closes the channels it uses; one that hangs is not called again until it returns.
+ * Thread-safe.
+ */
+final class ReadinessProbe {
+  private record Call(
+      ReadinessCheck check, Future<ReadinessCheck.Response> response, long deadlineNanos) {}
+
+  private final Duration timeout;
+  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+  private volatile Optional<Supplier<List<ReadinessCheck>>> source = Optional.empty();
+  private volatile BooleanSupplier started = () -> false;
+
+  /**
+   * Runtimes find an application's Config and container by it. Weak, so that it can be unloaded.
+   */
+  private volatile WeakReference<ClassLoader> loader =
+      new WeakReference<>(Thread.currentThread().getContextClassLoader());
+
+  /** What each source has returned: a container may replace the first one. */
+  private final Map<Supplier<List<ReadinessCheck>>, List<ReadinessCheck>> checks =
+      new ConcurrentHashMap<>();
+
+  ReadinessProbe(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /**
+   * Sets the checks, which run with the calling thread's context class loader.
+   *
+   * @param supplier asked once, when they are first needed
+   */
+  void attach(Supplier<List<ReadinessCheck>> supplier) {
+    loader = new WeakReference<>(Thread.currentThread().getContextClassLoader());
+    source = Optional.of(supplier);
+  }
+
+  /** Whether there are checks to {@link #run}. */
+  boolean isAttached() {
+    return source.isPresent();
+  }
+
+  /** The application has started as soon as the condition holds. */
+  void startedOnce(BooleanSupplier condition) {
+    started = condition;
+  }
+
+  boolean hasStarted() {
+    return isAttached() && started.getAsBoolean();
+  }
+
+  /** Lets the calling thread use the application's beans. */
+  void adoptLoader() {
+    Thread.currentThread().setContextClassLoader(loader.get());
+  }
+
+  /** A thread that can use the application's beans; not started. */
+  Thread thread(Runnable work, String name) {
+    Thread thread = new Thread(work, name);
+    thread.setDaemon(true);
+    thread.setContextClassLoader(loader.get());
+    return thread;
+  }
+
+  private List<ReadinessCheck> checks() {
+    return checks.computeIfAbsent(source.orElseThrow(), Supplier::get);
+  }
+
+  /** For each check what is wrong with it; empty for one that is up. */
+  Map<ReadinessCheck, Optional<String>> run() throws InterruptedException {
+    calls.removeIf(call -> call.response.isDone());
+    List<Call> round =
+        checks().stream().map(check -> hanging(check).orElseGet(() -> start(check))).toList();
+    Map<ReadinessCheck, Optional<String>> problems = new LinkedHashMap<>();
+    for (Call call : round) {
+      String subject = "the " + call.check.kind() + " check ";
+      problems.put(call.check, problemOf(call).map(subject::concat));
+    }
+    return problems;
+  }
+
+  /** Stands for a call that cannot be made: the late response of the earlier one is not fresh. */
+  private Optional<Call> hanging(ReadinessCheck check) {
+    long now = System.nanoTime();
+    return calls.stream()
+        .filter(call -> call.check.equals(check) && now - call.deadlineNanos >= 0)
+        .findAny()
+        .map(overdue -> new Call(check, new FutureTask<>(check.call()), now));
+  }
+
+  private Call start(ReadinessCheck check) {
+    FutureTask<ReadinessCheck.Response> response = new FutureTask<>(check.call());
+    Call call = new Call(check, response, System.nanoTime() + timeout.toNanos());
+    calls.add(call);
+    thread(response, "holdfast-config-readiness").start();
+    return call;
+  }
+
+  private Optional<String> problemOf(Call call) throws InterruptedException {
+    try {
+      ReadinessCheck.Response response =
+          call.response.get(call.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return response.up() ? Optional.empty() : Optional.of(response.name() + " is down");
+    } catch (ExecutionException thrown) {
+      // Not its message, which may quote a value.
+      return Optional.of(call.check.title() + " threw " + thrown.getCause().getClass().getName());
+    } catch (TimeoutException late) {
+      return Optional.of(
+          call.check.title() + " did not respond within " + timeout.toSeconds() + " s");
+    }
+  }
+}

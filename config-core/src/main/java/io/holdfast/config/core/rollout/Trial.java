@@ -1,0 +1,464 @@
+package io.holdfast.config.core.rollout;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.status.InstanceReport.RunResult;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.Evidence;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * One assignment, from reading its changes to removing them, on a thread of its own. The end of the
+ * assignment interrupts that thread, so that a slow check does not delay a rollback. Thread-safe.
+ */
+final class Trial {
+  private static final System.Logger LOG = Loggers.named("internal.rollout.Trial");
+  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long EVIDENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long RETRY_MILLIS_MIN = 100;
+  private static final long RETRY_MILLIS_MAX = 2000;
+  private static final long POLL_MILLIS = 5;
+  private static final String UNCHECKED = "it had not been ready with the change yet";
+
+  /** After these, asking again how the rollout has ended is of no use. */
+  private static final Set<ErrorState> FINAL =
+      Set.of(ErrorState.CONNECTION_CLOSED, ErrorState.PERMISSION_DENIED, ErrorState.NOT_SUPPORTED);
+
+  /**
+   * What the trials of an instance share.
+   *
+   * @param drafts reads the changes of a draft by its ID, and blocks
+   * @param onResult called when the result of a trial has changed
+   */
+  record Context(
+      Function<String, Rollouts.Overlay> drafts,
+      Candidate candidate,
+      ReadinessProbe probe,
+      Runnable onResult) {}
+
+  /**
+   * A request for a check.
+   *
+   * @param reportNanos from when a success is reported: at random in the second half of the spread,
+   *     which leaves the first half to the instances that still read the change
+   */
+  private record Check(int number, long reportNanos) {
+    static Check of(Assignment assignment) {
+      long half = TimeUnit.MILLISECONDS.toNanos(assignment.spreadMillis()) / 2;
+      return new Check(
+          assignment.check(),
+          System.nanoTime() + half + ThreadLocalRandom.current().nextLong(half + 1));
+    }
+  }
+
+  /**
+   * The overlay is in place.
+   *
+   * @param changed its keys, and the properties that it has changed
+   */
+  private record Applied(Set<String> changed, boolean unaffected) {}
+
+  private final Context context;
+  private final Candidate candidate;
+  private final Assignment assignment;
+  private final Thread thread;
+  private final Semaphore asked = new Semaphore(0);
+  private final CountDownLatch finished = new CountDownLatch(1);
+  private volatile Check check;
+  private volatile Optional<RunResult> result = Optional.empty();
+
+  /** Guarded by this. */
+  private boolean ended;
+
+  /** Once set, the result stays as it is. Written under this object's lock. */
+  private volatile boolean stopping;
+
+  /** Whether the instance has started with the changes, and has not been reported ready yet. */
+  private volatile boolean starting;
+
+  /** Why a stop would now count against the changes; empty if it would not. */
+  private volatile Optional<String> doubt = Optional.empty();
+
+  // The thread's own, and before its start that of the starting application.
+  private boolean atStart;
+  private Optional<Applied> applied = Optional.empty();
+  private boolean warned;
+  private long publishedNanos;
+
+  /**
+   * @param earlier ended trials: the baseline must not be taken with their values
+   */
+  Trial(Context context, Assignment assignment, List<Trial> earlier) {
+    this.context = context;
+    this.candidate = context.candidate();
+    this.assignment = assignment;
+    this.check = Check.of(assignment);
+    this.thread = context.probe().thread(() -> run(earlier), "holdfast-config-rollout");
+  }
+
+  /**
+   * Puts the changes in place on the calling thread, before {@link #start} and before the
+   * application reads a value.
+   */
+  void applyAtStart(Duration patience) {
+    atStart = true;
+    starting = true;
+    doubt = Optional.of(UNCHECKED);
+    try {
+      readChanges(Optional.of(patience)).ifPresent(this::apply);
+    } catch (HoldfastException unreadable) {
+      refuse("it could not read the change at its start: " + unreadable.getMessage());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      refuse("it was interrupted while it read the change at its start");
+    }
+  }
+
+  boolean isStarting() {
+    return starting;
+  }
+
+  /**
+   * The application ends: fixes the result, with a failure unless the stop is harmless.
+   *
+   * @param requested whether the platform has asked for it
+   * @return whether another instance may take the place
+   */
+  boolean stop(boolean requested) {
+    synchronized (this) {
+      stopping = true;
+    }
+    if (!hasFailed() && (!requested || doubt.isPresent())) {
+      String reason =
+          requested
+              ? "it was stopped while " + doubt.orElse(UNCHECKED)
+              : "the application ended without a request to stop; its log has the cause";
+      result =
+          Optional.of(
+              new RunResult(
+                  assignment.run(),
+                  check.number,
+                  false,
+                  Optional.of(starting ? "it failed to start: " + reason : reason),
+                  false,
+                  result.map(RunResult::evidence).orElse(List.of())));
+    }
+    return !hasFailed();
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Has the checks run for the assignment's number, if it is a new one. */
+  void ask(Assignment latest) {
+    if (check.number != latest.check()) {
+      check = Check.of(latest);
+      asked.release();
+    }
+  }
+
+  /** The assignment is gone. Called once; does not block. */
+  synchronized void end() {
+    ended = true;
+    thread.interrupt();
+    notifyAll();
+  }
+
+  /** Does not rely on the interrupt, which a log handler of the application may swallow. */
+  private synchronized void stopIfEnded() throws InterruptedException {
+    if (ended) {
+      Thread.currentThread().interrupt();
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+
+  private synchronized void awaitEnd() throws InterruptedException {
+    while (true) {
+      stopIfEnded();
+      wait();
+    }
+  }
+
+  boolean isFinished() {
+    return finished.getCount() == 0;
+  }
+
+  /** Empty until the changes are applied and checked. */
+  Optional<RunResult> result() {
+    return result;
+  }
+
+  private void run(List<Trial> earlier) {
+    try {
+      try {
+        for (Trial trial : earlier) {
+          trial.finished.await();
+        }
+        if (atStart) {
+          observeStart();
+        } else {
+          attempt();
+        }
+      } catch (RuntimeException | LinkageError unexpected) {
+        LOG.log(Level.WARNING, "cannot try the rollout " + assignment.name(), unexpected);
+        refuse("the instance cannot try the change: " + unexpected.getClass().getName());
+      }
+      // The values stay as they are until the assignment ends.
+      awaitEnd();
+    } catch (InterruptedException assignmentEnded) {
+      withdraw();
+    } finally {
+      finished.countDown();
+    }
+  }
+
+  private void attempt() throws InterruptedException {
+    Optional<List<KeyChange>> changes = readChanges(Optional.empty());
+    if (changes.isEmpty()) {
+      return;
+    }
+    awaitApplication(context.probe()::isAttached);
+    Map<ReadinessCheck, Optional<String>> baseline = context.probe().run();
+    Outcome before = candidate.outcome();
+    stopIfEnded();
+    baseline.values().stream()
+        .flatMap(Optional::stream)
+        .forEach(problem -> LOG.log(Level.INFO, "not ready before the change: {0}", problem));
+    doubt = Optional.of(UNCHECKED);
+    if (!stopping) {
+      Applied overlay = apply(changes.get());
+      await(candidate::isQuiet);
+      observe(new Verdict(before, baseline, overlay.changed()), overlay.unaffected());
+    }
+  }
+
+  /** There is no baseline: of what is rejected at the start, only the changed properties count. */
+  private void observeStart() throws InterruptedException {
+    if (applied.isPresent()) {
+      awaitApplication(context.probe()::hasStarted);
+      Applied overlay = applied.get();
+      observe(new Verdict(candidate.outcome(), Map.of(), overlay.changed()), overlay.unaffected());
+    }
+  }
+
+  private Applied apply(List<KeyChange> changes) {
+    LOG.log(
+        Level.INFO,
+        "{0} the changes of the rollout {1}",
+        atStart ? "starting with" : "trying",
+        assignment.name());
+    Set<String> changed = new HashSet<>();
+    // Before the overlay, which must be removed even if this fails.
+    applied = Optional.of(new Applied(changed, false));
+    changed.addAll(candidate.overlay(assignment.run(), changes));
+    applied = Optional.of(new Applied(changed, changed.isEmpty()));
+    changes.forEach(change -> changed.add(change.key().toString()));
+    return applied.get();
+  }
+
+  /** Those that this instance reads; empty if there is nothing to try. */
+  private Optional<List<KeyChange>> readChanges(Optional<Duration> patience)
+      throws InterruptedException {
+    Rollouts.Overlay draft = readDraft(patience);
+    if (draft.completedRevision().isPresent()) {
+      return Optional.empty();
+    }
+    List<KeyChange> changes =
+        draft.changes().stream().filter(change -> candidate.reads(change.key())).toList();
+    if (changes.isEmpty()) {
+      refuse("the draft was deleted, or changes no key that the instance may read");
+      return Optional.empty();
+    }
+    return Optional.of(changes);
+  }
+
+  private Rollouts.Overlay readDraft(Optional<Duration> patience) throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    while (true) {
+      try {
+        return context.drafts().apply(assignment.draft());
+      } catch (HoldfastException failure) {
+        stopIfEnded();
+        if (patience.filter(max -> System.nanoTime() - beganNanos >= max.toNanos()).isPresent()) {
+          throw failure;
+        }
+        warnOnce(failure);
+        pauseBeforeRetry();
+      }
+    }
+  }
+
+  /** Random, since all instances of a stage fail together. */
+  private static void pauseBeforeRetry() throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(
+        ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MIN, RETRY_MILLIS_MAX));
+  }
+
+  private void warnOnce(HoldfastException failure) {
+    if (!warned) {
+      warned = true;
+      LOG.log(
+          Level.WARNING,
+          "cannot read the rollout {0}; retrying: {1}",
+          assignment.name(),
+          failure.getMessage());
+    }
+  }
+
+  private void awaitApplication(BooleanSupplier condition) throws InterruptedException {
+    await(condition);
+    context.probe().adoptLoader();
+    await(candidate::isQuiet);
+  }
+
+  private void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      stopIfEnded();
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Runs the checks until the assignment ends. */
+  private void observe(Verdict verdict, boolean unaffected) throws InterruptedException {
+    while (true) {
+      stopIfEnded();
+      asked.drainPermits();
+      // Before the checks: their result answers no number that arrives while they run.
+      Check wanted = check;
+      Map<ReadinessCheck, Optional<String>> problems = context.probe().run();
+      if (stopping || JvmExit.hasBegun()) {
+        // A graceful shutdown takes checks down, which says nothing about the change.
+        return;
+      }
+      verdict.applied(candidate.outcome());
+      if (!candidate.isOverlaid()) {
+        verdict.fail("the change is not applied: the application has too many keys");
+      }
+      Optional<String> problem = problems.values().stream().flatMap(Optional::stream).findFirst();
+      // Checks come and go while an application starts.
+      if (problem.isEmpty() || !starting) {
+        verdict.checked(problems);
+      }
+      if (starting && problem.isPresent() && !problem.equals(doubt)) {
+        LOG.log(Level.INFO, "not ready yet with the change: {0}", problem.get());
+      }
+      List<Evidence> evidence = candidate.evidence(assignment.run());
+      verdict.examined(evidence);
+      doubt = verdict.failure().or(() -> problem);
+      long earlyNanos =
+          verdict.failure().isPresent() || starting ? 0 : wanted.reportNanos - System.nanoTime();
+      if (earlyNanos <= 0) {
+        publish(
+            new RunResult(
+                assignment.run(),
+                wanted.number,
+                problem.isEmpty(),
+                verdict.failure(),
+                unaffected || isAllOverridden(evidence),
+                evidence));
+      }
+      long pauseNanos = earlyNanos > 0 ? Math.min(earlyNanos, ROUND_NANOS) : ROUND_NANOS;
+      if (asked.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {
+        LOG.log(Level.DEBUG, "the rollout {0} asks for a readiness check", assignment.name());
+      }
+    }
+  }
+
+  private static boolean isAllOverridden(List<Evidence> evidence) {
+    return !evidence.isEmpty()
+        && evidence.stream().allMatch(one -> one.state() == Evidence.State.OVERRIDDEN);
+  }
+
+  private void refuse(String reason) {
+    publish(
+        new RunResult(
+            assignment.run(), check.number, false, Optional.of(reason), false, List.of()));
+  }
+
+  private void publish(RunResult next) {
+    if (next.failure().isPresent() && !hasFailed()) {
+      LOG.log(
+          Level.WARNING,
+          "the rollout {0} has failed on this instance: {1}",
+          assignment.name(),
+          next.failure().get());
+    }
+    synchronized (this) {
+      if (stopping || !result.map(last -> isNews(next, last)).orElse(true)) {
+        return;
+      }
+      // In this order: a report must not say that it has started, and that it is not ready.
+      result = Optional.of(next);
+      starting = starting && !next.ready();
+    }
+    publishedNanos = System.nanoTime();
+    context.onResult().run();
+  }
+
+  /** Evidence changes as requests read properties; that alone must not cause a write each round. */
+  private boolean isNews(RunResult next, RunResult last) {
+    long pauseNanos =
+        Math.max(EVIDENCE_NANOS, TimeUnit.MILLISECONDS.toNanos(assignment.spreadMillis()));
+    return !next.equals(last)
+        && (!next.with(last.evidence()).equals(last)
+            || System.nanoTime() - publishedNanos >= pauseNanos);
+  }
+
+  private boolean hasFailed() {
+    return result.flatMap(RunResult::failure).isPresent();
+  }
+
+  /** A promoted overlay stays until the stored keys have its values, so that nothing changes. */
+  private void withdraw() {
+    if (applied.isPresent()) {
+      OptionalLong completed = completedRevision();
+      candidate.removeOverlay(assignment.run(), completed.orElse(0));
+      LOG.log(
+          Level.INFO,
+          completed.isPresent()
+              ? "the rollout {0} has completed"
+              : "the rollout {0} has ended on this instance; using the stored values again",
+          assignment.name());
+    }
+  }
+
+  private OptionalLong completedRevision() {
+    while (true) {
+      try {
+        return context.drafts().apply(assignment.draft()).completedRevision();
+      } catch (HoldfastException failure) {
+        // Values that have failed do not wait for a store that is unreachable.
+        if (hasFailed() || FINAL.contains(failure.errorState())) {
+          return OptionalLong.empty();
+        }
+        warnOnce(failure);
+      }
+      try {
+        pauseBeforeRetry();
+      } catch (InterruptedException byContainer) {
+        Thread.currentThread().interrupt();
+        return OptionalLong.empty();
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.holdfast.config.core.rollout;
+
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.formats.rollout.Evidence;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares an application under an overlay with how it was before. The first failure is final. Not
+ * thread-safe.
+ */
+final class Verdict {
+  private static final int NAMES_MAX = 5;
+
+  private final Map<String, String> rejectedBefore;
+  private final Set<ReadinessCheck> wereUp = new HashSet<>();
+  private Optional<String> failure = Optional.empty();
+
+  /**
+   * @param before the outcome before the overlay
+   * @param baseline the checks before the overlay
+   * @param changed the keys of the overlay, and the properties that it has changed
+   */
+  Verdict(Outcome before, Map<ReadinessCheck, Optional<String>> baseline, Set<String> changed) {
+    this.rejectedBefore = new HashMap<>(before.rejected());
+    // A target starts with its key or property. A new value may be rejected for the old reason.
+    rejectedBefore
+        .keySet()
+        .removeIf(target -> changed.contains(target) || changed.contains(target.split(" ", 2)[0]));
+    checked(baseline);
+  }
+
+  /** Takes what the application has made of its present values. */
+  void applied(Outcome outcome) {
+    rejectedBefore.entrySet().retainAll(outcome.rejected().entrySet());
+    outcome.published().entrySet().stream()
+        .filter(rejection -> !rejectedBefore.containsKey(rejection.getKey()))
+        .findFirst()
+        .ifPresent(one -> fail("the application rejected " + one.getKey() + ": " + one.getValue()));
+  }
+
+  /** Takes what has become of each changed property. */
+  void examined(List<Evidence> evidence) {
+    failFor(evidence, Evidence.State.REJECTED, "the application rejected %s");
+    failFor(
+        evidence,
+        Evidence.State.BUILD_TIME,
+        "fixed at build time: %s; build the application with the new value");
+    failFor(
+        evidence,
+        Evidence.State.STARTUP,
+        "a restart is required for %s, so a running instance cannot try the change; start the"
+            + " rollout with --restart");
+  }
+
+  private void failFor(List<Evidence> evidence, Evidence.State state, String reason) {
+    List<String> names =
+        evidence.stream()
+            .filter(one -> one.state() == state)
+            .limit(NAMES_MAX)
+            .map(Evidence::property)
+            .toList();
+    if (!names.isEmpty()) {
+      fail(reason.formatted(String.join(", ", names)));
+    }
+  }
+
+  /** Takes a round of the readiness checks. */
+  void checked(Map<ReadinessCheck, Optional<String>> problems) {
+    problems.forEach(
+        (check, problem) -> {
+          if (problem.isEmpty()) {
+            wereUp.add(check);
+          } else if (wereUp.contains(check)) {
+            fail(problem.get());
+          }
+        });
+  }
+
+  void fail(String reason) {
+    failure = failure.or(() -> Optional.of(reason));
+  }
+
+  Optional<String> failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,145 @@
+package io.holdfast.config.core.schema;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.status.LeasedWriter;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.SchemaJson;
+import io.holdfast.formats.schema.SchemaKey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Publishes the schema of an application, and marks it as running with a lease. It is derived and
+ * written in the background: startup neither waits for it nor fails because of it. Thread-safe.
+ */
+public final class SchemaPublisher implements AutoCloseable {
+  private static final System.Logger LOG = Loggers.named("internal.schema.SchemaPublisher");
+
+  /** How often an instance looks whether a more recent version has stopped, in seconds. */
+  private static final int RECHECK_TURNS = 10;
+
+  /** How often it looks for a more recent version that was abandoned. */
+  private static final int ABANDONED_TURNS = 600;
+
+  private final Connection connection;
+  private final SchemaTarget target;
+  private final LeasedWriter writer;
+  private final AtomicBoolean replaced = new AtomicBoolean();
+  private boolean started;
+
+  // The writer's own.
+  private Optional<StoredSchemas> stored = Optional.empty();
+  private boolean published;
+  private boolean superseded;
+  private int turns;
+  private boolean warned;
+
+  /** Derives the schema of the running application; may block. */
+  public interface Derivation {
+    ApplicationSchema of(SchemaTarget target) throws InterruptedException;
+  }
+
+  /** Does nothing until it is started. */
+  public SchemaPublisher(Connection connection, SchemaTarget target) {
+    this.connection = connection;
+    this.target = target;
+    this.writer = new LeasedWriter(connection, "holdfast-config-schema");
+  }
+
+  /** Begins to publish; a second call does nothing. */
+  public synchronized void start(Derivation derivation) {
+    if (!started) {
+      started = true;
+      ClassLoader loader = Thread.currentThread().getContextClassLoader();
+      writer.execute(() -> derive(derivation, loader));
+      writer.repeat(Duration.ZERO, this::turn, this::failed);
+    }
+  }
+
+  /** The store was wiped or restored from a backup, in which the lease may still exist. */
+  public void storeReplaced() {
+    replaced.set(true);
+  }
+
+  private void derive(Derivation derivation, ClassLoader loader) {
+    Thread thread = Thread.currentThread();
+    ClassLoader own = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      ApplicationSchema schema = derivation.of(target);
+      String json = SchemaJson.write(schema);
+      int bytes = json.getBytes(StandardCharsets.UTF_8).length;
+      if (bytes <= ApplicationSchema.BYTES_MAX) {
+        stored =
+            Optional.of(
+                new StoredSchemas(
+                    connection, target.prefix(), schema.id(), schema.profiles(), json));
+      } else {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "the schema is not published: it has {0} KiB, and the limit is 512 KiB. Register a"
+                + " JSON Schema instead, and remove holdfast.config.publish-schema",
+            Integer.toString(bytes / 1024));
+      }
+    } catch (InterruptedException closed) {
+      thread.interrupt();
+    } catch (RuntimeException | LinkageError failure) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the schema is not published: it cannot be derived on this runtime. The configuration is"
+              + " not affected; remove holdfast.config.publish-schema",
+          failure);
+    } finally {
+      thread.setContextClassLoader(own);
+    }
+  }
+
+  private void turn() {
+    if (stored.isEmpty()) {
+      return;
+    }
+    if (replaced.getAndSet(false)) {
+      writer.abandonLease();
+    }
+    if (!published || !writer.hasLease()) {
+      published = false;
+      stored.get().register(writer.leaseId());
+      superseded = !stored.get().supersedeOthers();
+      stored.get().prune();
+      published = true;
+      warned = false;
+      LOG.log(System.Logger.Level.INFO, "published the schema of {0}", target.prefix());
+    } else if (++turns % RECHECK_TURNS == 0 && superseded) {
+      superseded = !stored.get().supersedeOthers();
+    } else if (turns % ABANDONED_TURNS == 0) {
+      stored.get().supersedeAbandoned();
+    }
+  }
+
+  private void failed(HoldfastException failure) {
+    // During a rolling upgrade, the store refuses schemas until all members support them.
+    boolean quiet = warned || failure.status().equals("FAILED_PRECONDITION");
+    warned |= !quiet;
+    LOG.log(
+        quiet ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+        "cannot publish the schema; retrying, the configuration is not affected: {0}{1}",
+        failure.getMessage(),
+        failure.errorState() == ErrorState.PERMISSION_DENIED
+            ? ". Grant the permissions under "
+                + SchemaKey.prefixOf(target.prefix())
+                + " with "
+                + target.layers().grantCommand()
+            : "");
+  }
+
+  /** Ends the mark as running; the schema itself stays. */
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

@@ -1,0 +1,191 @@
+package io.holdfast.config.core.settings;
+
+import io.holdfast.driver.DriverProperty;
+
+/**
+ * Every setting of the source: the one list that feeds reading and the documentation ({@code
+ * docs/java/config-source.md}). Settings come from the application's other sources, never from the
+ * store.
+ */
+public enum ConfigSetting {
+  /** Where the store is. */
+  URL(
+      "holdfast.config.url",
+      "",
+      "Connection URL of the store, for example `etcd://h1:2379,h2:2379`; see"
+          + " [connection properties](driver-properties.md). The ConfigSource is disabled if"
+          + " it is not set."),
+  /** Whether there is a source at all. */
+  ENABLED("holdfast.config.enabled", "true", "Set to `false` to disable the ConfigSource."),
+  /** The application's name. */
+  APPLICATION(
+      "holdfast.config.application",
+      "",
+      "Application name, the key segment after the prefix. Defaults to"
+          + " `quarkus.application.name`. If neither is set, only the keys shared by all"
+          + " applications are read."),
+  /** The profiles. */
+  PROFILE(
+      "holdfast.config.profile",
+      "",
+      "Comma-separated list of profiles; later ones take precedence. Defaults to the"
+          + " runtime's active profiles."),
+  /** The first part of every key. */
+  PREFIX(
+      "holdfast.config.prefix",
+      "config/",
+      "Key prefix. A trailing `/` is added if missing. If empty, keys start with the"
+          + " application name, as in `shop/greeting`."),
+  /** Whether documents are taken apart. */
+  DOCUMENTS(
+      "holdfast.config.documents",
+      "true",
+      "Whether [documents](#documents) are expanded into properties. If `false`, every"
+          + " key is a single property."),
+  /** What to do without a store. */
+  ON_ABSENT(
+      "holdfast.config.on-absent",
+      "fail",
+      "Behavior when the store is unreachable at startup. `fail`: startup fails with a"
+          + " message that lists the endpoints. `start-empty`: the application starts without"
+          + " the store's values and loads them once it connects."),
+  /** How long to wait at the start. */
+  STARTUP_TIMEOUT(
+      "holdfast.config.startup-timeout",
+      "10s",
+      "Maximum time to wait for the store at startup, with a unit: `500ms`, `10s`, `1m`"
+          + " or `1h`."),
+  /** Where the last good values are kept. */
+  SAVED_VALUES(
+      "holdfast.config.saved-values",
+      "",
+      "Local cache file for the last known good values, for example"
+          + " `/var/lib/shop/config.saved`. The application starts from it when the store is"
+          + " unreachable. Only the file's owner can read it."),
+  /** Hides them. */
+  SAVED_VALUES_KEY(
+      "holdfast.config.saved-values-key",
+      "",
+      "Passphrase that encrypts the cache file. Set it through an environment variable."),
+  /** The rank among the sources. */
+  ORDINAL(
+      "holdfast.config.ordinal",
+      "275",
+      "Ordinal of the ConfigSource. The default overrides the application's files (100"
+          + " to 265) and is overridden by `.env` (295), environment variables (300) and"
+          + " system properties (400)."),
+  /** How many keys are held. */
+  KEYS_MAX(
+      "holdfast.config.keys-max",
+      "100000",
+      "Maximum number of keys for the application. Above this limit the ConfigSource"
+          + " keeps its previous values and logs the problem."),
+  /** Whether beans follow. */
+  FOLLOW(
+      "holdfast.config.follow",
+      "true",
+      "Whether injected values are updated at run time. If `false`, a bean keeps the"
+          + " values it was created with. Programmatic lookups are always live."),
+  /** The stored values that Spring may evaluate. */
+  ALLOW_EXPRESSIONS(
+      "holdfast.config.allow-expressions",
+      "",
+      "Spring Boot only. Comma-separated names of the properties whose stored values may"
+          + " [contain SpEL](stored-text.md), or `true` for all. Whoever can write one of them can"
+          + " run code in the application."),
+  /** Whether the store is told what runs here. */
+  REPORT(
+      "holdfast.config.report",
+      "false",
+      "Whether this instance [reports](live-config.md#instance-reports) the revision"
+          + " that it has applied."),
+  /** Its name there. */
+  INSTANCE(
+      "holdfast.config.instance",
+      "",
+      "Instance name in the report. Defaults to the process ID and host name, as in"
+          + " `4711@shop-0`."),
+  /** What the stages of a rollout select by. */
+  LABELS(
+      "holdfast.config.labels",
+      "",
+      "Labels in the report, by which a [rollout](rollouts.md) can select instances, for"
+          + " example `zone=a,tier=web`. Names and values must not contain `,`, `+`, `=`, `@`"
+          + " or whitespace."),
+  /** Whether stages may choose this instance. */
+  ROLLOUTS(
+      "holdfast.config.rollouts",
+      "true",
+      "Whether an instance that reports takes part in [staged rollouts](rollouts.md). If"
+          + " `false`, it receives a change when the rollout completes."),
+  /** Whether the store is told what the application reads. */
+  PUBLISH_SCHEMA(
+      "holdfast.config.publish-schema",
+      "false",
+      "Whether the application [publishes its schema](publishing-schemas.md), so that the store"
+          + " refuses values that it cannot use."),
+  /** The version in that schema. */
+  VERSION(
+      "holdfast.config.version",
+      "",
+      "Application version in the schema. Defaults to `quarkus.application.version`."),
+  /** Selects the values that only some versions read. */
+  VARIANT(
+      "holdfast.config.variant",
+      "",
+      "With `v2`, a stored `%v2.name` overrides `name`. Use it when a new version"
+          + " [changes a type](deployments.md#change-a-type)."),
+  /** Where the schema is written. */
+  SCHEMA_FILE(
+      "holdfast.config.schema-file",
+      "",
+      "File that the [schema is written to](publishing-schemas.md#writing-the-schema-to-a-file)"
+          + " at startup. This needs no store."),
+  /** The profiles of that file. */
+  SCHEMA_FILE_PROFILE(
+      "holdfast.config.schema-file-profile",
+      "",
+      "Comma-separated list of the profiles that the schema file is for. Defaults to the"
+          + " active profiles."),
+  /** Further sources. */
+  MORE(
+      "holdfast.config.more",
+      "",
+      "Comma-separated names of additional sources, for other prefixes or other stores;"
+          + " earlier ones take precedence. Configure a source named `team` with"
+          + " `holdfast.config.more.team.prefix` and so on. Unset settings are inherited from"
+          + " the main source."),
+  /** Whatever the driver can be told. */
+  DRIVER_PREFIX(
+      "holdfast.config.driver.*",
+      "",
+      "Any [connection property](driver-properties.md), for example"
+          + " `holdfast.config.driver.password`, which is not allowed in the URL.");
+
+  private final String key;
+  private final String defaultValue;
+  private final String description;
+
+  ConfigSetting(String key, String defaultValue, String description) {
+    this.key = key;
+    this.defaultValue = defaultValue;
+    this.description = description;
+  }
+
+  /** The setting that hands a property to the driver. */
+  public static String driverKey(DriverProperty property) {
+    return DRIVER_PREFIX.key.replace("*", "") + property.propertyName();
+  }
+
+  public String key() {
+    return key;
+  }
+
+  public String defaultValue() {
+    return defaultValue;
+  }
+
+  public String description() {
+    return description;
+  }
+}

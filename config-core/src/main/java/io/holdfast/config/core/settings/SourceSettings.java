@@ -1,0 +1,221 @@
+package io.holdfast.config.core.settings;
+
+import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.core.schema.SchemaOutput;
+import io.holdfast.config.core.schema.SchemaTarget;
+import io.holdfast.config.core.status.InstanceReport;
+import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.formats.keys.Dialect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What one application asked of the source, checked.
+ *
+ * @param url the store's URL
+ * @param driverProperties further properties of the connection, by name; may hold a password
+ * @param layers the keys that concern this application
+ * @param documents whether the entries of documents become properties
+ * @param startEmpty whether to start without a store that does not answer
+ * @param startupTimeout how long to wait for it
+ * @param savedValues where the last good values are kept, if they are
+ * @param savedValuesKey what encrypts them, if they are encrypted
+ * @param ordinal the rank among the sources
+ * @param keysMax how many keys may be held
+ * @param report under which names the revision in force is reported, if it is
+ * @param rollouts whether an instance that reports takes part in rollouts
+ * @param schema what the schema is published for, if it is
+ */
+public record SourceSettings(
+    String url,
+    Map<String, String> driverProperties,
+    Layers layers,
+    boolean documents,
+    boolean startEmpty,
+    Duration startupTimeout,
+    Optional<Path> savedValues,
+    Optional<String> savedValuesKey,
+    int ordinal,
+    int keysMax,
+    Optional<InstanceReport.Names> report,
+    boolean rollouts,
+    Optional<SchemaTarget> schema) {
+  public static final String QUARKUS_APPLICATION = "quarkus.application.name";
+
+  /** Where the profiles are looked for if the runtime reports none. */
+  public static final List<String> PROFILE_KEYS =
+      List.of("quarkus.profile", "smallrye.config.profile", "mp.config.profile");
+
+  private static final List<String> APPLICATION_KEYS =
+      List.of(ConfigSetting.APPLICATION.key(), QUARKUS_APPLICATION);
+
+  private static final List<String> VERSION_KEYS =
+      List.of(ConfigSetting.VERSION.key(), "quarkus.application.version");
+
+  /**
+   * Reads the settings.
+   *
+   * @param runtimeProfiles the runtime's active profiles, the strongest first
+   * @return empty if the source is off
+   * @throws IllegalArgumentException if a setting is unusable
+   */
+  public static Optional<SourceSettings> read(
+      SettingReader settings, List<String> runtimeProfiles) {
+    return read(settings, runtimeProfiles, Dialect.SMALLRYE);
+  }
+
+  public static Optional<SourceSettings> read(
+      SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
+    Optional<String> url = settings.given(ConfigSetting.URL.key());
+    if (url.isEmpty() || !settings.flag(ConfigSetting.ENABLED)) {
+      return Optional.empty();
+    }
+    Layers layers = layers(settings, runtimeProfiles, Optional.empty()).readAs(dialect);
+    return Optional.of(
+        new SourceSettings(
+            url.get(),
+            driverProperties(settings),
+            layers,
+            settings.flag(ConfigSetting.DOCUMENTS),
+            settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
+            settings.duration(ConfigSetting.STARTUP_TIMEOUT),
+            settings.path(ConfigSetting.SAVED_VALUES),
+            settings
+                .given(ConfigSetting.SAVED_VALUES_KEY.key())
+                .or(() -> settings.literally().given(ConfigSetting.SAVED_VALUES_KEY.key())),
+            settings.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE),
+            settings.number(ConfigSetting.KEYS_MAX, 1),
+            reportedNames(settings),
+            settings.flag(ConfigSetting.ROLLOUTS),
+            settings.flag(ConfigSetting.PUBLISH_SCHEMA)
+                ? schemaTarget(settings, layers)
+                : Optional.empty()));
+  }
+
+  /**
+   * Empty if no file is asked for.
+   *
+   * @throws IllegalArgumentException if a setting is unusable
+   */
+  public static Optional<SchemaOutput> schemaFile(
+      SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
+    return settings
+        .path(ConfigSetting.SCHEMA_FILE)
+        .map(
+            file -> {
+              Optional<String> profiles = settings.given(ConfigSetting.SCHEMA_FILE_PROFILE.key());
+              return new SchemaOutput(
+                  file,
+                  schemaTarget(
+                      settings, layers(settings, runtimeProfiles, profiles).readAs(dialect)),
+                  variant(settings));
+            });
+  }
+
+  /** Empty without a name: the shared layer belongs to no single application. */
+  private static Optional<SchemaTarget> schemaTarget(SettingReader settings, Layers layers) {
+    String version = firstGiven(settings, VERSION_KEYS).orElse("");
+    boolean documents = settings.flag(ConfigSetting.DOCUMENTS);
+    return ownName(settings).map(name -> new SchemaTarget(name, version, layers, documents));
+  }
+
+  public static Optional<String> ownName(SettingReader settings) {
+    return firstGiven(settings, APPLICATION_KEYS).filter(name -> !name.equals(Layers.SHARED));
+  }
+
+  private static Layers layers(
+      SettingReader settings, List<String> runtimeProfiles, Optional<String> namedProfiles) {
+    Optional<String> application = firstGiven(settings, APPLICATION_KEYS);
+    List<String> profiles =
+        namedProfiles
+            .or(() -> settings.given(ConfigSetting.PROFILE.key()))
+            .or(
+                () ->
+                    runtimeProfiles.isEmpty()
+                        ? firstGiven(settings, PROFILE_KEYS)
+                        : Optional.empty())
+            .map(SettingReader::profiles)
+            .orElse(runtimeProfiles);
+    application.ifPresent(name -> check(name, ConfigSetting.APPLICATION));
+    profiles.forEach(name -> check(name, ConfigSetting.PROFILE));
+    // The one setting that may be empty: the applications' names then come first.
+    String prefix =
+        settings
+            .givenOrEmpty(ConfigSetting.PREFIX.key())
+            .orElse(ConfigSetting.PREFIX.defaultValue());
+    List<String> selecting =
+        Stream.concat(variant(settings).stream(), runtimeProfiles.stream()).distinct().toList();
+    return Layers.of(prefix, application, profiles, selecting);
+  }
+
+  private static Optional<String> variant(SettingReader settings) {
+    Optional<String> variant = settings.given(ConfigSetting.VARIANT.key());
+    if (variant.filter(name -> !name.matches("[A-Za-z0-9_-]+")).isPresent()) {
+      throw new IllegalArgumentException(
+          ConfigSetting.VARIANT.key()
+              + " must consist of letters, digits, hyphens and underscores, such as v2");
+    }
+    return variant;
+  }
+
+  private static void check(String name, ConfigSetting setting) {
+    if (name.indexOf('/') >= 0 || name.indexOf(',') >= 0) {
+      throw new IllegalArgumentException(
+          "invalid name `"
+              + name
+              + "`: it contains a slash or a comma; set "
+              + setting.key()
+              + " to a name without them");
+    }
+  }
+
+  private static Optional<InstanceReport.Names> reportedNames(SettingReader settings) {
+    Map<String, String> labels = settings.labels(ConfigSetting.LABELS);
+    return settings.flag(ConfigSetting.REPORT)
+        ? Optional.of(
+            new InstanceReport.Names(
+                firstGiven(settings, APPLICATION_KEYS).orElse(Layers.SHARED),
+                settings.given(ConfigSetting.INSTANCE.key()),
+                labels))
+        : Optional.empty();
+  }
+
+  private static Optional<String> firstGiven(SettingReader settings, List<String> keys) {
+    return keys.stream().flatMap(key -> settings.given(key).stream()).findFirst();
+  }
+
+  private static Map<String, String> driverProperties(SettingReader settings) {
+    Map<String, String> properties = new TreeMap<>();
+    for (DriverProperty property : DriverProperty.values()) {
+      settings
+          .given(ConfigSetting.driverKey(property))
+          .ifPresent(text -> properties.put(property.propertyName(), text));
+      if (property.kind() == DriverProperty.Kind.SECRET) {
+        settings
+            .literally()
+            .given(ConfigSetting.driverKey(property))
+            .filter(text -> text.contains("$"))
+            .ifPresent(
+                text -> properties.put(property.propertyName() + LiteralSecrets.SUFFIX, text));
+      }
+    }
+    return properties;
+  }
+
+  /** Whether this source takes part in rollouts, and reads the same keys as the other one. */
+  public boolean takesPartWithKeysOf(SourceSettings other) {
+    return report.isPresent() && rollouts && url.equals(other.url) && layers.equals(other.layers);
+  }
+
+  /** Shows neither the URL nor the driver's properties: a password might stand in either. */
+  @Override
+  public String toString() {
+    return "SourceSettings[" + layers + "]";
+  }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.formats.rollout.Evidence;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** How up to date the configuration of an application is, for health checks and metrics. */
+public interface ApplicationStatus {
+  /** One entry for each store. */
+  List<StoreStatus> connections();
+
+  /** The result of the last change; empty while the next one is being applied. */
+  Optional<Outcome> settled();
+
+  /** The result of the last change that has been applied. */
+  Outcome outcome();
+
+  /** The latest changes outside rollouts that were not applied. */
+  List<Evidence> evidence();
+
+  /** The time since the values were last known to match their store. */
+  Duration age();
+
+  /** How long a received change has been waiting to be applied. */
+  Duration lag();
+}

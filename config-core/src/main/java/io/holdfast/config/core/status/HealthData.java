@@ -1,0 +1,74 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.formats.rollout.Evidence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The entries of the health check. Needs no classes of MicroProfile Health. */
+public final class HealthData {
+  private static final int ENTRIES_MAX = 100;
+
+  private HealthData() {}
+
+  /** The entries in their order; each value is a {@code Long} or a {@code String}. */
+  public static Map<String, Object> of(ApplicationStatus following) {
+    List<StoreStatus> stores = following.connections();
+    // After the revisions, so that it is never older than they are.
+    Optional<Outcome> settled = following.settled();
+    Outcome outcome = settled.orElseGet(following::outcome);
+    Map<String, Object> data = new LinkedHashMap<>();
+    stores.forEach(status -> data.put(status.store(), state(status, outcome, settled.isPresent())));
+    data.put("age-seconds", following.age().toSeconds());
+    data.put("lag-seconds", following.lag().toSeconds());
+    if (!outcome.restartRequired().isEmpty()) {
+      data.put(
+          "restart-required",
+          outcome.restartRequired().stream().limit(ENTRIES_MAX).collect(Collectors.joining(",")));
+    }
+    List<Evidence> evidence = settled.isPresent() ? following.evidence() : List.of();
+    for (Evidence.State state :
+        List.of(Evidence.State.STARTUP, Evidence.State.OVERRIDDEN, Evidence.State.UNREAD)) {
+      String names =
+          evidence.stream()
+              .filter(one -> one.state() == state)
+              .filter(
+                  one ->
+                      state != Evidence.State.STARTUP
+                          || !outcome.restartRequired().contains(one.property()))
+              .map(
+                  one -> one.property() + (one.detail().isEmpty() ? "" : " (" + one.detail() + ")"))
+              .collect(Collectors.joining(","));
+      if (!names.isEmpty()) {
+        data.put(state.label(), names);
+      }
+    }
+    outcome.published().entrySet().stream()
+        .limit(ENTRIES_MAX)
+        .forEach(rejection -> data.putIfAbsent(rejection.getKey(), rejection.getValue()));
+    return data;
+  }
+
+  private static String state(StoreStatus status, Outcome outcome, boolean settled) {
+    List<String> parts = new ArrayList<>();
+    if (!status.current()) {
+      parts.add(
+          "unreachable for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s");
+      parts.add("values of revision " + status.revision());
+    } else {
+      parts.add((settled ? "revision " : "applying revision ") + status.revision());
+    }
+    if (!outcome.rejected().isEmpty()) {
+      parts.add(outcome.rejected().size() + " rejected");
+    }
+    if (!outcome.restartRequired().isEmpty()) {
+      parts.add("restart required");
+    }
+    return (settled && parts.size() == 1 ? "current, " : "") + String.join(", ", parts);
+  }
+}

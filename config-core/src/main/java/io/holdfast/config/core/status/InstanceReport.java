@@ -1,0 +1,422 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.ReportKey;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Tells the store which revision this instance runs, in a key that goes with a lease. All writing
+ * is done on a thread of its own, once a second at most, but at once for a rollout: no change waits
+ * for it, and the start only for {@link #join}. Thread-safe.
+ */
+public final class InstanceReport implements AutoCloseable {
+  private static final System.Logger LOG = Loggers.named("internal.InstanceReport");
+
+  private static final int ENTRIES_MAX = 20;
+  private static final int TEXT_MAX = 500;
+  private static final int JOIN_ATTEMPTS = 2;
+  private static final int EVIDENCE_BYTES_MAX = 8192;
+  private static final Comparator<Evidence> MOST_IMPORTANT_FIRST =
+      Comparator.comparing((Evidence one) -> one.state() == Evidence.State.APPLIED)
+          .thenComparing(Evidence::state);
+
+  /** What the application and this instance of it are called. */
+  public record Names(String application, Optional<String> instance, Map<String, String> labels) {}
+
+  /**
+   * How this instance fares with the changes of a rollout.
+   *
+   * @param check the number in the assignment when the readiness checks were started
+   * @param unaffected whether no property has changed, as when a stronger layer overrides them all
+   */
+  public record RunResult(
+      String run,
+      int check,
+      boolean ready,
+      Optional<String> failure,
+      boolean unaffected,
+      List<Evidence> evidence) {
+    /** This result with other evidence. */
+    public RunResult with(List<Evidence> other) {
+      return new RunResult(run, check, ready, failure, unaffected, other);
+    }
+  }
+
+  /** Where an instance is in its life, as far as a rollout needs to know. */
+  public enum Phase {
+    /** It has started with the changes of a rollout, and has not been ready yet. */
+    STARTING,
+    RUNNING,
+    /** It is shutting down in an orderly way, so another instance can take its place. */
+    STOPPING
+  }
+
+  private record Participation(Optional<String> id, Phase phase, List<RunResult> results) {}
+
+  private record Running(long revision, Instant since) {}
+
+  /**
+   * @param heldAt the last revision that was applied completely, if a later one was not
+   */
+  private record Applied(Outcome outcome, Optional<Running> heldAt) {}
+
+  private record State(Running running, Outcome outcome, List<Evidence> evidence) {}
+
+  private record Content(State state, Participation participation) {}
+
+  private final Connection connection;
+  private final Names names;
+  private final Layers layers;
+  private final LeasedWriter writer;
+  private volatile Optional<Running> running = Optional.empty();
+  private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
+  private volatile Participation participation =
+      new Participation(Optional.empty(), Phase.RUNNING, List.of());
+  private final BooleanSupplier settled;
+  private final Supplier<List<Evidence>> evidence;
+
+  // The writer's own.
+  private Optional<State> lastSettled = Optional.empty();
+  private Optional<Content> written = Optional.empty();
+  private boolean warned;
+
+  /** Whether the user may only write the keys that name its profiles. */
+  private boolean confined;
+
+  /** Whether a report has been written with a key that does not name them. */
+  private boolean wroteUnconfined;
+
+  /**
+   * Begins to report once it is told a revision; {@code layers} are the prefixes that the
+   * application reads. No new revision is reported while {@code settled} says that a change is
+   * being applied.
+   *
+   * @param evidence the latest changes outside rollouts that were not applied
+   */
+  public InstanceReport(
+      Connection connection,
+      Names names,
+      Layers layers,
+      BooleanSupplier settled,
+      Supplier<List<Evidence>> evidence) {
+    this.evidence = evidence;
+    this.settled = settled;
+    this.connection = connection;
+    this.names = names;
+    this.layers = layers;
+    this.writer = new LeasedWriter(connection, "holdfast-config-report");
+    writer.repeat(Duration.ofSeconds(1), this::turn, this::failed);
+  }
+
+  /** Notes a change of the layers. Reports among them must not cause further reports. */
+  public void tookOver(WatchBatch batch) {
+    batch.events().stream()
+        .map(WatchEvent::keyValue)
+        .filter(changed -> layers.prefixes().stream().anyMatch(changed.key()::startsWith))
+        .filter(changed -> !changed.key().startsWith(Bytes.utf8(ReportKey.PREFIX)))
+        .mapToLong(KeyValue::modRevision)
+        .max()
+        .ifPresent(this::runs);
+  }
+
+  /** Notes the revision that is in force; called by the watch. */
+  public void runs(long revision) {
+    if (running.filter(known -> known.revision() == revision).isEmpty()) {
+      running = Optional.of(new Running(revision, Instant.now()));
+    }
+  }
+
+  /** Notes what the application has made of the change that followed the given revision. */
+  public synchronized void applied(Outcome outcome, long revisionBefore) {
+    Running before =
+        running
+            .filter(known -> known.revision() == revisionBefore)
+            .orElseGet(() -> new Running(revisionBefore, Instant.now()));
+    applied =
+        new Applied(
+            outcome,
+            outcome.complete() ? Optional.empty() : applied.heldAt().or(() -> Optional.of(before)));
+  }
+
+  /** The application's name in the report's key. */
+  public String application() {
+    return names.application();
+  }
+
+  /**
+   * Notes this instance's part in rollouts. The leader waits for results, so they are written at
+   * once, and retried every second.
+   *
+   * @param id empty while the instance cannot be chosen
+   */
+  public synchronized void takesPart(Optional<String> id, Phase phase, List<RunResult> results) {
+    boolean news = phase != participation.phase() || !participation.results().containsAll(results);
+    participation = new Participation(id, phase, results);
+    writer.setUrgent(phase != Phase.RUNNING || !results.isEmpty());
+    if (news) {
+      writer.hurry(this::turn, this::failed);
+    }
+  }
+
+  /**
+   * Asks for places in the rollouts for starting instances. Blocks.
+   *
+   * @return the assignments, as keys with their values
+   * @throws HoldfastException if the store has refused, or the outcome is unknown
+   */
+  public Map<String, String> join(String id) {
+    // On the writer's thread, so that no report without the ID replaces the store's first one.
+    return writer.call(
+        () -> {
+          Rollouts.Joining joining =
+              new Rollouts.Joining(
+                  names.application(),
+                  id,
+                  instanceName(),
+                  names.labels(),
+                  prefixes(),
+                  layers.profiles(),
+                  writer.leaseId());
+          Map<String, String> places = join(joining);
+          if (!places.isEmpty()) {
+            takesPart(Optional.of(id), Phase.STARTING, List.of());
+          }
+          return places;
+        });
+  }
+
+  private Map<String, String> join(Rollouts.Joining joining) {
+    Rollouts rollouts = Administration.of(connection).rollouts();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return rollouts.join(joining).assignments();
+      } catch (HoldfastException failure) {
+        if (isRefusal(failure)) {
+          throw failure;
+        }
+        if (attempt == JOIN_ATTEMPTS) {
+          // A request that is still on its way can then take no place.
+          writer.revokeLease();
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /** Whether the store has no rollouts for starting instances, or none for this user. */
+  public static boolean isRefusal(HoldfastException failure) {
+    return failure.errorState() == ErrorState.NOT_SUPPORTED
+        || failure.errorState() == ErrorState.PERMISSION_DENIED;
+  }
+
+  /** Waits briefly until what is urgent has been written. */
+  public void flush() {
+    writer.flush();
+  }
+
+  /** Stops reporting, and leaves the report until its lease expires. */
+  public void abandon() {
+    writer.abandon();
+  }
+
+  /** Writes the report again: a restored store has an older one, or none. */
+  public void storeReplaced() {
+    writer.execute(() -> written = Optional.empty());
+    writer.hurry(this::turn, this::failed);
+  }
+
+  /** In this order, so that the outcome is never older than the revision. */
+  private Optional<Content> content() {
+    Optional<Running> seen = running;
+    if (settled.getAsBoolean()) {
+      Applied last = applied;
+      lastSettled =
+          seen.map(
+              latest -> new State(last.heldAt().orElse(latest), last.outcome(), evidence.get()));
+    }
+    return lastSettled.map(state -> new Content(state, participation));
+  }
+
+  private void turn() {
+    Optional<Content> now = content();
+    if (now.isPresent() && !(now.equals(written) && writer.hasLease())) {
+      written = Optional.empty();
+      write(json(now.get()));
+      written = now;
+      warned = false;
+    }
+  }
+
+  private void write(String json) {
+    long id = writer.leaseId();
+    try {
+      connection.put(PutRequest.of(folder() + Long.toHexString(id), json).withLease(id));
+      wroteUnconfined = !confined;
+    } catch (HoldfastException failure) {
+      if (confined || failure.errorState() != ErrorState.PERMISSION_DENIED) {
+        throw failure;
+      }
+      confined = true;
+      if (wroteUnconfined) {
+        // Using a lease requires permission on all of its keys.
+        writer.abandonLease();
+      }
+      write(json);
+    }
+  }
+
+  private String folder() {
+    return confined
+        ? ReportKey.prefixOf(names.application(), layers.profiles())
+        : ReportKey.prefixOf(names.application());
+  }
+
+  private void failed(HoldfastException failure) {
+    if (failure.errorState() == ErrorState.LEASE_LOST) {
+      writer.abandonLease();
+    }
+    if (!warned) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "this instance cannot report its revision under {0}; retrying, its configuration"
+              + " is not affected: {1}",
+          folder(),
+          failure.getMessage()
+              + (failure.errorState() == ErrorState.PERMISSION_DENIED
+                  ? ". Grant the permission with " + layers.grantCommand()
+                  : ""));
+    }
+    warned = true;
+  }
+
+  private String json(Content content) {
+    State now = content.state();
+    Map<String, Object> json = JsonText.object("format", 1, "instance", instanceName());
+    json.put("revision", now.running().revision());
+    json.put("since", now.running().since());
+    json.put("prefixes", prefixes());
+    if (layers.dialect() != Dialect.SMALLRYE) {
+      json.put("dialect", layers.dialect().toString());
+    }
+    putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
+    putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
+    if (!now.evidence().isEmpty()) {
+      putEvidence(json, now.evidence());
+    }
+    content.participation().id().ifPresent(id -> json.put("id", id));
+    Phase phase = content.participation().phase();
+    if (phase != Phase.RUNNING) {
+      json.put(phase == Phase.STARTING ? "starting" : "stopping", true);
+    }
+    if (!names.labels().isEmpty()) {
+      json.put("labels", names.labels());
+    }
+    putArray(json, "rollouts", content.participation().results(), InstanceReport::result);
+    return JsonText.of(json);
+  }
+
+  private String instanceName() {
+    return names.instance().orElseGet(() -> ProcessHandle.current().pid() + "@" + hostName());
+  }
+
+  private List<String> prefixes() {
+    return layers.prefixes().stream().map(Bytes::asUtf8).toList();
+  }
+
+  private static Object result(RunResult result) {
+    Map<String, Object> json =
+        JsonText.object(
+            "run", result.run(),
+            "check", result.check(),
+            "ready", result.ready(),
+            "unaffected", result.unaffected() ? true : null,
+            "failure", result.failure().map(InstanceReport::shortened).orElse(null));
+    putEvidence(json, result.evidence());
+    return json;
+  }
+
+  /** Adds as much as fits, and counts the rest. What was applied is left out first. */
+  private static void putEvidence(Map<String, Object> json, List<Evidence> all) {
+    List<Object> entries = new ArrayList<>();
+    Map<String, Integer> omitted = new TreeMap<>();
+    long bytes = 0;
+    for (Evidence one : all.stream().sorted(MOST_IMPORTANT_FIRST).toList()) {
+      Object entry =
+          JsonText.object(
+              "property", shortened(one.property()),
+              "state", one.state().label(),
+              "detail", one.detail().isEmpty() ? null : shortened(one.detail()));
+      bytes += JsonText.of(entry).getBytes(StandardCharsets.UTF_8).length + 1;
+      if (bytes <= EVIDENCE_BYTES_MAX) {
+        entries.add(entry);
+      } else {
+        omitted.merge(one.state().label(), 1, Integer::sum);
+      }
+    }
+    json.put("evidence", entries);
+    if (!omitted.isEmpty()) {
+      json.put("omitted", omitted);
+    }
+  }
+
+  /** Adds a bounded array, unless it is empty. */
+  private static <T> void putArray(
+      Map<String, Object> json, String name, Collection<T> entries, Function<T, Object> element) {
+    if (!entries.isEmpty()) {
+      json.put(name, entries.stream().limit(ENTRIES_MAX).map(element).toList());
+    }
+  }
+
+  private static Object rejection(Map.Entry<String, String> entry) {
+    return JsonText.object(
+        "target", shortened(entry.getKey()), "reason", shortened(entry.getValue()));
+  }
+
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= TEXT_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, TEXT_MAX)) + "...";
+  }
+
+  private static String hostName() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException unresolved) {
+      return System.getenv().getOrDefault("HOSTNAME", "localhost");
+    }
+  }
+
+  /** Takes the report back if the store answers at once; otherwise it goes with its lease. */
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

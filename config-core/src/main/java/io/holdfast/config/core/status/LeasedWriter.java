@@ -1,0 +1,167 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.Lease;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A background thread that keeps keys in the store under a lease. It takes a turn every second, and
+ * backs off after a failure. The methods for the lease are called only in a turn.
+ */
+public final class LeasedWriter implements AutoCloseable {
+  private static final System.Logger LOG = Loggers.named("internal.LeasedWriter");
+  private static final long TURN_MILLIS = 1000;
+  private static final int TURNS_AFTER_FAILURE_MAX = 60;
+  private static final long FAREWELL_MILLIS = 500;
+
+  private final Connection connection;
+  private final ScheduledThreadPoolExecutor executor;
+  private volatile boolean urgent;
+
+  // The thread's own.
+  private Optional<Lease> lease = Optional.empty();
+  private int failures;
+  private int turnsToSkip;
+
+  /** The thread starts with the first task. */
+  public LeasedWriter(Connection connection, String threadName) {
+    this.connection = connection;
+    this.executor =
+        new ScheduledThreadPoolExecutor(
+            1,
+            work -> {
+              Thread thread = new Thread(work, threadName);
+              thread.setDaemon(true);
+              thread.setContextClassLoader(LeasedWriter.class.getClassLoader());
+              return thread;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  /** Runs a task once, before turns that are scheduled later. */
+  public void execute(Runnable task) {
+    executor.execute(task);
+  }
+
+  /** Runs a task that may use the lease, and waits for it. Not after closing. */
+  public <T> T call(Supplier<T> task) {
+    try {
+      return CompletableFuture.supplyAsync(task, executor).join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+    }
+  }
+
+  /** Waits briefly for the turns that were asked for so far. */
+  public void flush() {
+    new CompletableFuture<Boolean>()
+        .completeAsync(() -> true, executor)
+        .completeOnTimeout(false, FAREWELL_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /** Runs the turn until this writer is closed, and passes each failure to the listener. */
+  @SuppressWarnings("FutureReturnValueIgnored") // A turn handles its own failures.
+  public void repeat(Duration delay, Runnable turn, Consumer<HoldfastException> listener) {
+    executor.scheduleWithFixedDelay(
+        () -> take(turn, listener), delay.toMillis(), TURN_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Takes a turn now, also while backing off. */
+  public void hurry(Runnable turn, Consumer<HoldfastException> listener) {
+    executor.execute(
+        () -> {
+          turnsToSkip = 0;
+          take(turn, listener);
+        });
+  }
+
+  /** While this is set, a failed turn is followed by the next one, without a backoff. */
+  public void setUrgent(boolean urgent) {
+    this.urgent = urgent;
+  }
+
+  private void take(Runnable turn, Consumer<HoldfastException> listener) {
+    if (turnsToSkip > 0 && !urgent) {
+      turnsToSkip--;
+      return;
+    }
+    try {
+      turn.run();
+      failures = 0;
+      turnsToSkip = 0;
+    } catch (HoldfastException failure) {
+      if (!executor.isShutdown()) {
+        listener.accept(failure);
+      }
+      failures++;
+      turnsToSkip = Math.min(failures, TURNS_AFTER_FAILURE_MAX);
+    }
+  }
+
+  /** Whether the keys that were written with the lease still exist. */
+  public boolean hasLease() {
+    return lease.filter(Lease::isAlive).isPresent();
+  }
+
+  /** Stops renewing the lease without revoking it: it belongs to a store that was replaced. */
+  public void abandonLease() {
+    lease.ifPresent(Lease::abandon);
+    lease = Optional.empty();
+  }
+
+  /** Gives the lease up, and has the store delete its keys if it can be reached. */
+  public void revokeLease() {
+    lease.ifPresent(Lease::revoke);
+    lease = Optional.empty();
+  }
+
+  /** The ID of the lease, which is granted if there is none or it was lost. */
+  public long leaseId() {
+    if (!hasLease()) {
+      lease =
+          Optional.of(
+              connection.lease(
+                  Lease.DEFAULT_TTL,
+                  (reason, deadline) ->
+                      LOG.log(System.Logger.Level.DEBUG, "a new lease is needed: {0}", reason)));
+    }
+    return lease.orElseThrow().id();
+  }
+
+  /** Revokes the lease if the store responds at once; otherwise it expires. */
+  @Override
+  public void close() {
+    end(Lease::close);
+  }
+
+  /** Closes this writer, and leaves the keys until the lease expires. */
+  public void abandon() {
+    end(Lease::abandon);
+  }
+
+  private synchronized void end(Consumer<Lease> lastStep) {
+    if (executor.isShutdown()) {
+      return;
+    }
+    executor.execute(() -> lease.ifPresent(lastStep));
+    executor.shutdown();
+    try {
+      executor.awaitTermination(FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      executor.shutdownNow();
+    }
+  }
+}

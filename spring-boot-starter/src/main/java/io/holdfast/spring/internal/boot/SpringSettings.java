@@ -1,0 +1,155 @@
+package io.holdfast.spring.internal.boot;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.schema.SchemaOutput;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SettingReader;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.UnknownSettings;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.spring.internal.live.Names;
+import io.holdfast.spring.internal.live.Updater;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+
+/** Reads the settings of the core from a Spring {@code Environment}, with relaxed names. */
+public final class SpringSettings {
+  private static final System.Logger LOG = Loggers.named("SpringSettings");
+  private static final Set<ConfigSetting> UNSUPPORTED =
+      EnumSet.of(ConfigSetting.MORE, ConfigSetting.ORDINAL);
+  private static final Pattern ALLOWED_ELEMENT =
+      Pattern.compile(SpringNames.letters(ConfigSetting.ALLOW_EXPRESSIONS.key()) + "\\d++");
+
+  private final ConfigurableEnvironment environment;
+  private final SettingReader reader;
+  private final List<String> profiles;
+
+  /**
+   * @param url that of {@code spring.config.import}, which the setting overrides
+   * @param optional whether the import has the prefix {@code optional:}
+   */
+  public SpringSettings(
+      ConfigurableEnvironment environment, Optional<String> url, boolean optional) {
+    this.environment = environment;
+    Map<String, Supplier<Optional<String>>> defaults =
+        Map.of(
+            ConfigSetting.URL.key(), () -> url,
+            ConfigSetting.ON_ABSENT.key(), () -> Optional.of(optional ? "start-empty" : "fail"),
+            ConfigSetting.APPLICATION.key(), () -> find("spring.application.name"),
+            ConfigSetting.VERSION.key(), () -> find("spring.application.version"));
+    this.reader =
+        new SettingReader(
+            key ->
+                defaults.containsKey(key)
+                    ? find(key).filter(text -> !text.isBlank()).or(defaults.get(key))
+                    : find(key));
+    String[] active = environment.getActiveProfiles();
+    this.profiles =
+        SettingReader.profiles(
+            String.join(",", active.length > 0 ? active : environment.getDefaultProfiles()));
+  }
+
+  /**
+   * A test that reads a real store must not replace the schema there, or take a place in a rollout.
+   */
+  private boolean isOffInTest(String key) {
+    PropertySource<?> test = environment.getPropertySources().get("Inlined Test Properties");
+    return test != null
+        && (key.equals(ConfigSetting.REPORT.key())
+            || key.equals(ConfigSetting.PUBLISH_SCHEMA.key()))
+        && !test.containsProperty(key);
+  }
+
+  private Optional<String> find(String key) {
+    // The reader also tries each key after a byte order mark, which needs no search for other
+    // spellings.
+    boolean marked = key.charAt(0) > 'z';
+    if (isOffInTest(key)
+        || (marked
+            && environment.getPropertySources().stream()
+                .noneMatch(
+                    source ->
+                        source.getSource() instanceof Map<?, ?> map && map.containsKey(key)))) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.ofNullable(environment.getProperty(marked ? key : Names.dashed(key)));
+    } catch (IllegalArgumentException unresolved) {
+      // Without the cause, which quotes the value.
+      throw new IllegalArgumentException(
+          "the setting "
+              + key
+              + " has a placeholder without a value; set that variable or property");
+    }
+  }
+
+  /** Connects to the store and waits for its values; empty if none is configured. */
+  public Optional<SpringStore> open(Updater updater) {
+    Optional<SourceSettings> settings = SourceSettings.read(reader, profiles, Dialect.SPRING);
+    if (settings.isPresent()) {
+      check();
+    }
+    return settings.map(one -> SpringStore.opened(one, updater));
+  }
+
+  private void check() {
+    for (ConfigSetting setting : UNSUPPORTED) {
+      if (reader.given(setting.key()).isPresent()) {
+        throw new IllegalArgumentException(
+            setting.key() + " is not supported with Spring Boot; remove it");
+      }
+    }
+    if (SourceSettings.ownName(reader).isEmpty()) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "reading only the keys that all applications share; set spring.application.name");
+    }
+    Set<String> known =
+        UnknownSettings.KNOWN.stream().map(SpringNames::letters).collect(Collectors.toSet());
+    List<String> names = new ArrayList<>();
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof EnumerablePropertySource<?> listed) {
+        Stream.of(listed.getPropertyNames())
+            .filter(name -> name.regionMatches(true, 0, "holdfast", 0, "holdfast".length()))
+            .filter(name -> !known.contains(SpringNames.letters(name)))
+            .filter(name -> !ALLOWED_ELEMENT.matcher(SpringNames.letters(name)).matches())
+            .forEach(names::add);
+      }
+    }
+    UnknownSettings.among(names, List.of())
+        .forEach(line -> LOG.log(System.Logger.Level.WARNING, line));
+  }
+
+  /** Whether existing beans are updated. */
+  public boolean follows() {
+    return reader.flag(ConfigSetting.FOLLOW);
+  }
+
+  /** The properties whose stored values may contain SpEL. Call it before the store is attached. */
+  public List<String> allowedExpressions() {
+    return Binder.get(environment)
+        .bind(ConfigSetting.ALLOW_EXPRESSIONS.key(), Bindable.listOf(String.class))
+        .orElse(List.of())
+        .stream()
+        .flatMap(names -> SettingReader.list(names).stream())
+        .toList();
+  }
+
+  public Optional<SchemaOutput> schemaFile() {
+    return SourceSettings.schemaFile(reader, profiles, Dialect.SPRING);
+  }
+}

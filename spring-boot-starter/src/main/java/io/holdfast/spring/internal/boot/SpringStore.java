@@ -1,0 +1,169 @@
+package io.holdfast.spring.internal.boot;
+
+import io.holdfast.config.core.Change;
+import io.holdfast.config.core.ChangeApplier;
+import io.holdfast.config.core.ChangeListener;
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.ValueSaver;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.schema.SchemaPublisher;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.status.ApplicationStatus;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.spring.ConfigRejectedEvent;
+import io.holdfast.spring.HoldfastConfig;
+import io.holdfast.spring.internal.live.Updater;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.context.ApplicationEventPublisher;
+
+/** The store of a Spring application. Thread-safe. */
+public final class SpringStore extends LiveStore implements HoldfastConfig {
+  private final SourceSettings settings;
+  private final Updater updater;
+  private final Applier applier = new Applier();
+  private final AtomicBoolean stopped = new AtomicBoolean();
+  private volatile boolean following;
+
+  /** What the application was given last. Used by the starting thread, then by the applier's. */
+  private ConfigSnapshot offered = ConfigSnapshot.EMPTY;
+
+  private SpringStore(SourceSettings settings, Updater updater) {
+    super(settings);
+    this.settings = settings;
+    this.updater = updater;
+  }
+
+  /** The application starts with one revision; later ones wait for {@link #started}. */
+  static SpringStore opened(SourceSettings settings, Updater updater) {
+    SpringStore store = new SpringStore(settings, updater);
+    store.open(Optional.empty(), true);
+    store.saver().ifPresent(ValueSaver::leaveToFollower);
+    store.offered = store.replay(() -> store.following = true, store.applier);
+    updater.startWith(store.offered, store::wake);
+    return store;
+  }
+
+  private final class Applier extends ChangeApplier {
+    @Override
+    protected List<SpringStore> stores() {
+      return List.of(SpringStore.this);
+    }
+  }
+
+  private void wake() {
+    applier.changed(Change.none(revision()));
+  }
+
+  /**
+   * The context is refreshed: begins to apply changes, and publishes the schema if that is asked
+   * for.
+   */
+  public void started(
+      ApplicationEventPublisher events,
+      Supplier<List<ReadinessCheck>> checks,
+      SchemaPublisher.Derivation schema) {
+    applier.publish(Outcome.APPLIED, Map.of(this, offered), Map.of(this, offered));
+    applier.begin(
+        this::apply,
+        one ->
+            events.publishEvent(
+                new ConfigRejectedEvent(one.revision(), one.target(), one.reason())),
+        change -> updater.notifyListeners(events));
+    rollouts().attach(checks);
+    publisher().ifPresent(publisher -> publisher.start(schema));
+  }
+
+  /** The application's runners have returned. */
+  public void ready() {
+    rollouts().started();
+    // Examines the beans now, so that the first change does not wait for it.
+    wake();
+  }
+
+  private void apply(Change change) {
+    Map<LiveStore, ConfigSnapshot> before = Map.of(this, offered);
+    offered = change.snapshots().getOrDefault(this, offered);
+    try {
+      applier.publish(updater.apply(offered), before, Map.of(this, offered));
+    } catch (RuntimeException | Error failure) {
+      applier.publish(applier.failed(failure), before, Map.of(this, offered));
+      throw failure;
+    }
+  }
+
+  /**
+   * The application ends. Unless that was {@code requested}, it counts against a change that it
+   * tries.
+   */
+  public void stop(boolean requested) {
+    if (!stopped.getAndSet(true)) {
+      following = false;
+      rollouts().leave(requested);
+      close();
+    }
+  }
+
+  /** Another connection with the same URL and credentials. */
+  public Connection newConnection() {
+    Properties properties = new Properties();
+    properties.putAll(settings.driverProperties());
+    return Drivers.connect(settings.url(), properties);
+  }
+
+  public Updater updater() {
+    return updater;
+  }
+
+  public ApplicationStatus applicationStatus() {
+    return applier;
+  }
+
+  @Override
+  protected Stream<ChangeListener> readers() {
+    return following ? Stream.of(applier) : Stream.empty();
+  }
+
+  @Override
+  protected List<Evidence> recentEvidence() {
+    return updater.evidence().ofRecentChanges();
+  }
+
+  @Override
+  protected List<Evidence> evidenceOfRun(
+      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
+    ConfigSnapshot present = snapshot();
+    return updater.evidence().ofRollout(concerned.apply(present), present);
+  }
+
+  @Override
+  public long revision() {
+    return snapshot().revision();
+  }
+
+  @Override
+  public boolean isIdle() {
+    return hasTold() && applier.hasTold();
+  }
+
+  @Override
+  public Map<String, String> rejected() {
+    return applier.outcome().published();
+  }
+
+  @Override
+  public Set<String> restartRequired() {
+    return applier.outcome().restartRequired();
+  }
+}
