@@ -111,7 +111,7 @@
               <target>
                 <zip destfile="${project.build.outputDirectory}/io/holdfast/testing/server.zip"
                      basedir="${project.basedir}/../server/target/quarkus-app"
-                     excludes="*.txt,**/*boringssl*" compress="false" whenempty="fail"/>
+                     excludes="*.txt" compress="false" whenempty="fail"/>
               </target>
             </configuration>
           </execution>

@@ -180,7 +180,9 @@ class ClientTlsIT {
             "--key-file=" + server.key(),
             "--trusted-ca-file=" + authority.certificate(),
             "--tls-provider=boringssl")) {
-      assertTrue(cluster.member(0).log().contains("uses BoringSSL"), cluster::logTails);
+      assertTrue(
+          cluster.member(0).log().contains("--tls-provider=boringssl has no effect"),
+          cluster::logTails);
       String patient = "--command-timeout=60s";
       assertEquals("0 OK", outcome(holdfast(port, client, "put", "greeting", "hello", patient)));
       assertEquals(

@@ -38,7 +38,6 @@ public final class ClientJar {
   private static final Pattern NOT_FOR_CLIENTS =
       Pattern.compile(
           "(generated|transformed)-bytecode|io\\.(quarkus|smallrye|micrometer|prometheus)|jakarta"
-              + "|io\\.netty\\.netty-tcnative"
               + "|io\\.vertx\\.vertx-(?!core)|org\\.(eclipse|jboss|slf4j|wildfly|bitbucket|ow2)"
               + "|com\\.(aayushatharva|networknt|ethlo|google\\.re2j)");
 

@@ -10,12 +10,10 @@ import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.CipherSuites;
 import io.holdfast.server.tls.TlsOptions;
-import io.holdfast.server.tls.TlsProvider;
 import io.holdfast.server.tls.TlsVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -31,6 +29,9 @@ final class TlsOptionsReader {
   TlsOptionsReader(FlagValues values, BiFunction<Flag, String, Path> path) {
     this.values = values;
     this.path = path;
+    if (values.text(TlsFlags.TLS_PROVIDER).equalsIgnoreCase("boringssl")) {
+      warnings.add("--tls-provider=boringssl has no effect: members always use the JDK's TLS");
+    }
   }
 
   /** One line for each flag that was given and does nothing. */
@@ -92,8 +93,7 @@ final class TlsOptionsReader {
             cipherSuites(min),
             min,
             max,
-            (int) values.whole(TlsFlags.SELF_SIGNED_CERT_VALIDITY),
-            TlsProvider.valueOf(values.text(TlsFlags.TLS_PROVIDER).toUpperCase(Locale.ROOT))));
+            (int) values.whole(TlsFlags.SELF_SIGNED_CERT_VALIDITY)));
   }
 
   /**

@@ -2,18 +2,14 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Door;
 import io.holdfast.server.input.MemberUrl;
-import io.holdfast.server.tls.BoringSsl;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
-import io.holdfast.server.tls.TlsProvider;
 import io.holdfast.server.transport.PeerCertificates;
 import io.holdfast.server.transport.PeerSecurity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.net.SocketAddress;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -32,8 +28,6 @@ import java.util.stream.Stream;
  */
 record TlsSetup(
     Optional<TlsMaterial> clients, Optional<TlsMaterial> peers, boolean peerPortIsProtected) {
-  private static final Logger LOG = System.getLogger(TlsSetup.class.getName());
-
   /** Nothing is protected. */
   static final TlsSetup NONE = new TlsSetup(Optional.empty(), Optional.empty(), false);
 
@@ -44,25 +38,18 @@ record TlsSetup(
   private static final String FIXTURES = "fixtures";
 
   /**
-   * Reads the files that the options name, and logs which TLS implementation is used.
+   * Reads the files that the options name.
    *
    * @throws io.holdfast.server.error.StartupException naming the file that is unusable
    */
   static TlsSetup load(ServerOptions options) {
-    TlsSetup setup = load(options, UnaryOperator.identity());
-    setup.clients.ifPresent(tls -> LOG.log(Level.INFO, "TLS for clients uses " + tls.provider()));
-    setup.peers.ifPresent(tls -> LOG.log(Level.INFO, "TLS for peers uses " + tls.provider()));
-    return setup;
+    return load(options, UnaryOperator.identity());
   }
 
   /**
    * @param relocate may put a self-signed certificate elsewhere than into the data directory
    */
   static TlsSetup load(ServerOptions options, UnaryOperator<SelfSigned> relocate) {
-    if (Stream.concat(options.clientTls().stream(), options.peerTls().stream())
-        .anyMatch(tls -> tls.provider() == TlsProvider.BORINGSSL)) {
-      BoringSsl.chooseDirectory(options.dataDir());
-    }
     SelfSigned client =
         selfSigned(options, "client", clientUrls(options), options.advertiseClientUrls());
     SelfSigned peer =

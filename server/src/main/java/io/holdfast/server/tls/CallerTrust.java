@@ -1,9 +1,6 @@
 package io.holdfast.server.tls;
 
-import io.netty.handler.ssl.OpenSslCertificateException;
-import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
-import io.netty.internal.tcnative.CertificateVerifier;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -39,20 +36,8 @@ final class CallerTrust extends X509ExtendedTrustManager
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    try {
-      authorities.checkClientTrusted(chain, type, engine);
-      checkCaller(chain, engine.getPeerHost());
-    } catch (CertificateException refusal) {
-      throw withAlert(refusal, engine);
-    }
-  }
-
-  /** Without a code, BoringSSL would report the refusal to the other side as an internal error. */
-  private static CertificateException withAlert(CertificateException refusal, SSLEngine engine) {
-    return engine instanceof ReferenceCountedOpenSslEngine
-        ? new OpenSslCertificateException(
-            refusal.getMessage(), refusal, CertificateVerifier.X509_V_ERR_CERT_REJECTED)
-        : refusal;
+    authorities.checkClientTrusted(chain, type, engine);
+    checkCaller(chain, engine.getPeerHost());
   }
 
   /**
@@ -95,15 +80,6 @@ final class CallerTrust extends X509ExtendedTrustManager
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    try {
-      checkServer(chain, type, engine);
-    } catch (CertificateException refusal) {
-      throw withAlert(refusal, engine);
-    }
-  }
-
-  private void checkServer(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     String host = engine.getPeerHost();
     if (host == null || isKnownToJdk(host)) {

@@ -38,11 +38,6 @@ public final class CipherSuites {
     return known().contains(full) ? Optional.of(full) : Optional.empty();
   }
 
-  /** Leaves out the suites that the JDK has disabled, such as those without forward secrecy. */
-  static String[] allowedAmong(List<String> suites) {
-    return suites.stream().filter(known()::contains).toArray(String[]::new);
-  }
-
   /** Those given are for TLS 1.2: the suites of TLS 1.3 cannot be chosen, as in Go. */
   static List<String> with(List<String> chosen, TlsVersion max) {
     List<String> suites = new ArrayList<>(chosen);

@@ -10,27 +10,18 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/**
- * Netty's contexts for one version of the TLS files, each built on first use. The native memory of
- * a connection is freed when it closes, and that of a context when it is garbage collected, so a
- * reload cannot free a context that is still in use. Thread-safe.
- */
+/** Netty's contexts for one version of the TLS files. Thread-safe. */
 final class TlsContexts {
   private final TlsOptions options;
   private final List<String> protocols;
-  private final Identity asServer;
   private final Identity asClient;
   private final CallerTrust trust;
-  private final Map<SslProvider, SslContext> servers = new EnumMap<>(SslProvider.class);
-  private final Map<SslProvider, SslContext> clients = new EnumMap<>(SslProvider.class);
+  private final SslContext server;
+  private SslContext client;
 
   TlsContexts(
       TlsOptions options,
@@ -40,54 +31,37 @@ final class TlsContexts {
       CallerTrust trust) {
     this.options = options;
     this.protocols = protocols;
-    this.asServer = asServer;
     this.asClient = asClient;
     this.trust = trust;
-  }
-
-  /** Why these files and options need the JDK; empty if BoringSSL supports them. */
-  Optional<String> jdkReason() {
-    if (options.provider() == TlsProvider.JDK) {
-      return Optional.of("--tls-provider is jdk");
-    }
-    var certificates = new ArrayList<>(asServer.chain());
-    certificates.addAll(asClient.chain());
-    if (options.trustedCa().isPresent()) {
-      certificates.addAll(List.of(trust.getAcceptedIssuers()));
-    }
-    return BoringSsl.obstacle(certificates, options.cipherSuites());
-  }
-
-  synchronized SslContext server(SslProvider provider) {
-    return servers.computeIfAbsent(provider, this::newServer);
-  }
-
-  synchronized SslContext client(SslProvider provider) {
-    return clients.computeIfAbsent(provider, this::newClient);
-  }
-
-  private SslContext newServer(SslProvider provider) {
     boolean demands = options.callerCertificates() != CallerCertificates.IGNORED;
-    return build(
-        SslContextBuilder.forServer(asServer.key(), asServer.certificates())
-            .trustManager(trust)
-            .clientAuth(demands ? ClientAuth.REQUIRE : ClientAuth.NONE),
-        provider);
+    server =
+        build(
+            SslContextBuilder.forServer(asServer.key(), asServer.certificates())
+                .trustManager(trust)
+                .clientAuth(demands ? ClientAuth.REQUIRE : ClientAuth.NONE));
   }
 
-  private SslContext newClient(SslProvider provider) {
-    return build(
-        SslContextBuilder.forClient()
-            .trustManager(options.verifiesServers() ? trust : new TrustEverybody())
-            .keyManager(asClient.key(), asClient.certificates())
-            // gRPC does not check the server's certificate again when it resumes a session.
-            .sessionTimeout(1),
-        provider);
+  SslContext server() {
+    return server;
   }
 
-  private SslContext build(SslContextBuilder builder, SslProvider provider) {
+  /** Built on first use, because only the connections to peers need it. */
+  synchronized SslContext client() {
+    if (client == null) {
+      client =
+          build(
+              SslContextBuilder.forClient()
+                  .trustManager(options.verifiesServers() ? trust : new TrustEverybody())
+                  .keyManager(asClient.key(), asClient.certificates())
+                  // gRPC does not check the server's certificate again when it resumes a session.
+                  .sessionTimeout(1));
+    }
+    return client;
+  }
+
+  private SslContext build(SslContextBuilder builder) {
     builder
-        .sslProvider(provider)
+        .sslProvider(SslProvider.JDK)
         // Only in memory. PKCS12 would derive a key from an empty password, in 10,000 rounds.
         .keyStoreType("JKS")
         .protocols(
@@ -104,8 +78,6 @@ final class TlsContexts {
                 protocols));
     if (!options.cipherSuites().isEmpty()) {
       builder.ciphers(CipherSuites.with(options.cipherSuites(), options.max()));
-    } else if (provider != SslProvider.JDK) {
-      builder.ciphers(null, (chosen, defaults, supported) -> CipherSuites.allowedAmong(defaults));
     }
     try {
       return builder.build();

@@ -7,8 +7,6 @@ import io.holdfast.server.pem.PemFile;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -23,7 +21,6 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -49,7 +46,6 @@ public final class TlsMaterial {
   private static final long WARN_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int HANDSHAKE_THREADS = 2;
   private static final long IDLE_SECONDS = 5;
-  private static final AttributeKey<TlsMaterial> OWNER = AttributeKey.valueOf("holdfast-tls");
 
   /** Handshakes compute for milliseconds, and look up names: not on the threads of connections. */
   private final Executor handshakes = handshakeThreads();
@@ -58,10 +54,8 @@ public final class TlsMaterial {
   private final List<String> protocols;
   private final KeyFiles own;
   private final LongSupplier nanoTime;
-  private final JdkRetries retries;
 
   private volatile Loaded loaded;
-  private Optional<String> learnedReason = Optional.empty();
   private long lookedAtNanos;
   private long warnedAtNanos;
   private List<Object> refused = List.of();
@@ -73,7 +67,6 @@ public final class TlsMaterial {
     this.own = own;
     this.nanoTime = nanoTime;
     lookedAtNanos = nanoTime.getAsLong();
-    retries = new JdkRetries(nanoTime);
     loaded = read(stateOfFiles());
     warnOfExpiry();
   }
@@ -97,39 +90,8 @@ public final class TlsMaterial {
     return new TlsMaterial(options, protocols, options.own().orElseThrow(), nanoTime);
   }
 
-  /** One version of the files, and why it is served by the JDK, if it is. */
-  private record Loaded(
-      List<Object> state, TlsContexts contexts, Optional<String> jdkReason, Validity validity) {
-    SslProvider provider() {
-      return jdkReason.isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
-    }
-
-    SslContext server() {
-      return contexts.server(provider());
-    }
-
-    SslContext client() {
-      return contexts.client(provider());
-    }
-  }
-
-  /** The TLS implementation in use, for the server log; for the JDK, with the reason. */
-  public String provider() {
-    return loaded.jdkReason().map(reason -> "the JDK, because " + reason).orElse("BoringSSL");
-  }
-
-  /** Uses the JDK for all new connections until the process ends, and logs the reason. */
-  private synchronized void switchToJdk(String reason) {
-    if (loaded.jdkReason().isEmpty()) {
-      learnedReason = Optional.of(reason);
-      loaded = new Loaded(loaded.state(), loaded.contexts(), learnedReason, loaded.validity());
-      LOG.log(
-          Level.WARNING,
-          "TLS now uses "
-              + provider()
-              + "; set --tls-provider=jdk to avoid a failed handshake after each start");
-    }
-  }
+  /** One version of the files. */
+  private record Loaded(List<Object> state, TlsContexts contexts, Validity validity) {}
 
   /** When the first certificate expires that this member shows. */
   public Instant expiry() {
@@ -138,26 +100,12 @@ public final class TlsMaterial {
 
   /** For connections that others open. */
   public SslContext server() {
-    return newest().server();
+    return newest().contexts().server();
   }
 
   /** For connections that this member opens. */
   public SslContext client() {
-    SslContext context = newest().client();
-    context.attributes().attr(OWNER).set(this);
-    return context;
-  }
-
-  /**
-   * Reports why a connection failed that was opened with a context from {@link #client}. If the
-   * other side's key may be the cause, the next connections use the JDK.
-   */
-  public static void connectionFailed(SslContext context, String host, Throwable failure) {
-    TlsMaterial owner = context.attributes().attr(OWNER).get();
-    if (owner != null && HandshakeErrors.mayBeUnsupportedKey(failure)) {
-      owner.switchToJdk(
-          "BoringSSL has no signature algorithm or cipher suite in common with " + host);
-    }
+    return newest().contexts().client();
   }
 
   /**
@@ -167,38 +115,14 @@ public final class TlsMaterial {
    */
   public SslHandler serverHandler(
       ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis) {
-    InetSocketAddress address = caller instanceof InetSocketAddress inet ? inet : null;
-    // All callers on Unix sockets count as one.
-    String host = address == null ? "" : address.getAddress().getHostAddress();
-    Loaded current = newest();
-    boolean prefersNative = current.jdkReason().isEmpty();
-    boolean isRetry = prefersNative && retries.take(host);
-    SslContext context = isRetry ? current.contexts().server(SslProvider.JDK) : current.server();
+    SslContext context = server();
     SslHandler handler =
-        address == null
-            ? context.newHandler(allocator, handshakes)
-            : context.newHandler(allocator, host, address.getPort(), handshakes);
+        caller instanceof InetSocketAddress address
+            ? context.newHandler(
+                allocator, address.getAddress().getHostAddress(), address.getPort(), handshakes)
+            : context.newHandler(allocator, handshakes);
     handler.setHandshakeTimeoutMillis(timeoutMillis);
-    if (prefersNative && options.callerCertificates() != CallerCertificates.IGNORED) {
-      handler
-          .handshakeFuture()
-          .addListener(
-              handshake -> {
-                if (isRetry && handshake.isSuccess()) {
-                  switchToJdkIfNeededFor(handler.engine().getSession());
-                } else if (!isRetry && !handshake.isSuccess()) {
-                  retries.failed(host, handshake.cause());
-                }
-              });
-    }
     return handler;
-  }
-
-  /** Only a verified certificate changes the provider for other callers. */
-  private void switchToJdkIfNeededFor(SSLSession session) throws SSLPeerUnverifiedException {
-    BoringSsl.unsupportedKey(
-            Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList())
-        .ifPresent(this::switchToJdk);
   }
 
   /**
@@ -239,11 +163,9 @@ public final class TlsMaterial {
       return;
     }
     try {
-      String before = provider();
       loaded = read(state);
       refused = List.of();
-      String change = provider().equals(before) ? "" : "; TLS now uses " + provider();
-      LOG.log(Level.INFO, "reloaded the TLS files after a change" + change);
+      LOG.log(Level.INFO, "reloaded the TLS files after a change");
       warnOfExpiry();
     } catch (StartupException unusable) {
       refused = state;
@@ -271,15 +193,11 @@ public final class TlsMaterial {
       Identity identity = Identity.read(own);
       Identity asClient = options.asClient().map(Identity::read).orElse(identity);
       TlsContexts contexts = new TlsContexts(options, protocols, identity, asClient, trust());
-      Loaded read =
-          new Loaded(
-              state, contexts, learnedReason.or(contexts::jdkReason), validity(identity, asClient));
-      // Fails now rather than at the first connection.
-      read.server();
       if (options.asClient().isPresent()) {
-        read.client();
+        // Fails now rather than at the first connection.
+        contexts.client();
       }
-      return read;
+      return new Loaded(state, contexts, validity(identity, asClient));
     } catch (GeneralSecurityException | IOException impossible) {
       throw new StartupException("TLS cannot be set up: " + impossible.getMessage(), impossible);
     }

@@ -21,7 +21,6 @@ import java.util.Optional;
  * @param verifiesServers whether others have to prove who they are where this member calls them
  * @param cipherSuites by their standard names; empty for the JDK's choice
  * @param selfSignedYears how long a certificate that this member signs itself is good
- * @param provider which implementation of TLS is used
  */
 public record TlsOptions(
     Optional<KeyFiles> own,
@@ -36,8 +35,7 @@ public record TlsOptions(
     List<String> cipherSuites,
     TlsVersion min,
     TlsVersion max,
-    int selfSignedYears,
-    TlsProvider provider) {
+    int selfSignedYears) {
 
   public TlsOptions {
     allowedCommonNames = List.copyOf(allowedCommonNames);
@@ -60,30 +58,24 @@ public record TlsOptions(
         List.of(),
         TlsVersion.TLS_1_2,
         TlsVersion.TLS_1_3,
-        1,
-        TlsProvider.JDK);
+        1);
   }
 
   /** The same, with certificates of callers that this authority has signed. */
   public TlsOptions demanding(Path trustedAuthority) {
-    return with(CallerCertificates.DEMANDED, Optional.of(trustedAuthority), provider);
+    return with(CallerCertificates.DEMANDED, trustedAuthority);
   }
 
   /** The same, with such certificates that say which user calls. */
   public TlsOptions identifying(Path trustedAuthority) {
-    return with(CallerCertificates.IDENTIFYING, Optional.of(trustedAuthority), provider);
+    return with(CallerCertificates.IDENTIFYING, trustedAuthority);
   }
 
-  /** The same, with another implementation of TLS. */
-  public TlsOptions using(TlsProvider other) {
-    return with(callerCertificates, trustedCa, other);
-  }
-
-  private TlsOptions with(CallerCertificates use, Optional<Path> trusted, TlsProvider other) {
+  private TlsOptions with(CallerCertificates use, Path trusted) {
     return new TlsOptions(
         own,
         asClient,
-        trusted,
+        Optional.of(trusted),
         use,
         revoked,
         allowedCommonNames,
@@ -93,7 +85,6 @@ public record TlsOptions(
         cipherSuites,
         min,
         max,
-        selfSignedYears,
-        other);
+        selfSignedYears);
   }
 }

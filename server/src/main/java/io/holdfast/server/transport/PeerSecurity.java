@@ -115,8 +115,7 @@ public interface PeerSecurity {
   private static void protectWith(
       PeerCertificates certificates, NettyChannelBuilder channel, MemberUrl url) {
     if (url.isSecure()) {
-      SslContext context = certificates.client();
-      channel.sslContext(context).intercept(new TlsFailureReporter(context, url.host()));
+      channel.sslContext(certificates.client());
     } else {
       channel.usePlaintext();
     }

@@ -1,11 +1,11 @@
 package io.holdfast.server.transport;
 
-import io.holdfast.server.tls.HandshakeErrors;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -38,7 +38,7 @@ final class TlsFailure {
     for (int i = 0; root.getCause() != null && i < CAUSES_MAX; i++) {
       root = root.getCause();
     }
-    String said = HandshakeErrors.describe(root);
+    String said = Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
     if (root instanceof CertificateExpiredException) {
       return "its certificate has expired (" + said + "): replace it";
     }

@@ -75,6 +75,18 @@ class TlsOptionsReaderTest {
   }
 
   @Test
+  void boringSslIsAcceptedWithOneWarning() {
+    String tls =
+        "listen-client-urls=https://127.0.0.1:2379 advertise-client-urls=https://127.0.0.1:2379 auto-tls=true";
+    ServerOptions options = read(tls + " tls-provider=boringssl");
+    assertEquals(read(tls).clientTls(), options.clientTls());
+    assertEquals(
+        List.of("--tls-provider=boringssl has no effect: members always use the JDK's TLS"),
+        options.warnings());
+    assertEquals(List.of(), read(tls + " tls-provider=jdk").warnings());
+  }
+
+  @Test
   void aMemberWithoutTlsOfItsOwnMayCallOthersThatHaveIt() {
     ServerOptions options = read("peer-cert-file=/a peer-key-file=/b peer-trusted-ca-file=/c");
     assertEquals(

@@ -29,20 +29,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("unit")
 @Tag("slow")
-@ParameterizedClass
-@EnumSource(TlsProvider.class)
 @Isolated("the JVM skips System.gc() while another thread inflates a jar entry")
 class TlsMaterialTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long DAY_SECONDS = 86_400;
 
-  @Parameter private TlsProvider provider;
   @TempDir Path directory;
   private final AtomicLong now = new AtomicLong();
   private TestAuthority authority;
@@ -55,7 +49,7 @@ class TlsMaterialTest {
   }
 
   private TlsMaterial load(TlsOptions options) {
-    return TlsMaterial.load(options.using(provider), List.of("h2"), now::get);
+    return TlsMaterial.load(options, List.of("h2"), now::get);
   }
 
   @Test
@@ -119,8 +113,7 @@ class TlsMaterialTest {
             List.of(),
             TlsVersion.TLS_1_2,
             TlsVersion.TLS_1_3,
-            1,
-            provider);
+            1);
     for (Path file :
         List.of(
             files.certificate(),

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
@@ -17,7 +16,6 @@ import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.snapshot.SnapshotFiles;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
@@ -73,7 +71,7 @@ class DirectConnectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plaintext", "JDK", "OPENSSL"})
+  @ValueSource(strings = {"plaintext", "TLS"})
   void aStalledReceiverGetsMessagesOfEverySizeInOrderWithoutBlockingTheSender(String security)
       throws Exception {
     start(security);
@@ -157,17 +155,16 @@ class DirectConnectionTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"JDK", "OPENSSL"})
-  void aTicketDoesNotReplaceTheCertificate(String security) throws Exception {
+  @Test
+  void aTicketDoesNotReplaceTheCertificate() throws Exception {
     proxy.refuseDirect();
-    start(security);
+    start("TLS");
     await(() -> proxy.greetings().size() >= 2);
     try (Socket stranger = new Socket(LOOPBACK, ports[2])) {
       stranger.getOutputStream().write(proxy.greetings().get(0));
       assertEquals('A', stranger.getInputStream().read());
       // With the same name, so that the certificate is presented.
-      PeerAuthority others = new PeerAuthority("peers", SslProvider.JDK);
+      PeerAuthority others = new PeerAuthority("peers");
       assertFalse(isAccepted(others.member(HOST), stranger));
     }
     try (Socket member = new Socket(LOOPBACK, ports[2])) {
@@ -193,9 +190,8 @@ class DirectConnectionTest {
   }
 
   private void start(String security) throws Exception {
-    assumeTrue(!security.equals("OPENSSL") || OpenSsl.isAvailable(), "no native library here");
     boolean plain = security.equals("plaintext");
-    authority = new PeerAuthority("peers", plain ? SslProvider.JDK : SslProvider.valueOf(security));
+    authority = new PeerAuthority("peers");
     PeerSecurity shared =
         plain
             ? PeerSecurity.plaintext()

@@ -35,12 +35,10 @@ final class PeerAuthority {
   private static final AtomicLong SERIALS = new AtomicLong();
 
   private final String name;
-  private final SslProvider provider;
   private final KeyPair pair = newPair();
   private final X509Certificate certificate;
 
-  PeerAuthority(String name, SslProvider provider) throws Exception {
-    this.provider = provider;
+  PeerAuthority(String name) throws Exception {
     this.name = name;
     certificate = sign(name, pair, Instant.now().plus(DAY), null);
   }
@@ -53,7 +51,7 @@ final class PeerAuthority {
   Shown member(String host, Instant until) throws Exception {
     KeyPair own = newPair();
     X509Certificate signed = sign("member", own, until, host);
-    return new Shown(own, signed, certificate, provider);
+    return new Shown(own, signed, certificate);
   }
 
   private X509Certificate sign(String subject, KeyPair of, Instant until, String host)
@@ -91,10 +89,10 @@ final class PeerAuthority {
   }
 
   /** A member's key, its certificate and whom it believes. */
-  record Shown(KeyPair pair, X509Certificate own, X509Certificate authority, SslProvider provider) {
+  record Shown(KeyPair pair, X509Certificate own, X509Certificate authority) {
     private SslContext context(SslContextBuilder builder) throws Exception {
       return builder
-          .sslProvider(provider)
+          .sslProvider(SslProvider.JDK)
           .keyStoreType("JKS")
           .trustManager(authority)
           .applicationProtocolConfig(

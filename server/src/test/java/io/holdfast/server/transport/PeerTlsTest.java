@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
@@ -13,7 +12,6 @@ import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
 import io.holdfast.server.node.port.TransportListener;
-import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.port.FreePort;
 import io.holdfast.server.raft.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
@@ -22,20 +20,10 @@ import io.holdfast.server.raft.message.Heartbeat;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.snapshot.SnapshotFiles;
-import io.holdfast.server.tls.TestAuthority;
-import io.holdfast.server.tls.TlsMaterial;
-import io.holdfast.server.tls.TlsOptions;
-import io.holdfast.server.tls.TlsProvider;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -54,15 +42,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two real transports on loopback that demand certificates of each other. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
-@ParameterizedClass
-@EnumSource(names = {"OPENSSL", "JDK"})
 class PeerTlsTest {
   private static final long CLUSTER = 0xc3;
   private static final long ONE = 1;
@@ -72,14 +56,11 @@ class PeerTlsTest {
   @TempDir Path directory;
 
   private final Queue<String> refusals = new ConcurrentLinkedQueue<>();
-  private final SslProvider provider;
   private final PeerAuthority authority;
   private final int[] ports = new int[3];
 
-  PeerTlsTest(SslProvider provider) throws Exception {
-    assumeTrue(provider == SslProvider.JDK || OpenSsl.isAvailable(), "no native library here");
-    this.provider = provider;
-    authority = new PeerAuthority("peers", provider);
+  PeerTlsTest() throws Exception {
+    authority = new PeerAuthority("peers");
   }
 
   @BeforeEach
@@ -108,7 +89,7 @@ class PeerTlsTest {
     PeerSecurity security = tls(authority.member(HOST));
     try (End one = new End(ONE, security)) {
       assertEquals(CLUSTER, MemberInquiry.ask(url("https", ONE), security, 10_000).clusterId());
-      PeerSecurity foreign = tls(new PeerAuthority("others", provider).member(HOST));
+      PeerSecurity foreign = tls(new PeerAuthority("others").member(HOST));
       IOException refused =
           assertThrows(
               IOException.class, () -> MemberInquiry.ask(url("https", ONE), foreign, 10_000));
@@ -117,22 +98,9 @@ class PeerTlsTest {
   }
 
   @Test
-  void callsAPeerWhoseKeyOnlyTheJdkAccepts() throws Exception {
-    assumeTrue(provider == SslProvider.OPENSSL);
-    TestAuthority files = new TestAuthority(directory, "files");
-    Instant until = Instant.now().plusSeconds(3600);
-    PeerSecurity caller = tls(files, files.issue("caller", "caller", "EC", until, HOST));
-    try (End one = new End(ONE, tls(files, files.issue("one", "one", "Ed25519", until, HOST)))) {
-      assertThrows(IOException.class, () -> MemberInquiry.ask(url("https", ONE), caller, 10_000));
-      assertEquals(CLUSTER, MemberInquiry.ask(url("https", ONE), caller, 10_000).clusterId());
-    }
-  }
-
-  @Test
   void refusesAnotherAuthority() throws Exception {
     assertRefused(
-        new PeerAuthority("others", provider).member(HOST),
-        "not signed by a CA in --peer-trusted-ca-file");
+        new PeerAuthority("others").member(HOST), "not signed by a CA in --peer-trusted-ca-file");
   }
 
   @Test
@@ -221,7 +189,7 @@ class PeerTlsTest {
       try (End two = new End(TWO, security)) {
         one.awaitArrivalAt(two);
         two.awaitArrivalAt(one);
-        PeerAuthority next = new PeerAuthority("next", provider);
+        PeerAuthority next = new PeerAuthority("next");
         ofOne.replace(next.member(HOST));
         ofTwo.replace(next.member(HOST));
         // What stands goes on.
@@ -264,7 +232,6 @@ class PeerTlsTest {
 
   @Test
   void silentConnectionsAreClosed() throws Exception {
-    assumeTrue(provider == SslProvider.JDK, "the timeout does not depend on the provider");
     try (End member = new End(ONE, tls(authority.member(HOST)));
         Socket silent = new Socket(InetAddress.getLoopbackAddress(), ports[1])) {
       silent.setSoTimeout((int) (2 * TlsNegotiator.HANDSHAKE_MILLIS_MAX));
@@ -275,25 +242,6 @@ class PeerTlsTest {
 
   private static PeerSecurity tls(PeerAuthority.Shown shown) throws Exception {
     return PeerSecurity.tls(new PeerAuthority.Replaceable(shown));
-  }
-
-  private static PeerSecurity tls(TestAuthority files, KeyFiles own) {
-    TlsOptions options =
-        TlsOptions.ofServer(own).demanding(files.authorityFile()).using(TlsProvider.BORINGSSL);
-    TlsMaterial material = TlsMaterial.load(options, List.of("h2"), null);
-    return PeerSecurity.tls(
-        new PeerCertificates() {
-          @Override
-          public SslHandler serverHandler(
-              ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis) {
-            return material.serverHandler(allocator, caller, timeoutMillis);
-          }
-
-          @Override
-          public SslContext client() {
-            return material.client();
-          }
-        });
   }
 
   private String url(String scheme, long id) {

@@ -90,8 +90,7 @@ public final class TlsFlags {
           "tls-provider",
           new FlagType.Choice(List.of("jdk", "boringssl")),
           "jdk",
-          "TLS implementation. boringssl needs less CPU time on Linux, but is only for clients"
-              + " and peers with RSA, P-256 or P-384 keys.");
+          "Members always use the JDK's TLS. boringssl is accepted, and ignored with a warning.");
 
   private TlsFlags() {}
 

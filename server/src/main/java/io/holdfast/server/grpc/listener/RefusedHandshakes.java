@@ -1,9 +1,9 @@
 package io.holdfast.server.grpc.listener;
 
 import io.holdfast.server.logging.SparseLog;
-import io.holdfast.server.tls.HandshakeErrors;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.SocketAddress;
+import java.util.Objects;
 
 /** Says in the log why clients are not served, once a second at most. Thread-safe. */
 final class RefusedHandshakes {
@@ -32,7 +32,7 @@ final class RefusedHandshakes {
       return "the client closed the connection during the handshake;"
           + " it may not trust this member's certificate";
     }
-    return HandshakeErrors.describe(root);
+    return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
   }
 
   /**

@@ -20,7 +20,6 @@ import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.TestAuthority;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
-import io.holdfast.server.tls.TlsProvider;
 import io.holdfast.server.tls.TlsVersion;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -47,25 +46,18 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same protocols as without TLS, and who is let in. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
-@ParameterizedClass
-@EnumSource(TlsProvider.class)
 class ClientListenerTlsTest {
   private static final String HTTP = "/tmp/holdfast-listener-tls-test";
   private static final long OPENING_TIMEOUT_MILLIS = 2000;
@@ -77,9 +69,8 @@ class ClientListenerTlsTest {
   private static KeyFiles own;
   private static KeyFiles known;
   private static KeyFiles revoked;
-  @Parameter private TlsProvider provider;
-  private ClientListener open;
-  private ClientListener guarded;
+  private static ClientListener open;
+  private static ClientListener guarded;
 
   @BeforeAll
   static void start() throws Exception {
@@ -95,11 +86,6 @@ class ClientListenerTlsTest {
     own = authority.issue("server", "server", "localhost", "127.0.0.1");
     known = authority.issue("known", "known", "client.example");
     revoked = authority.issue("revoked", "revoked", "client.example");
-  }
-
-  /** For each test, because a refusal can change the provider of the next connections. */
-  @BeforeEach
-  void listen() {
     open = listener(TlsOptions.ofServer(own));
     guarded =
         listener(
@@ -116,34 +102,27 @@ class ClientListenerTlsTest {
                 List.of(),
                 TlsVersion.TLS_1_2,
                 TlsVersion.TLS_1_3,
-                1,
-                provider));
+                1));
   }
 
-  private ClientListener listener(TlsOptions tls) {
+  private static ClientListener listener(TlsOptions tls) {
     return listener(tls, false);
   }
 
-  private ClientListener listener(TlsOptions tls, boolean plaintextToo) {
+  private static ClientListener listener(TlsOptions tls, boolean plaintextToo) {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     ListenerOptions options =
         ListenerOptions.defaults(List.of(anyPort))
             .withHttpServer(HTTP)
-            .withProtection(
-                new Protection(
-                    TlsMaterial.load(tls.using(provider), PROTOCOLS, null), plaintextToo))
+            .withProtection(new Protection(TlsMaterial.load(tls, PROTOCOLS, null), plaintextToo))
             .withLimits(new ListenerOptions.Limits(3 * 512 * 1024, 100, OPENING_TIMEOUT_MILLIS));
     return ClientListener.start(options, List.of(new Echo().bindService()));
   }
 
-  @AfterEach
-  void close() {
-    open.close();
-    guarded.close();
-  }
-
   @AfterAll
   static void stop() throws Exception {
+    open.close();
+    guarded.close();
     vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 

@@ -19,7 +19,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -44,22 +43,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When BoringSSL is used, and what callers notice of it. */
+/** Handshakes and resumed sessions, as callers see them. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
-@EnabledOnOs(OS.LINUX)
-class TlsProvidersTest {
-  private static final String BORING_SSL = "BoringSSL";
-
+class TlsSessionsTest {
   @TempDir Path directory;
   private final AtomicLong now = new AtomicLong();
   private final EventLoopGroup loop = new NioEventLoopGroup(1);
@@ -85,10 +77,7 @@ class TlsProvidersTest {
             .sync()
             .channel();
     authority = new TestAuthority(directory, "authority");
-    options =
-        TlsOptions.ofServer(issue("server", "EC"))
-            .identifying(authority.authorityFile())
-            .using(TlsProvider.BORINGSSL);
+    options = TlsOptions.ofServer(issue("server", "EC")).identifying(authority.authorityFile());
   }
 
   @AfterEach
@@ -97,77 +86,30 @@ class TlsProvidersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"RSA, true", "Ed25519, false", "P-521, false"})
-  void theProviderFollowsTheReloadedKey(String key, boolean isNative) throws Exception {
+  @ValueSource(strings = {"RSA", "Ed25519", "P-521"})
+  void bothSidesMayHaveAnyKindOfKey(String key) throws Exception {
     TlsMaterial material = load(options);
-    assertEquals(BORING_SSL, material.provider());
     issue("server", key);
     now.addAndGet(TimeUnit.SECONDS.toNanos(2));
-    SslHandler served = connect(material, client(issue("ann", "EC"), "TLSv1.3"));
-    assertTrue(served.handshakeFuture().isSuccess());
-    assertEquals(isNative, served.engine() instanceof OpenSslEngine, material::provider);
+    assertTrue(
+        connect(material, client(issue("ann", key), "TLSv1.3")).handshakeFuture().isSuccess());
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, true",
-    "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, false"
-  })
-  void everyConfiguredCipherSuiteIsServed(String suite, boolean isNative) throws Exception {
+  @Test
+  void onlyAConfiguredCipherSuiteIsServed() throws Exception {
+    String suite = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
     TlsMaterial material = load(withSuites(suite));
-    assertEquals(!isNative, material.provider().endsWith(suite), material::provider);
     KeyFiles ann = issue("ann", "EC");
     SslContext client = builder(ann, "TLSv1.2").ciphers(List.of(suite)).build();
     SslHandler served = connect(material, client);
     assertEquals(Optional.of("ann"), material.callerName(served.engine().getSession()));
-    assertEquals("no cipher suites in common", refusal(connect(material, client(ann, "TLSv1.2"))));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"Ed25519, TLSv1.3", "Ed25519, TLSv1.2", "P-521, TLSv1.3"})
-  void aCallerWithAnUnsupportedKeyFailsOnlyOnce(String key, String version) throws Exception {
-    TlsMaterial material = load(options);
-    SslContext client = client(issue("ann", key), version);
-    assertFalse(connect(material, client).handshakeFuture().isSuccess());
-    now.addAndGet(TimeUnit.HOURS.toNanos(1));
-    assertTrue(connect(material, client).handshakeFuture().isSuccess());
-    issue("server", "EC");
-    now.addAndGet(TimeUnit.HOURS.toNanos(1));
-    assertTrue(connect(material, client).handshakeFuture().isSuccess(), "after a reload");
-    assertTrue(material.provider().startsWith("the JDK, because the key"), material::provider);
-  }
-
-  /** Java 24 and later have disabled the suites without forward secrecy, and BoringSSL has not. */
-  @Test
-  void theDefaultCipherSuitesAreThoseOfTheJdk() throws Exception {
-    assertEquals(
-        ofTls12(load(options.using(TlsProvider.JDK)).server().cipherSuites()),
-        ofTls12(load(options).server().cipherSuites()));
-  }
-
-  private static List<String> ofTls12(List<String> suites) {
-    return suites.stream().filter(name -> name.contains("_WITH_")).sorted().toList();
+    assertTrue(
+        refusal(connect(material, client(ann, "TLSv1.2"))).endsWith("no cipher suites in common"));
   }
 
   @Test
-  void aCallerWithoutACertificateDoesNotChangeTheProvider() throws Exception {
+  void aResumedSessionKeepsItsUserUntilTheCertificateExpires() throws Exception {
     TlsMaterial material = load(options);
-    SslContext anonymous = trusting().build();
-    for (int attempt = 0; attempt < 2; attempt++) {
-      assertEquals("Empty client certificate chain", refusal(connect(material, anonymous)));
-    }
-    now.addAndGet(TimeUnit.MINUTES.toNanos(1));
-    SslContext ann = client(issue("ann", "EC"), "TLSv1.3");
-    assertTrue(connect(material, ann).handshakeFuture().isSuccess());
-    OpenSslEngine engine = assertInstanceOf(OpenSslEngine.class, connect(material, ann).engine());
-    assertEquals(0, engine.refCnt(), "native memory is freed with the connection");
-  }
-
-  @ParameterizedTest
-  @EnumSource(TlsProvider.class)
-  void aResumedSessionKeepsItsUserUntilTheCertificateExpires(TlsProvider provider)
-      throws Exception {
-    TlsMaterial material = load(options.using(provider));
     // Loads the classes, so that the certificate below need not last long.
     connect(material, client(issue("first", "EC"), "TLSv1.3"));
     Instant end = Instant.now().plusSeconds(4);
@@ -223,8 +165,7 @@ class TlsProvidersTest {
         List.of(suites),
         TlsVersion.TLS_1_2,
         TlsVersion.TLS_1_3,
-        1,
-        TlsProvider.BORINGSSL);
+        1);
   }
 
   private SslContextBuilder trusting() {
@@ -253,7 +194,7 @@ class TlsProvidersTest {
   }
 
   private static String refusal(SslHandler served) {
-    return HandshakeErrors.describe(root(served));
+    return root(served).getMessage();
   }
 
   /** Exchanges a byte, and returns the server's handler after the connection has ended. */
