@@ -5,6 +5,8 @@ import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -13,7 +15,6 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -136,21 +137,17 @@ public final class Export {
   }
 
   private String application(SortedMap<Octets, StoredValue> stored) {
-    Optional<Dialect> dialect =
-        known.or(
-            () ->
-                DialectSigns.ofKeys(
-                    byProfile(stored).values().stream().flatMap(keys -> keys.entrySet().stream())));
+    Application application = model(stored);
+    Optional<Dialect> dialect = known.or(application::signs);
     boolean spring = dialect.equals(Optional.of(Dialect.SPRING));
     if (spring && syntax != Syntax.JSON) {
       if (known.isEmpty()) {
         warnings.add(
             "written for Spring Boot, whose properties it has (--dialect smallrye overrides that)");
       }
-      return spring(stored).write(syntax, warnings);
+      return new SpringExport(application.readAs(Dialect.SPRING, true)).write(syntax, warnings);
     }
-    SortedMap<String, String> properties =
-        new LayerProperties(folder, layers, stored).resolve(warnings);
+    SortedMap<String, String> properties = LayerProperties.of(application, warnings);
     if (spring) {
       warnings.add(
           "warning: Spring Boot reads no JSON files, so this one follows SmallRye Config; use --format yaml");
@@ -183,20 +180,17 @@ public final class Export {
    */
   public boolean givesSame(
       SortedMap<Octets, StoredValue> one, SortedMap<Octets, StoredValue> other) {
-    return known.equals(Optional.of(Dialect.SPRING))
-        ? spring(one).byProfile().equals(spring(other).byProfile())
-        : write(one).equals(write(other));
+    Dialect dialect = known.orElse(Dialect.SMALLRYE);
+    return LayerProperties.of(model(one).readAs(dialect, true), warnings)
+        .equals(LayerProperties.of(model(other).readAs(dialect, true), warnings));
   }
 
-  private SpringExport spring(SortedMap<Octets, StoredValue> stored) {
-    return new SpringExport(
-        byProfile(stored),
-        profile -> profile.isEmpty() ? folder : layers.orElseThrow().folder(profile));
-  }
-
-  private SortedMap<String, Map<Octets, StoredValue>> byProfile(
-      SortedMap<Octets, StoredValue> stored) {
-    return LayerProperties.byProfile(folder, layers, stored);
+  /** Takes the folder for a base layer. The root has no name, so its keys get a slash in front. */
+  private Application model(SortedMap<Octets, StoredValue> stored) {
+    Octets front = Octets.utf8(folder.isEmpty() ? "/" : "");
+    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
+    stored.forEach((key, value) -> keys.put(front.concat(key), value));
+    return new Application(ApplicationKeys.of(front + folder), keys);
   }
 
   /** What the user should know about the file that was written. */
@@ -220,6 +214,10 @@ public final class Export {
           values.put(name, text.isPresent() ? text.get() : stored.value().toByteArray());
         });
     return syntax == Syntax.PROPERTIES ? Writers.properties(texts) : Writers.tree(values, syntax);
+  }
+
+  static IllegalArgumentException unreadable(Octets key, String problem) {
+    return unfit("applications cannot read " + key + ": " + problem);
   }
 
   static IllegalArgumentException unfit(String problem) {

@@ -9,23 +9,21 @@ import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredProperty;
-import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.Overlaps;
-import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,26 +41,33 @@ final class SpringExport {
   private final List<Part> parts = new ArrayList<>();
   private int sources;
 
-  /** Takes the keys by profile, which is empty for the base layer. */
-  SpringExport(
-      SortedMap<String, Map<Octets, StoredValue>> layers, Function<String, String> folders) {
-    layers.forEach((profile, keys) -> addLayer(profile, Octets.utf8(folders.apply(profile)), keys));
+  SpringExport(Application application) {
+    SortedMap<String, List<StoredKey>> layers = new TreeMap<>();
+    application.forEach(
+        one ->
+            layers
+                .computeIfAbsent(
+                    application.place().profileOf(one.layer()).orElse(""), any -> new ArrayList<>())
+                .add(one.key()));
+    Comparator<Octets> weakestFirst = Overlaps.strongestFirst(application.values()).reversed();
+    layers.values().forEach(keys -> keys.sort(Comparator.comparing(StoredKey::key, weakestFirst)));
+    layers.forEach(this::addLayer);
   }
 
-  private void addLayer(String profile, Octets folder, Map<Octets, StoredValue> keys) {
+  private void addLayer(String profile, List<StoredKey> keys) {
     List<StoredClaim> plain = new ArrayList<>();
     SortedMap<String, List<StoredKey>> documents = new TreeMap<>();
-    for (Octets name :
-        keys.keySet().stream().sorted(Overlaps.strongestFirst(keys).reversed()).toList()) {
-      StoredKey key =
-          new StoredKey(folder.concat(name), folder.length(), keys.get(name), true, Dialect.SPRING);
+    for (StoredKey key : keys) {
       Optional<String> own = key.document().flatMap(StoredDocument::profile);
-      List<StoredClaim> claims =
-          LayerProperties.claims(key, 0, new StoredKey.Profiles(own.stream().toList(), List.of()));
+      StoredKey.Reading reading =
+          key.read(0, new StoredKey.Profiles(own.stream().toList(), List.of()), List::of);
+      if (reading.problem().isPresent()) {
+        throw Export.unreadable(key.key(), reading.problem().get());
+      }
       if (key.hasSections()) {
         documents.computeIfAbsent(own.orElse(""), any -> new ArrayList<>()).add(key);
-      } else if (!claims.isEmpty()) {
-        StoredClaim first = claims.get(0);
+      } else if (!reading.claims().isEmpty()) {
+        StoredClaim first = reading.claims().get(0);
         plain.add(
             new StoredClaim(
                 first.rank(),
@@ -209,30 +214,5 @@ final class SpringExport {
     return ProfileExpression.isName(expression.strip())
         ? expression.strip()
         : "(" + expression + ")";
-  }
-
-  /** The properties without a condition, and those under each profile. */
-  Map<String, Map<String, String>> byProfile() {
-    Map<String, String> base = new HashMap<>();
-    Map<String, Map<String, String>> all = new HashMap<>();
-    for (Part part : parts) {
-      if (part.conditions.isEmpty()) {
-        override(base, part.properties);
-        all.values().forEach(one -> override(one, part.properties));
-        continue;
-      }
-      List<String> profiles =
-          Dialect.SPRING.layersOf(
-              new Entry(
-                  Section.ON_PROFILE, Octets.utf8(expression(part.conditions)), Position.START));
-      if (profiles.isEmpty()) {
-        throw Export.unfit("a property depends on a combination of profiles");
-      }
-      profiles.forEach(
-          profile ->
-              override(all.computeIfAbsent(profile, any -> new HashMap<>(base)), part.properties));
-    }
-    all.put("", base);
-    return all;
   }
 }

@@ -85,11 +85,6 @@ public enum Dialect {
         : ProfileExpression.alternatives(condition);
   }
 
-  /** The active profiles of an instance that names this one, or none with an empty text. */
-  public List<String> active(String profile) {
-    return inEffect(profile.isEmpty() ? List.of() : List.of(profile));
-  }
-
   /** Without an active profile, Spring has the profile {@code default}. */
   public List<String> inEffect(List<String> active) {
     return active.isEmpty() && this == SPRING ? List.of(ProfileExpression.DEFAULT) : active;

@@ -50,6 +50,14 @@ public record StoredClaim(Rank rank, String name, StoredProperty property) {
     return BY_RANK.compare(this, other) == 0;
   }
 
+  /** Whether both are the same entry, under whichever profiles they were read; false for null. */
+  public boolean hasSourceOf(StoredClaim other) {
+    return other != null
+        && property.equals(other.property)
+        && rank.profile == other.rank.profile
+        && rank.sectionsAfter == other.rank.sectionsAfter;
+  }
+
   /** Whether this comes from a stronger file. The plain keys of a layer count as one file. */
   boolean outranks(StoredClaim other) {
     return (rank.inDocument() ? STRONGEST_FIRST : BY_RANK).compare(this, other) < 0;

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reads the properties that one key gives: its value, and the entries of a document. A document is
@@ -86,8 +87,7 @@ public final class StoredKey {
   public static boolean keepsValue(String path, String value) {
     Octets bytes = Octets.utf8(value);
     Reading reading =
-        new StoredKey(Octets.utf8(path), 0, StoredValue.of(bytes, Optional.empty()), true)
-            .read(0, Profiles.NONE, List::of);
+        new StoredKey(Octets.utf8(path), 0, StoredValue.of(bytes, Optional.empty()), true).read();
     return reading.claims().stream()
         .findFirst()
         .map(StoredClaim::property)
@@ -115,6 +115,33 @@ public final class StoredKey {
     }
     parsed = true;
     return sections.orElse(List.of());
+  }
+
+  /** The same, but none for an invalid document, which gives no properties. */
+  public List<Section> validSections() {
+    try {
+      return sections();
+    } catch (InvalidFileException givesNoProperties) {
+      return List.of();
+    }
+  }
+
+  /** The entries and aliases of all valid sections, by the names of their properties. */
+  public Stream<Entry> entries() {
+    return validSections().stream()
+        .flatMap(one -> Stream.concat(one.entries().values().stream(), one.aliases().stream()))
+        .flatMap(entry -> document.orElseThrow().name(entry.name()).map(entry::named).stream());
+  }
+
+  /** The property that its own value stands for. */
+  public Optional<String> name() {
+    return path.flatMap(PropertyName::of)
+        .map(name -> dialect == Dialect.SPRING ? SpringNames.unquoted(name) : name);
+  }
+
+  /** What it gives without a profile. */
+  public Reading read() {
+    return read(0, Profiles.NONE, List::of);
   }
 
   /**

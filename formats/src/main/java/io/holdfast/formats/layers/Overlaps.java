@@ -10,7 +10,6 @@ import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
-import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
@@ -149,14 +148,12 @@ public final class Overlaps {
   /** The names under which a key's own value is a property; none if it is unreadable. */
   static List<String> namesOf(Octets key, StoredValue value) {
     return new StoredKey(key, 0, value, false)
-        .read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
-            .map(StoredClaim::name)
-            .toList();
+        .read().claims().stream().map(StoredClaim::name).toList();
   }
 
   private void read(Octets key, StoredValue value) {
     StoredKey stored = new StoredKey(key, 0, value, true, dialect);
-    for (StoredClaim claim : stored.read(0, StoredKey.Profiles.NONE, List::of).claims()) {
+    for (StoredClaim claim : stored.read().claims()) {
       if (!claim.rank().inDocument()) {
         // Spring does not list the names of inactive profiles, which are plain values nonetheless.
         boolean plain =
@@ -165,7 +162,7 @@ public final class Overlaps {
         add(key, claim.name(), claim.property().value(), null, !plain);
       }
     }
-    List<Section> sections = sectionsOf(stored);
+    List<Section> sections = stored.validSections();
     for (Section section : sections) {
       StoredDocument document = stored.document().orElseThrow();
       boolean conditional = sections.size() > 1 || section.condition().isPresent();
@@ -175,14 +172,6 @@ public final class Overlaps {
             .filter(name -> !Section.isCondition(entry.name()))
             .ifPresent(name -> add(key, name, entry.value().toString(), document, conditional));
       }
-    }
-  }
-
-  private static List<Section> sectionsOf(StoredKey key) {
-    try {
-      return key.sections();
-    } catch (InvalidFileException givesNoProperties) {
-      return List.of();
     }
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -14,7 +15,6 @@ import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.application.Findings;
 import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.PropertyTable;
-import io.holdfast.server.schema.application.StoredLayers;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,8 +73,11 @@ final class ApplicationCheck {
         .forEach(one -> newest.put(one, parser.apply(one)));
   }
 
-  private StoredLayers layersOf(SortedMap<Octets, StoredValue> stored, Set<String> unread) {
-    return new StoredLayers(place, stored, unread::contains, cache.markedSecrets(store, place));
+  private Application layersOf(SortedMap<Octets, StoredValue> stored, Set<String> unread) {
+    return new Application(
+        place,
+        stored,
+        new Application.Context(unread::contains, cache.markedSecrets(store, place)));
   }
 
   private Declarations declarationsOf(StoredSchema version) {
@@ -137,7 +141,10 @@ final class ApplicationCheck {
   }
 
   private Set<String> profilesIn(KeyState state) {
-    return new StoredLayers(place, state.values(), Set.of()).namedProfiles();
+    return new Application(place, state.values())
+        .profiles(key -> place.isOwn(key.toString())).stream()
+            .flatMap(List::stream)
+            .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** What is invalid now. */
@@ -183,20 +190,22 @@ final class ApplicationCheck {
         place.layers(profiles).stream()
             .collect(Collectors.partitioningBy(layer -> viewer.admits(layer, false)));
     return PropertyTable.of(
-        new StoredLayers(
-            place,
-            read(readable.get(true)).values(),
-            readable.get(false)::contains,
-            maskEncrypted
-                ? cache.markedSecrets(store, place)
-                : cache.declaredSecrets(store, place)),
+        new Application(
+                place,
+                read(readable.get(true)).values(),
+                new Application.Context(
+                    readable.get(false)::contains,
+                    maskEncrypted
+                        ? cache.markedSecrets(store, place)
+                        : cache.declaredSecrets(store, place)))
+            .readAs(dialect.orElse(Dialect.SMALLRYE), true),
         profiles,
         catalog.versions().stream()
             .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
             .map(one -> one.name().id())
             .toList(),
         declarationsUnder(profiles),
-        dialect);
+        dialect.isPresent());
   }
 
   /** The newest versions, and all that were published with these profiles. */
@@ -270,7 +279,7 @@ final class ApplicationCheck {
       KeyState state = read(included);
       SortedMap<Octets, StoredValue> before = state.values();
       SortedMap<Octets, StoredValue> after = state.after(write).values();
-      StoredLayers stored = layersOf(before, unread);
+      Application stored = layersOf(before, unread);
       for (String layer : included) {
         // Parses the documents here, because they outlive the indexing.
         stored.dependenciesOf(layer);
@@ -283,7 +292,7 @@ final class ApplicationCheck {
               });
         }
       }
-      StoredLayers written = stored.with(after);
+      Application written = stored.withValues(after);
       Set<Octets> changed = KeyState.differences(before, after);
       run(Optional.of(stored), written, changed);
       catalog
@@ -293,7 +302,7 @@ final class ApplicationCheck {
 
     /** Only of what the versions in effect have no objection to. */
     private void warnOfRollback(
-        StoredSchema version, StoredLayers before, StoredLayers after, Set<Octets> changed) {
+        StoredSchema version, Application before, Application after, Set<Octets> changed) {
       Set<String> reported =
           findings.all().stream()
               .filter(Finding::violation)
@@ -315,7 +324,7 @@ final class ApplicationCheck {
       run(Optional.empty(), layersOf(stored, unread), stored.keySet());
     }
 
-    private void run(Optional<StoredLayers> before, StoredLayers after, Set<Octets> changed) {
+    private void run(Optional<Application> before, Application after, Set<Octets> changed) {
       // Parses the documents here, because they outlive the check of each version.
       layers.forEach(after::dependenciesOf);
       List<Declarations> others = List.copyOf(newest.values());

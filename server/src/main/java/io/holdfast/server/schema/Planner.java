@@ -2,6 +2,7 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
@@ -9,7 +10,6 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.Comparison;
-import io.holdfast.server.schema.application.StoredLayers;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService.Options;
@@ -96,7 +96,8 @@ public final class Planner {
           for (Octets key : KeyState.differences(before, after)) {
             place.layerOf(key.toString()).ifPresent(layer -> admits(key, () -> layer));
           }
-          return compare(place, readable(place, before), readable(place, after));
+          Application former = application(place, readable(place, before));
+          return compare(former, former.withValues(readable(place, after)));
         });
     return page(Optional.empty());
   }
@@ -234,14 +235,10 @@ public final class Planner {
         KeyState.read(
                 viewer.restrict(store), place.prefixes().stream().map(KeyRange::prefix).toList())
             .values();
-    WorkMeter.hold(WRITE_BYTES * before.size());
-    SortedMap<Octets, StoredValue> after = new TreeMap<>(before);
-    for (ApplicationKeys owner : place.owners()) {
-      writes
-          .getOrDefault(owner, Map.of())
-          .forEach((key, value) -> after.compute(key, (same, former) -> value.orElse(null)));
-    }
-    Plan.Application plan = compare(place, before, after);
+    Map<Octets, Optional<StoredValue>> changes = new HashMap<>();
+    place.owners().forEach(owner -> changes.putAll(writes.getOrDefault(owner, Map.of())));
+    Application stored = application(place, before);
+    Plan.Application plan = compare(stored, stored.with(changes));
     boolean unused =
         viewer.mayRead(KeyRange.prefix(place.target()))
             && before.keySet().stream().noneMatch(key -> place.isOwn(key.toString()));
@@ -253,30 +250,30 @@ public final class Planner {
         plan.problems());
   }
 
-  private Plan.Application compare(
-      ApplicationKeys place,
-      SortedMap<Octets, StoredValue> before,
-      SortedMap<Octets, StoredValue> after) {
+  private Application application(ApplicationKeys place, SortedMap<Octets, StoredValue> values) {
+    return new Application(
+        place,
+        values,
+        new Application.Context(
+            layer -> !viewer.mayRead(KeyRange.prefix(layer)), cache.markedSecrets(store, place)));
+  }
+
+  private Plan.Application compare(Application before, Application after) {
+    ApplicationKeys place = after.place();
     Catalog catalog = cache.catalog(store, place.target());
     Set<List<String>> profiles = new LinkedHashSet<>(options.profiles());
     if (viewer.mayRead(KeyRange.prefix(place.target()))) {
       catalog.versions().forEach(version -> profiles.addAll(version.profileLists()));
     }
     profiles.addAll(known.reportedProfiles(place));
-    StoredLayers stored =
-        new StoredLayers(
-            place,
-            before,
-            layer -> !viewer.mayRead(KeyRange.prefix(layer)),
-            cache.markedSecrets(store, place));
-    Set<Octets> changed = KeyState.differences(before, after);
+    Set<Octets> changed = KeyState.differences(before.values(), after.values());
+    Dialect dialect = known.dialectOf(place, catalog).or(options::dialect).orElse(Dialect.SMALLRYE);
     Comparison comparison =
         new Comparison(
-            stored,
-            stored.with(after),
+            before.readAs(dialect, true),
+            after.readAs(dialect, true),
             changed,
-            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder,
-            known.dialectOf(place, catalog).or(options::dialect).orElse(Dialect.SMALLRYE));
+            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder);
     Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
     noteUnread(place, comparison.affectedLayers(), changed);
     return plan;

@@ -6,15 +6,15 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
 import io.holdfast.formats.keys.NameScope;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.Dependencies;
 import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.SecretNames;
-import io.holdfast.server.schema.application.StoredLayers;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -202,8 +202,7 @@ public final class SchemaCache {
     }
     if (known.revision < store.revision()) {
       KeyState changed = KeyState.readChanged(store, KeyRange.prefix(layer), known.revision);
-      known.value.add(
-          new StoredLayers(place, changed.values(), Set.of()), changed.bytesUnder(layer));
+      known.value.add(new Application(place, changed.values()), changed.bytesUnder(layer));
       learn(layer, store.revision(), known.value);
     }
     return Optional.of(known.value);

@@ -39,9 +39,6 @@ public interface PlanService {
     }
   }
 
-  /** Empty for an application that has neither a schema nor a running instance. */
-  Optional<Dialect> dialectOf(Caller caller, String prefix, String application);
-
   /**
    * One page of what some writes do to the store as it is at a revision.
    *

@@ -1,36 +1,26 @@
 package io.holdfast.server.cli.gitops;
 
-import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
-import io.holdfast.formats.keys.Precedence;
-import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
-import io.holdfast.formats.keys.StoredDocument;
-import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.Octets;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Finds the stored keys that stay, and that win over a value of the files in some profile. */
 final class HiddenValues {
-  private final Map<String, List<StoredKey>> promised = new HashMap<>();
-  private final Map<String, List<StoredKey>> actual = new HashMap<>();
-  private final Map<String, List<StoredKey>> shared = new HashMap<>();
-  private final Set<String> profiles = new TreeSet<>(Set.of(""));
-  private final Dialect dialect;
-
-  private HiddenValues(Dialect dialect) {
-    this.dialect = dialect;
-  }
+  private HiddenValues() {}
 
   /**
    * Describes each such key.
@@ -44,75 +34,59 @@ final class HiddenValues {
     if (!update.leavesOtherKeys()) {
       return List.of();
     }
-    HiddenValues all = new HiddenValues(update.dialect());
+    ApplicationKeys place = ApplicationKeys.of(stored.prefix(""));
+    Map<Octets, Optional<StoredValue>> wanted = new HashMap<>();
+
+    sharedKeys.forEach((profile, keys) -> add(wanted, place.shared().layer(profile), keys));
+    Map<Octets, Optional<StoredValue>> actual = new HashMap<>(wanted);
     update
         .wanted()
         .forEach(
             (profile, keys) -> {
-              all.promised.put(profile, all.read(profile, "", keys));
-              all.actual.put(
-                  profile, all.read(profile, stored.prefix(profile), update.after(profile)));
+              add(wanted, place.layer(profile), keys);
+              add(actual, place.layer(profile), update.after(profile));
             });
-    sharedKeys.forEach((profile, keys) -> all.shared.put(profile, all.read(profile, "", keys)));
+    Application empty = new Application(place, new TreeMap<>()).readAs(update.dialect(), true);
+    Application promised = empty.with(wanted);
+    Application after = empty.with(actual);
+    SortedSet<List<String>> lists =
+        new TreeSet<>(Comparator.comparing(one -> String.join(",", one)));
+    lists.add(List.of());
+    Stream.of(promised, after).forEach(one -> lists.addAll(one.profiles(key -> true)));
     SortedMap<String, String> byKey = new TreeMap<>();
-    all.profiles.forEach(profile -> all.compare(profile, byKey));
+    for (List<String> profiles : lists) {
+      List<String> active = update.dialect().inEffect(profiles);
+      compare(promised.resolve(active), after.resolve(active), String.join(",", profiles), byKey);
+    }
     return List.copyOf(byKey.values());
   }
 
-  private List<StoredKey> read(String profile, String prefix, Map<Octets, StoredValue> keys) {
-    profiles.add(profile);
-    Octets start = Octets.utf8(prefix);
-    List<StoredKey> read = new ArrayList<>();
-    keys.forEach(
-        (key, held) -> {
-          StoredKey stored = new StoredKey(start.concat(key), start.length(), held, true, dialect);
-          read.add(stored);
-          stored.document().flatMap(StoredDocument::profile).ifPresent(profiles::add);
-          ProfileNames.inPath(key.toString()).ifPresent(one -> profiles.addAll(one.profiles()));
-        });
-    return read;
+  private static void add(
+      Map<Octets, Optional<StoredValue>> all, String layer, Map<Octets, StoredValue> keys) {
+    keys.forEach((key, held) -> all.put(Octets.utf8(layer).concat(key), Optional.of(held)));
   }
 
-  private void compare(String profile, Map<String, String> byKey) {
-    Map<String, StoredClaim> after = resolve(actual, profile);
-    new TreeMap<>(resolve(promised, profile))
-        .forEach(
-            (name, claim) -> {
-              // A shorter list hides the elements that it lacks.
-              String list = ListNames.root(name);
-              Optional<StoredClaim> winner =
-                  Optional.ofNullable(
-                      after.getOrDefault(name, after.getOrDefault(list + "[0]", after.get(list))));
-              winner
-                  .map(StoredClaim::property)
-                  .filter(
-                      one ->
-                          claim.property().isListed()
-                              && !one.value().equals(claim.property().value()))
-                  .ifPresent(
-                      one ->
-                          byKey.putIfAbsent(
+  private static void compare(
+      EffectiveConfig promised, EffectiveConfig after, String profile, Map<String, String> byKey) {
+    for (String name : promised.names()) {
+      String value = promised.winner(name).orElseThrow().property().value();
+      // A shorter list hides the elements that it lacks.
+      String list = ListNames.root(name);
+      after
+          .winner(name)
+          .or(() -> after.winner(list + "[0]"))
+          .or(() -> after.winner(list))
+          .map(StoredClaim::property)
+          .filter(one -> !one.value().equals(value))
+          .ifPresent(
+              one ->
+                  byKey.putIfAbsent(
+                      one.key(),
+                      "warning: %s hides the files' value of %s%s"
+                          .formatted(
                               one.key(),
-                              "warning: %s hides the files' value of %s%s"
-                                  .formatted(
-                                      one.key(),
-                                      name,
-                                      profile.isEmpty() ? "" : " in the profile " + profile)));
-            });
-  }
-
-  private Map<String, StoredClaim> resolve(Map<String, List<StoredKey>> own, String profile) {
-    StoredKey.Profiles active = StoredKey.Profiles.of(dialect.active(profile));
-    List<StoredClaim> claims = new ArrayList<>();
-    int rank = 0;
-    for (Map<String, List<StoredKey>> layers : List.of(own, shared)) {
-      for (String layer : Stream.concat(active.names().stream(), Stream.of("")).toList()) {
-        for (StoredKey key : layers.getOrDefault(layer, List.of())) {
-          claims.addAll(key.read(rank, active, List::of).claims());
-        }
-        rank++;
-      }
+                              name,
+                              profile.isEmpty() ? "" : " in the profile " + profile)));
     }
-    return Precedence.winners(claims, dialect);
   }
 }

@@ -11,7 +11,6 @@ import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,7 +45,7 @@ final class StoredLayer {
           StoredKey stored = new StoredKey(key, 0, held, true);
           if (name.isPresent()
               && stored.document().isPresent()
-              && read(stored).problem().isEmpty()) {
+              && stored.read().problem().isEmpty()) {
             documents.put(key, stored);
           } else {
             others.add(key);
@@ -60,15 +59,12 @@ final class StoredLayer {
       return held.plainText();
     }
     // The value of a key such as quarkus.log.console.json only looks like a document.
-    return read(new StoredKey(key, 0, held, true)).claims().stream()
-        .findFirst()
-        .map(StoredClaim::property)
-        .filter(property -> property.isListed())
-        .map(property -> property.value());
-  }
-
-  private static StoredKey.Reading read(StoredKey key) {
-    return key.read(0, StoredKey.Profiles.NONE, List::of);
+    return new StoredKey(key, 0, held, true)
+        .read().claims().stream()
+            .findFirst()
+            .map(StoredClaim::property)
+            .filter(property -> property.isListed())
+            .map(property -> property.value());
   }
 
   Map<Octets, StoredValue> all() {
@@ -106,8 +102,7 @@ final class StoredLayer {
     StoredKey ofSpring =
         new StoredKey(document.key(), 0, all.get(document.key()), true, Dialect.SPRING);
     return ApplicationFile.needsDocument(document.sections(), Dialect.SMALLRYE)
-        || (read(ofSpring).problem().isEmpty()
-            && ApplicationFile.needsDocument(ofSpring.sections(), Dialect.SPRING));
+        || ApplicationFile.needsDocument(ofSpring.validSections(), Dialect.SPRING);
   }
 
   /** The text of a document, as {@link ApplicationFile#text} has it. */

@@ -1,8 +1,10 @@
 package io.holdfast.server.schema.application;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -33,7 +35,7 @@ public final class AffectedKeys {
   private static final Octets AFTER_TYPE = Octets.of(new byte[] {1});
 
   private final SortedMap<Octets, StoredValue> values = new TreeMap<>();
-  private final StoredLayers before;
+  private final Application before;
   private final List<LayerIndex> indexes;
   private final Function<List<KeyRange>, SortedMap<Octets, StoredValue>> store;
   private final Set<KeyRange> read = new HashSet<>();
@@ -52,7 +54,8 @@ public final class AffectedKeys {
       Set<String> unread,
       List<LayerIndex> indexes,
       Function<List<KeyRange>, SortedMap<Octets, StoredValue>> store) {
-    this.before = new StoredLayers(place, values, unread);
+    this.before =
+        new Application(place, values, new Application.Context(unread::contains, claim -> false));
     this.indexes = indexes;
     this.store = store;
     this.opaque = indexes.stream().anyMatch(LayerIndex::isOpaque);
@@ -85,12 +88,10 @@ public final class AffectedKeys {
     }
     roots.addAll(ofDefaults);
     follow(roots, this::keysOf, references);
-    SortedMap<Octets, StoredValue> next = new TreeMap<>(values);
-    next.keySet().removeAll(write.keySet());
-    next.putAll(puts);
     Set<Octets> changed = new HashSet<>(write.keySet());
     changed.removeIf(key -> !values.containsKey(key) && !puts.containsKey(key));
-    StoredLayers after = before.with(next);
+    Application after =
+        before.with(Maps.transformValues(write, value -> value.map(one -> one.at(revision))));
     return rules.stream().allMatch(rule -> rule.acceptsAmong(before, after, changed));
   }
 
@@ -145,7 +146,7 @@ public final class AffectedKeys {
   }
 
   private Set<String> link(SortedMap<Octets, StoredValue> keys) {
-    StoredLayers stored = before.with(keys);
+    Application stored = before.withValues(keys);
     Set<String> roots = new HashSet<>();
     for (Octets key : keys.keySet()) {
       KeyLinks links = new KeyLinks(stored, key);

@@ -7,9 +7,11 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
-import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Dependencies;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.Octets;
@@ -87,8 +89,8 @@ public record ApplicationRule(
    * @param allowed is asked before a name is refused as a misspelling
    */
   public Findings check(
-      Optional<StoredLayers> before,
-      StoredLayers after,
+      Optional<Application> before,
+      Application after,
       Set<Octets> changed,
       Predicate<String> allowed,
       Findings findings) {
@@ -99,7 +101,7 @@ public record ApplicationRule(
   /**
    * Whether {@link #check} would have nothing to tell the writer, judging by {@link AffectedKeys}.
    */
-  boolean acceptsAmong(StoredLayers before, StoredLayers after, Set<Octets> changed) {
+  boolean acceptsAmong(Application before, Application after, Set<Octets> changed) {
     // The index of keys does not find the other spellings of a name that Spring reads.
     if (!(version instanceof SmallRyeDeclarations exact)) {
       return false;
@@ -126,7 +128,7 @@ public record ApplicationRule(
     return config.winner(name).map(claim -> claim.property().isListed());
   }
 
-  List<Dependencies> dependenciesIn(StoredLayers stored) {
+  List<Dependencies> dependenciesIn(Application stored) {
     return place.layers(profiles).stream().map(stored::dependenciesOf).toList();
   }
 
@@ -146,8 +148,8 @@ public record ApplicationRule(
 
   /** One run of {@link #check}. */
   private final class Check {
-    private final Optional<StoredLayers> before;
-    private final StoredLayers after;
+    private final Optional<Application> before;
+    private final Application after;
     private final Set<String> changed;
     private final List<Dependencies> dependencies;
     private final Predicate<String> allowed;
@@ -158,8 +160,8 @@ public record ApplicationRule(
     private int suggestions;
 
     Check(
-        Optional<StoredLayers> before,
-        StoredLayers after,
+        Optional<Application> before,
+        Application after,
         Set<Octets> changed,
         Predicate<String> allowed,
         Findings findings) {
@@ -172,11 +174,8 @@ public record ApplicationRule(
               .map(Octets::toString)
               .collect(Collectors.toCollection(LinkedHashSet::new));
       this.dependencies = dependenciesIn(after);
-      boolean documents = version.schema().documents();
-      StoredKey.Profiles active = version.activeUnder(profiles);
-      this.now = new EffectiveConfig(after, active, documents, dialect());
-      this.earlier =
-          before.map(stored -> new EffectiveConfig(stored, active, documents, dialect()));
+      this.now = version.resolve(after, profiles);
+      this.earlier = before.map(stored -> version.resolve(stored, profiles));
     }
 
     /** Checks the stored properties, and these declared ones. */

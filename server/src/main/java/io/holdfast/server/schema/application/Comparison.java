@@ -5,7 +5,9 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
@@ -47,8 +49,8 @@ public final class Comparison {
       Comparator.<List<String>>comparingInt(List::size)
           .thenComparing(profiles -> String.join(",", profiles));
 
-  private final StoredLayers before;
-  private final StoredLayers after;
+  private final Application before;
+  private final Application after;
   private final Set<Octets> changed;
   private final Function<List<String>, List<Declarations>> schemas;
   private final Dialect dialect;
@@ -71,12 +73,11 @@ public final class Comparison {
    * @param schemas those to apply under a list of profiles, the newest first
    */
   public Comparison(
-      StoredLayers before,
-      StoredLayers after,
+      Application before,
+      Application after,
       Set<Octets> changed,
-      Function<List<String>, List<Declarations>> schemas,
-      Dialect dialect) {
-    this.dialect = dialect;
+      Function<List<String>, List<Declarations>> schemas) {
+    this.dialect = after.dialect();
     this.before = before;
     this.after = after;
     this.changed = new HashSet<>(changed);
@@ -109,8 +110,8 @@ public final class Comparison {
             before.only(independent.affected()::contains),
             after.only(independent.affected()::contains),
             List.of());
-    StoredLayers former = before.only(key -> !independent.all().contains(key));
-    StoredLayers next = after.only(key -> !independent.all().contains(key));
+    Application former = before.only(key -> !independent.all().contains(key));
+    Application next = after.only(key -> !independent.all().contains(key));
     Map<List<String>, List<Plan.Change>> found = new LinkedHashMap<>();
     for (List<String> profiles : lists) {
       List<String> layers = place.layers(inEffect(profiles));
@@ -151,11 +152,10 @@ public final class Comparison {
   private List<List<String>> profileLists(
       Collection<List<String>> further, Consumer<String> notes) {
     Set<List<String>> found = new LinkedHashSet<>(List.of(List.of()));
-    NamedProfiles named = new NamedProfiles(found, dialect);
-    named.addFrom(before, changed::contains);
-    named.addFrom(after, changed::contains);
+    found.addAll(before.profiles(changed::contains));
+    found.addAll(after.profiles(changed::contains));
     found.addAll(further);
-    named.addFrom(after, key -> !changed.contains(key));
+    found.addAll(after.profiles(key -> !changed.contains(key)));
     if (found.size() > PROFILE_LISTS_MAX) {
       notes.accept(
           "only 100 of the "
@@ -167,15 +167,15 @@ public final class Comparison {
     return found.stream().limit(PROFILE_LISTS_MAX).sorted(SHORTEST_FIRST).toList();
   }
 
-  private List<Plan.Change> compare(StoredLayers from, StoredLayers to, List<String> profiles) {
+  private List<Plan.Change> compare(Application from, Application to, List<String> profiles) {
     List<Plan.Change> changes =
         WorkMeter.part(
             () -> {
               List<String> active = inEffect(profiles);
               List<Declarations> declared = schemas.apply(dialect.inEffect(profiles));
               return compare(
-                  new Side(new Resolution(from, active, declared, dialect)),
-                  new Side(new Resolution(to, active, declared, dialect)),
+                  new Side(new Resolution(from, active, declared)),
+                  new Side(new Resolution(to, active, declared)),
                   profiles);
             });
     changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
@@ -186,7 +186,9 @@ public final class Comparison {
     Map<String, String> invalid = next.resolution.problems();
     Map<String, String> unreadable = unreadableKeys(next.config);
     List<String> names = new ArrayList<>(former.config.names());
-    next.config.names().stream().filter(name -> former.listed(name).isEmpty()).forEach(names::add);
+    next.config.names().stream()
+        .filter(name -> former.config.listed(name).isEmpty())
+        .forEach(names::add);
     names.sort(null);
     List<Plan.Change> changes = new ArrayList<>();
     for (String name : names) {
@@ -325,7 +327,7 @@ public final class Comparison {
     }
 
     Optional<Plan.Value> valueOf(String name) {
-      Optional<StoredClaim> listed = listed(name);
+      Optional<StoredClaim> listed = config.listed(name);
       if (listed.isEmpty()) {
         return Optional.empty();
       }
@@ -341,10 +343,6 @@ public final class Comparison {
               config.layers().get(claim.rank().layer())));
     }
 
-    private Optional<StoredClaim> listed(String name) {
-      return config.winner(name).filter(claim -> claim.property().isListed());
-    }
-
     private Optional<Expansion.Text> expanded(String raw) {
       return raw.indexOf('$') >= 0 && expansion.apply(raw) instanceof Expansion.Text text
           ? Optional.of(text)
@@ -354,12 +352,12 @@ public final class Comparison {
     /** The condition of a document's section only selects other properties. */
     boolean isProperty(String name) {
       return !repeatsElements(name)
-          && !(listed(name).orElseThrow().rank().inDocument() && Section.isCondition(name));
+          && !(config.listed(name).orElseThrow().rank().inDocument() && Section.isCondition(name));
     }
 
     /** Whether the name has no value, or only the comma-separated form of its elements. */
     private boolean repeatsElements(String name) {
-      Optional<StoredClaim> whole = listed(name);
+      Optional<StoredClaim> whole = config.listed(name);
       if (whole.isEmpty()) {
         return true;
       }

@@ -2,6 +2,9 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.Dependencies;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PackedNames;
@@ -28,7 +31,7 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
 
   private final ApplicationSchema schema;
   private final Suggestions suggestions;
-  private final Dependencies defaults;
+  private final Dependencies defaults = new Dependencies();
 
   /** Shares the schema's list if that is sorted, as the library writes it. */
   record Names(List<String> sorted) {
@@ -58,7 +61,7 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
             schema.properties().stream()
                 .map(one -> one.name().replace(BoundNames.KEYS, BoundNames.KEY))
                 .toList());
-    defaults = Dependencies.ofDefaults(schema);
+    schema.properties().forEach(property -> property.defaultValue().ifPresent(defaults::scan));
   }
 
   public static Declarations of(ApplicationSchema schema) {
@@ -106,6 +109,11 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
   StoredKey.Profiles activeUnder(List<String> profiles) {
     return new StoredKey.Profiles(
         profiles, profiles.equals(schema.profiles()) ? schema.runtimeProfiles() : profiles);
+  }
+
+  /** The properties as this version reads them. */
+  EffectiveConfig resolve(Application stored, List<String> profiles) {
+    return stored.readAs(schema.dialect(), schema.documents()).resolve(activeUnder(profiles));
   }
 
   /** The application and its version, for messages. */

@@ -1,22 +1,19 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.parse.Entry;
-import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.text.Octets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The keys whose properties are the same under all profiles, and take part in no reference: plain
@@ -28,10 +25,10 @@ import java.util.stream.Stream;
 record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
   static final IndependentKeys NONE = new IndependentKeys(Set.of(), Set.of());
 
-  static IndependentKeys of(StoredLayers before, StoredLayers after, Set<Octets> changed) {
+  static IndependentKeys of(Application before, Application after, Set<Octets> changed) {
     Finder finder = new Finder(after.place());
-    after.forEach(true, Dialect.SMALLRYE, finder::add);
-    before.only(changed::contains).forEach(true, Dialect.SMALLRYE, finder::add);
+    after.forEach(finder::add);
+    before.only(changed::contains).forEach(finder::add);
     return finder.result(changed);
   }
 
@@ -49,32 +46,25 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
       sharedLayer = place.shared().target();
     }
 
-    void add(StoredLayers.Parsed parsed) {
+    void add(Application.Parsed parsed) {
       StoredKey key = parsed.key();
-      List<StoredClaim> claims = key.read(0, StoredKey.Profiles.NONE, List::of).claims();
+      List<StoredClaim> claims = key.read().claims();
       if (claims.size() == 1 && isPlain(parsed, claims.get(0))) {
         rootsOfPlainKeys.put(key.key(), ListNames.root(claims.get(0).name()));
         return;
       }
       dependentKeys.add(key.key());
-      List<String> names = new ArrayList<>();
-      for (StoredClaim claim : claims) {
-        names.add(claim.name());
-        references.scan(claim.property().value());
-      }
-      for (Section section : Dependencies.sectionsOf(key)) {
-        for (Entry entry :
-            Stream.concat(section.entries().values().stream(), section.aliases().stream())
-                .toList()) {
-          key.document().flatMap(one -> one.name(entry.name())).ifPresent(names::add);
-          references.scan(entry.value().toString());
-        }
-      }
-      names.forEach(name -> dependentRoots.add(KeyLinks.rootOf(name)));
+      claims.forEach(claim -> addDependent(claim.name(), claim.property().value()));
+      key.entries().forEach(entry -> addDependent(entry.name(), entry.value().toString()));
+    }
+
+    private void addDependent(String name, String value) {
+      dependentRoots.add(Dependencies.rootOf(name));
+      references.scan(value);
     }
 
     /** Whether {@code a.value} is a secret depends on {@code a.name}. */
-    private boolean isPlain(StoredLayers.Parsed parsed, StoredClaim claim) {
+    private boolean isPlain(Application.Parsed parsed, StoredClaim claim) {
       String name = claim.name();
       return parsed.key().document().isEmpty()
           && (parsed.layer().equals(ownLayer) || parsed.layer().equals(sharedLayer))

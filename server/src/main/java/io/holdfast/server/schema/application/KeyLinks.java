@@ -1,12 +1,10 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.ListNames;
-import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.parse.Entry;
-import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.HashMap;
@@ -27,13 +25,8 @@ final class KeyLinks {
   private final Map<String, Set<String>> references = new HashMap<>();
   private boolean opaque;
 
-  KeyLinks(StoredLayers stored, Octets key) {
-    stored.parse(key, true).ifPresent(parsed -> add(stored, parsed, stored.values().get(key)));
-  }
-
-  /** The name of the outermost list, or the whole name; without the prefixes of profiles. */
-  static String rootOf(String name) {
-    return ListNames.root(ProfileNames.plain(name));
+  KeyLinks(Application stored, Octets key) {
+    stored.parse(key).ifPresent(one -> add(one.layer(), one.key(), stored.values().get(key)));
   }
 
   /** The usual paths of the keys that give a root: with dots, and with slashes. */
@@ -41,9 +34,9 @@ final class KeyLinks {
     return root.indexOf('.') < 0 ? List.of(root) : List.of(root, root.replace('.', '/'));
   }
 
-  private void add(StoredLayers stored, StoredKey key, StoredValue value) {
+  private void add(String layer, StoredKey key, StoredValue value) {
     String name = key.key().toString();
-    String layer = stored.place().layerOf(name).orElseThrow();
+
     String text = value.value().toString();
     // UTF-16 is read as well: its zero bytes are dropped.
     Set<String> referred = rootsIn(text.replace("\0", ""));
@@ -53,24 +46,17 @@ final class KeyLinks {
         value.isVerbatim()
             && StoredDocument.of(name.substring(layer.length()), Optional.empty()).isPresent();
     new StoredKey(key.key(), Octets.utf8(layer).length(), EMPTY, false)
-        .read(0, StoredKey.Profiles.NONE, List::of)
+        .read()
         .claims()
         .forEach(claim -> add(claim.name(), referred));
-    for (Section section : Dependencies.sectionsOf(key)) {
-      section.entries().values().forEach(entry -> add(key, entry));
-      section.aliases().forEach(entry -> add(key, entry));
-    }
-  }
-
-  private void add(StoredKey key, Entry entry) {
-    key.document()
-        .flatMap(document -> document.name(entry.name()))
-        .ifPresent(name -> add(name, rootsIn(entry.value().toString())));
+    key.entries().forEach(entry -> add(entry.name(), rootsIn(entry.value().toString())));
   }
 
   private void add(String name, Set<String> referred) {
     WorkMeter.hold(ROOT_BYTES * (1 + referred.size()) + name.length());
-    references.computeIfAbsent(rootOf(name), first -> new HashSet<>(0)).addAll(referred);
+    references
+        .computeIfAbsent(Dependencies.rootOf(name), first -> new HashSet<>(0))
+        .addAll(referred);
   }
 
   private Set<String> rootsIn(String text) {

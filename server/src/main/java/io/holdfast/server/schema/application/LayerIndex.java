@@ -3,6 +3,8 @@ package io.holdfast.server.schema.application;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
@@ -48,7 +50,7 @@ public final class LayerIndex {
    *
    * @param bytes their size in the store
    */
-  public void add(StoredLayers stored, long bytes) {
+  public void add(Application stored, long bytes) {
     Dependencies found = stored.dependenciesOf(layer);
     Map<Octets, KeyLinks> links = new HashMap<>();
     stored.valuesOf(layer).keySet().forEach(key -> links.put(key, new KeyLinks(stored, key)));

@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.WorkMeter;

@@ -4,6 +4,9 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.Dependencies;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
@@ -65,13 +68,12 @@ public record PropertyTable(
    * @param declared the schemas to apply, the newest first
    */
   public static PropertyTable of(
-      StoredLayers stored,
+      Application stored,
       List<String> profiles,
       List<String> versions,
       List<Declarations> declared,
-      Optional<Dialect> dialect) {
-    return new Builder(stored, profiles, declared, dialect.orElse(Dialect.SMALLRYE))
-        .build(versions, dialect.isPresent());
+      boolean dialectKnown) {
+    return new Builder(stored, profiles, declared).build(versions, dialectKnown);
   }
 
   private static final class Builder {
@@ -82,13 +84,12 @@ public record PropertyTable(
     private final Map<String, String> problems;
     private int suggestions;
 
-    Builder(
-        StoredLayers stored, List<String> profiles, List<Declarations> declared, Dialect dialect) {
+    Builder(Application stored, List<String> profiles, List<Declarations> declared) {
       rule =
           declared.stream()
               .findFirst()
               .map(newest -> new ApplicationRule(stored.place(), newest, profiles, declared));
-      resolution = new Resolution(stored, profiles, declared, dialect);
+      resolution = new Resolution(stored, profiles, declared);
       config = resolution.config();
       dependencies = rule.map(one -> one.dependenciesIn(stored));
       problems = resolution.problems();

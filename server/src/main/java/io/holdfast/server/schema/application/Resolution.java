@@ -3,7 +3,8 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
-import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.WorkMeter;
@@ -26,7 +27,7 @@ final class Resolution {
   private static final String VALUE = ".value";
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
 
-  private final StoredLayers stored;
+  private final Application stored;
   private final List<String> profiles;
 
   /** Those for these profiles first. */
@@ -40,10 +41,8 @@ final class Resolution {
    *
    * @param profiles the strongest first
    * @param declared the schemas to apply, the newest first
-   * @param undeclared the dialect if there is no schema
    */
-  Resolution(
-      StoredLayers stored, List<String> profiles, List<Declarations> declared, Dialect undeclared) {
+  Resolution(Application stored, List<String> profiles, List<Declarations> declared) {
     this.stored = stored;
     this.profiles = profiles;
     versions =
@@ -54,13 +53,7 @@ final class Resolution {
                     .thenComparing(one -> !one.schema().runtimeProfiles().equals(profiles)))
             .toList();
     config =
-        new EffectiveConfig(
-            stored,
-            versions.isEmpty()
-                ? StoredKey.Profiles.of(profiles)
-                : versions.get(0).activeUnder(profiles),
-            versions.isEmpty() || versions.get(0).schema().documents(),
-            versions.isEmpty() ? undeclared : versions.get(0).schema().dialect());
+        versions.isEmpty() ? stored.resolve(profiles) : versions.get(0).resolve(stored, profiles);
   }
 
   EffectiveConfig config() {
@@ -129,7 +122,7 @@ final class Resolution {
       }
     }
     for (StoredClaim claim : claimsOn(name)) {
-      if (stored.isMarkedSecret(claim)) {
+      if (stored.context().markedSecrets().test(claim)) {
         return true;
       }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;

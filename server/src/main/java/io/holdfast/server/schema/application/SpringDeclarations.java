@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;

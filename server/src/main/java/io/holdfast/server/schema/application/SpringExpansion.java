@@ -3,6 +3,7 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.Expansion.Result;

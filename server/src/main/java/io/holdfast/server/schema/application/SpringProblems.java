@@ -3,6 +3,7 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;

@@ -1,14 +1,11 @@
 package io.holdfast.server.schema.usecase;
 
-import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
-import io.holdfast.server.schema.FullCheck;
-import io.holdfast.server.schema.KnownApplications;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.Viewer;
@@ -44,16 +41,6 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
             Optional.of(prefix), Set.of(), Set.of(), List.of(), reveal, "", Optional.empty());
     return planner(caller, member.store().currentRevision(), options)
         .between(new ApplicationKeys(prefix, application), before, after);
-  }
-
-  @Override
-  public Optional<Dialect> dialectOf(Caller caller, String prefix, String application) {
-    PinnedView store =
-        new PinnedView(member.store(), member.store().currentRevision(), bytes -> {});
-    Viewer viewer = new Viewer(member.applier().auth(), caller);
-    ApplicationKeys place = new ApplicationKeys(prefix, application);
-    return new KnownApplications(store, viewer)
-        .dialectOf(place, new FullCheck(store, cache, viewer).catalog(place.target()));
   }
 
   private Planner planner(Caller caller, long revision, Options options) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.text.Octets;
@@ -16,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,7 +59,7 @@ class LinearChecksTest {
         () ->
             rule.check(
                 Optional.empty(),
-                new StoredLayers(SHOP, values, Set.of()),
+                new Application(SHOP, values),
                 values.keySet(),
                 name -> false,
                 new Findings()));

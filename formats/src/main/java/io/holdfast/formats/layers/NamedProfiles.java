@@ -1,70 +1,29 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.formats.layers;
 
-import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
-import io.holdfast.formats.keys.StoredClaim;
-import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
-import io.holdfast.formats.parse.Section;
-import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Finds the lists of profiles that make a difference to an application's layers. */
-record NamedProfiles(Set<List<String>> found, Dialect dialect) {
+record NamedProfiles(Set<List<String>> found) {
   private static final long LIST_BYTES = 150;
 
   /** The combinations of more names in one condition are not tried. */
   private static final int COMBINED_MAX = 6;
 
-  /** Adds those that these keys name, and parses their documents. */
-  void addFrom(StoredLayers stored, Predicate<Octets> keys) {
-    String base = stored.place().target();
-    stored.forEach(
-        true,
-        dialect,
-        parsed -> {
-          if (keys.test(parsed.key().key())) {
-            if (!parsed.layer().equals(base)) {
-              Layer.of(parsed.layer(), stored.place().root())
-                  .flatMap(Layer::profile)
-                  .ifPresent(this::add);
-            }
-            addFrom(parsed.key());
-          }
-        });
-    // The layer of a new profile has only its folder key, which is not a property.
-    Octets own = Octets.utf8(base);
-    for (Octets key : stored.values().keySet()) {
-      if (!key.startsWith(own) && keys.test(key) && stored.parse(key, true).isEmpty()) {
-        Layer.of(key.toString(), stored.place().root())
-            .flatMap(Layer::profile)
-            .ifPresent(this::add);
-      }
-    }
-  }
-
-  private void addFrom(StoredKey key) {
-    key.document().flatMap(StoredDocument::profile).ifPresent(this::add);
-    if (key.document().isEmpty()) {
-      key.read(0, StoredKey.Profiles.NONE, List::of).claims().stream()
-          .map(StoredClaim::name)
-          .forEach(this::addPrefixes);
-    }
-    for (Section section : Dependencies.sectionsOf(key)) {
-      section.condition().ifPresent(this::addCondition);
-      section
-          .entries()
-          .keySet()
-          .forEach(
-              entry -> key.document().flatMap(one -> one.name(entry)).ifPresent(this::addPrefixes));
+  /** Adds those that a key names, and parses its document. */
+  void addFrom(StoredKey key) {
+    key.name().ifPresent(this::addPrefixes);
+    if (key.document().isPresent()) {
+      key.document().get().profile().ifPresent(this::add);
+      key.validSections().forEach(section -> section.condition().ifPresent(this::addCondition));
+      key.entries().forEach(entry -> addPrefixes(entry.name()));
     }
   }
 
@@ -101,7 +60,7 @@ record NamedProfiles(Set<List<String>> found, Dialect dialect) {
     }
   }
 
-  private void add(String profile) {
+  void add(String profile) {
     add(List.of(profile));
   }
 

@@ -1,13 +1,11 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.formats.layers;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredKey;
-import io.holdfast.formats.parse.Section;
-import io.holdfast.formats.schema.ApplicationSchema;
-import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.WorkMeter;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +22,7 @@ public final class Dependencies {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)(?=(\\$)?)");
 
   /** A name that is looked up as it is written, also after list elements are joined. */
-  private static final Pattern LITERAL = Pattern.compile("(?!%)[^:}$,\\\\\\p{Cntrl}]*+[:}]");
+  private static final Pattern LITERAL = Pattern.compile("[^:}$,\\\\\\p{Cntrl}]*+[:}]");
 
   private static final long NAME_BYTES = 150;
 
@@ -38,25 +36,17 @@ public final class Dependencies {
   private boolean onlyLiterals = true;
   private long heapBytes;
 
-  Dependencies() {}
-
   /** Of the keys in one layer. */
-  static Dependencies ofLayer(StoredLayers stored, String layer) {
+  static Dependencies ofLayer(Application stored, String layer) {
     Dependencies found = new Dependencies();
     stored
         .valuesOf(layer)
         .forEach(
             (key, value) -> {
-              stored.parse(key, true).ifPresent(found::scan);
+              stored.parse(key).ifPresent(parsed -> found.scan(parsed.key()));
               // UTF-16 is read as well: its zero bytes are dropped.
               found.scan(value.value().toString().replace("\0", ""));
             });
-    return found;
-  }
-
-  static Dependencies ofDefaults(ApplicationSchema schema) {
-    Dependencies found = new Dependencies();
-    schema.properties().forEach(property -> property.defaultValue().ifPresent(found::scan));
     return found;
   }
 
@@ -66,7 +56,7 @@ public final class Dependencies {
   }
 
   /** Does not count for the meter, which therefore cannot interrupt it. */
-  void addAll(Dependencies other) {
+  public void addAll(Dependencies other) {
     other.documents.forEach(key -> keep(documents, key));
     other.referenced.forEach(name -> keep(referenced, name));
     relaxed.addAll(other.relaxed);
@@ -90,22 +80,17 @@ public final class Dependencies {
   private void scan(StoredKey key) {
     if (key.document().isPresent()) {
       add(documents, key.key().toString());
-      for (Section section : sectionsOf(key)) {
-        section.entries().values().forEach(entry -> scan(entry.value().toString()));
-      }
+      key.entries().forEach(entry -> scan(entry.value().toString()));
     }
   }
 
-  /** None for a plain value, and for an invalid document. */
-  static List<Section> sectionsOf(StoredKey key) {
-    try {
-      return key.sections();
-    } catch (InvalidFileException givesNoProperties) {
-      return List.of();
-    }
+  /** The name of the outermost list, or the whole name; without the prefixes of profiles. */
+  public static String rootOf(String name) {
+    return ListNames.root(ProfileNames.plain(name));
   }
 
-  void scan(String value) {
+  /** Adds the references in a value. */
+  public void scan(String value) {
     WorkMeter.spend(value.length());
     Matcher reference = REFERENCE.matcher(value);
     while (reference.find()) {
@@ -114,15 +99,17 @@ public final class Dependencies {
       if (reference.group(2) != null) {
         computedNames = true;
       }
-      onlyLiterals &= LITERAL.matcher(value).region(reference.start(1), value.length()).lookingAt();
+      onlyLiterals &=
+          !ProfileNames.isMarked(reference.group(1))
+              && LITERAL.matcher(value).region(reference.start(1), value.length()).lookingAt();
     }
   }
 
-  boolean isDocument(String key) {
+  public boolean isDocument(String key) {
     return documents.contains(key);
   }
 
-  boolean mayBeReferenced(String name, Dialect dialect) {
+  public boolean mayBeReferenced(String name, Dialect dialect) {
     return computedNames
         || (dialect == Dialect.SPRING
             ? relaxed.contains(relaxedHash(name))
@@ -134,14 +121,14 @@ public final class Dependencies {
   }
 
   /** Empty if a reference computes its name, which may then be any. */
-  Optional<Set<String>> referenced() {
+  public Optional<Set<String>> referenced() {
     return computedNames ? Optional.empty() : Optional.of(referenced);
   }
 
   /** Empty unless each reference certainly has the name that is written in it. */
-  Optional<Set<String>> referencedRoots() {
+  public Optional<Set<String>> referencedRoots() {
     return onlyLiterals
-        ? Optional.of(referenced.stream().map(KeyLinks::rootOf).collect(Collectors.toSet()))
+        ? Optional.of(referenced.stream().map(Dependencies::rootOf).collect(Collectors.toSet()))
         : Optional.empty();
   }
 }

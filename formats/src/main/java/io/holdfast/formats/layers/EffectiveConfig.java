@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.formats.layers;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Precedence;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The properties that the store gives an application under one list of profiles. */
-final class EffectiveConfig {
+public final class EffectiveConfig {
   private static final Pattern INDEX = Pattern.compile("\\[\\d{1,9}]");
 
   private final List<String> layers;
@@ -48,20 +48,17 @@ final class EffectiveConfig {
 
   private final Set<StoredClaim> bindable = new LinkedHashSet<>();
 
-  EffectiveConfig(
-      StoredLayers stored, StoredKey.Profiles active, boolean documents, Dialect dialect) {
-    this.dialect = dialect;
-    markedSecrets = stored::isMarkedSecret;
+  EffectiveConfig(Application stored, StoredKey.Profiles active) {
+    dialect = stored.dialect();
+    markedSecrets = stored.context().markedSecrets();
     layers = stored.place().layers(active.documents());
     Map<String, Integer> ranks = new HashMap<>();
     for (int rank = 0; rank < layers.size(); rank++) {
       ranks.putIfAbsent(layers.get(rank), rank);
     }
-    knownLayers = (int) layers.stream().takeWhile(layer -> !stored.isUnread(layer)).count();
+    knownLayers = (int) layers.stream().takeWhile(stored.context().unread().negate()).count();
     Map<String, List<StoredClaim>> byRoot = new LinkedHashMap<>();
     stored.forEach(
-        documents,
-        dialect,
         parsed -> {
           Integer layer = ranks.get(parsed.layer());
           if (layer != null) {
@@ -70,7 +67,6 @@ final class EffectiveConfig {
         });
     byRoot.forEach((root, rivals) -> Precedence.winners(rivals, dialect).forEach(this::addWinner));
     if (dialect == Dialect.SPRING) {
-
       for (StoredClaim claim : claims) {
         if (claim.equals(winners.get(claim.name()))
             && claim.property().isListed()
@@ -82,21 +78,21 @@ final class EffectiveConfig {
     }
   }
 
-  Dialect dialect() {
+  public Dialect dialect() {
     return dialect;
   }
 
   /** Equal for all spellings of a property. */
-  String identity(String name) {
+  public String identity(String name) {
     return dialect.uniform(name);
   }
 
   /** For Spring: the winners, without the spellings that only repeat a stronger one. */
-  Set<StoredClaim> bindable() {
+  public Set<StoredClaim> bindable() {
     return bindable;
   }
 
-  Optional<StoredClaim> anySpelling(String name) {
+  public Optional<StoredClaim> anySpelling(String name) {
     Optional<StoredClaim> exact = winner(name);
     // Spring tells node-1-1 from node-11 if one source has both.
     if (exact.filter(bindable::contains).isPresent()) {
@@ -111,19 +107,19 @@ final class EffectiveConfig {
   }
 
   /** All that {@code ${name}} may find: among other spellings, Spring's choice is arbitrary. */
-  List<StoredClaim> candidatesFor(String name) {
+  public List<StoredClaim> candidatesFor(String name) {
     return winner(name).isEmpty() && SpringNames.isCanonical(name)
         ? relaxed.getOrDefault(identity(name), List.of())
         : placeholder(name).stream().toList();
   }
 
   /** What Spring finds for {@code ${name}}. */
-  Optional<StoredClaim> placeholder(String name) {
+  public Optional<StoredClaim> placeholder(String name) {
     return SpringNames.isCanonical(name) ? anySpelling(name) : winner(name);
   }
 
   /** Whether no layer was left unread. */
-  boolean isWhole() {
+  public boolean isWhole() {
     return knownLayers == layers.size();
   }
 
@@ -148,36 +144,43 @@ final class EffectiveConfig {
   }
 
   /** The prefixes, the strongest first. */
-  List<String> layers() {
+  public List<String> layers() {
     return layers;
   }
 
   /** Those that win and those that are hidden. */
-  List<StoredClaim> claims() {
+  public List<StoredClaim> claims() {
     return claims;
   }
 
-  Optional<StoredClaim> winner(String name) {
+  public Optional<StoredClaim> winner(String name) {
     return Optional.ofNullable(winners.get(name));
   }
 
-  /** Whether the value of a name is {@link StoredLayers#isMarkedSecret marked as a secret}. */
-  boolean isMarkedSecret(String name) {
+  /** The winner, if the application lists its name. */
+  public Optional<StoredClaim> listed(String name) {
+    return winner(name).filter(claim -> claim.property().isListed());
+  }
+
+  /**
+   * Whether the value of a name is {@link Application.Context#markedSecrets marked as a secret}.
+   */
+  public boolean isMarkedSecret(String name) {
     return winner(name).filter(markedSecrets).isPresent();
   }
 
   /** Whether no layer that was left unread can give the name another value, or any. */
-  boolean isCertain(String name) {
+  public boolean isCertain(String name) {
     return winner(name).map(claim -> claim.rank().layer()).orElse(layers.size() - 1) < knownLayers;
   }
 
   /** The names that have a value, including those that the application does not list. */
-  Set<String> allNames() {
+  public Set<String> allNames() {
     return winners.keySet();
   }
 
   /** The property names, as the application lists them. */
-  List<String> names() {
+  public List<String> names() {
     List<String> names = new ArrayList<>(winners.size());
     winners.forEach(
         (name, claim) -> {
@@ -190,7 +193,7 @@ final class EffectiveConfig {
   }
 
   /** The names of a list's indexed elements. */
-  List<String> elementsOf(String list) {
+  public List<String> elementsOf(String list) {
     if (indexed.isEmpty()) {
       return List.of();
     }
@@ -205,7 +208,7 @@ final class EffectiveConfig {
   }
 
   /** The keys that the application would reject as a whole, each with the reason. */
-  SortedMap<Octets, String> unreadable() {
+  public SortedMap<Octets, String> unreadable() {
     return unreadable;
   }
 }

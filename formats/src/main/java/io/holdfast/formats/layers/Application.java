@@ -1,0 +1,199 @@
+package io.holdfast.formats.layers;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The model of an application: the keys of its layers in one state, and the rules by which it reads
+ * them. The states that are derived from one share its parsed documents. Not thread-safe.
+ */
+public final class Application {
+  private static final long ENTRY_BYTES = 40;
+
+  /** A key with the prefix of its layer. */
+  public record Parsed(String layer, StoredKey key) {}
+
+  /**
+   * What the keys do not show.
+   *
+   * @param unread the layers that may have further keys
+   * @param markedSecrets the values that are secrets, whatever their name and the schema say
+   */
+  public record Context(Predicate<String> unread, Predicate<StoredClaim> markedSecrets) {
+    public static final Context NONE = new Context(layer -> false, claim -> false);
+  }
+
+  private record Rules(Dialect dialect, boolean documents) {}
+
+  private record Parsing(Octets key, StoredValue value, Rules rules) {
+    @Override
+    public int hashCode() {
+      return key.hashCode();
+    }
+  }
+
+  private final ApplicationKeys place;
+  private final SortedMap<Octets, StoredValue> values;
+  private final Context context;
+  private final Rules rules;
+  private final Map<Parsing, Optional<Parsed>> parsed;
+  private final Map<String, Dependencies> dependencies = new HashMap<>();
+
+  /**
+   * Takes the keys by their whole names. They are read by SmallRye's rules until {@link #readAs}.
+   */
+  public Application(
+      ApplicationKeys place, SortedMap<Octets, StoredValue> values, Context context) {
+    this(place, values, context, new Rules(Dialect.SMALLRYE, true), new HashMap<>());
+  }
+
+  /** The same for layers that were read in full. */
+  public Application(ApplicationKeys place, SortedMap<Octets, StoredValue> values) {
+    this(place, values, Context.NONE);
+  }
+
+  private Application(
+      ApplicationKeys place,
+      SortedMap<Octets, StoredValue> values,
+      Context context,
+      Rules rules,
+      Map<Parsing, Optional<Parsed>> parsed) {
+    this.place = place;
+    this.values = values;
+    this.context = context;
+    this.rules = rules;
+    this.parsed = parsed;
+  }
+
+  /** The same keys by other rules; {@code documents} says whether their entries are properties. */
+  public Application readAs(Dialect dialect, boolean documents) {
+    return new Application(place, values, context, new Rules(dialect, documents), parsed);
+  }
+
+  /** The state after some changes. An empty value deletes its key. */
+  public Application with(Map<Octets, Optional<StoredValue>> changes) {
+    WorkMeter.hold(ENTRY_BYTES * (values.size() + changes.size()));
+    SortedMap<Octets, StoredValue> next = new TreeMap<>(values);
+    changes.forEach((key, value) -> next.compute(key, (same, former) -> value.orElse(null)));
+    return withValues(next);
+  }
+
+  /** Another state, given as a whole. */
+  public Application withValues(SortedMap<Octets, StoredValue> others) {
+    return new Application(place, others, context, rules, parsed);
+  }
+
+  /** The same with only some keys. */
+  public Application only(Predicate<Octets> kept) {
+    Application some = with(Map.of());
+    some.values.keySet().removeIf(kept.negate());
+    return some;
+  }
+
+  /** The properties under some profiles, the strongest first. No profile is implied. */
+  public EffectiveConfig resolve(List<String> profiles) {
+    return resolve(StoredKey.Profiles.of(profiles));
+  }
+
+  /** The same for a runtime that selects names by other profiles than layers. */
+  public EffectiveConfig resolve(StoredKey.Profiles active) {
+    return new EffectiveConfig(this, active);
+  }
+
+  /**
+   * The lists of profiles that some keys make a difference to, by their layers, their names and
+   * their documents. A list has several profiles where a key needs them together.
+   */
+  public Set<List<String>> profiles(Predicate<Octets> keys) {
+    NamedProfiles named = new NamedProfiles(new LinkedHashSet<>());
+    values.forEach(
+        (key, value) -> {
+          if (keys.test(key)) {
+            // The layer of a new profile has only its folder key, which is not a property.
+            Layer.of(key.toString(), place.root()).flatMap(Layer::profile).ifPresent(named::add);
+            parse(key).ifPresent(one -> named.addFrom(one.key));
+          }
+        });
+    return named.found();
+  }
+
+  /** The dialect that the names in its own layers show. The shared ones may serve both dialects. */
+  public Optional<Dialect> signs() {
+    List<Map.Entry<Octets, StoredValue>> own = new ArrayList<>();
+    values.forEach(
+        (key, value) ->
+            place
+                .ownLayerOf(key.toString())
+                .ifPresent(
+                    layer ->
+                        own.add(Map.entry(key.dropFirst(Octets.utf8(layer).length()), value))));
+    return DialectSigns.ofKeys(own.stream());
+  }
+
+  public ApplicationKeys place() {
+    return place;
+  }
+
+  public Dialect dialect() {
+    return rules.dialect;
+  }
+
+  public Context context() {
+    return context;
+  }
+
+  public SortedMap<Octets, StoredValue> values() {
+    return values;
+  }
+
+  /** Those of one layer, whose prefix ends with a slash. */
+  public SortedMap<Octets, StoredValue> valuesOf(String layer) {
+    String end = layer.substring(0, layer.length() - 1) + (char) ('/' + 1);
+    return values.subMap(Octets.utf8(layer), Octets.utf8(end));
+  }
+
+  public Dependencies dependenciesOf(String layer) {
+    return dependencies.computeIfAbsent(layer, one -> Dependencies.ofLayer(this, one));
+  }
+
+  /** Visits the keys that belong to a layer, in order. */
+  public void forEach(Consumer<Parsed> visitor) {
+    values.forEach((key, value) -> parse(key, value).ifPresent(visitor));
+  }
+
+  /** Empty for a key that belongs to no layer. */
+  public Optional<Parsed> parse(Octets key) {
+    return parse(key, values.get(key));
+  }
+
+  private Optional<Parsed> parse(Octets key, StoredValue value) {
+    return parsed.computeIfAbsent(
+        new Parsing(key, value, rules),
+        first -> {
+          Optional<String> layer = place.layerOf(key.toString());
+          int length = layer.isEmpty() ? key.length() : Octets.utf8(layer.get()).length();
+          return layer
+              .filter(any -> length < key.length())
+              .map(
+                  one ->
+                      new Parsed(
+                          one, new StoredKey(key, length, value, rules.documents, rules.dialect)));
+        });
+  }
+}
