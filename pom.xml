@@ -731,11 +731,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- For integration-tests/measure-config.sh. -->
+    <!-- For the scripts in benchmarks/. -->
     <profile>
       <id>benchmarks</id>
       <modules>
-        <module>integration-tests/benchmarks</module>
+        <module>benchmarks</module>
       </modules>
     </profile>
     <!-- A chunk of seeds that no run has had yet, into server/src/test/soak-ledger.md. -->

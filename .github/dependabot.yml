@@ -7,8 +7,8 @@ updates:
       - /
       # These are not modules of the default build.
       - /packaging
-      - /integration-tests/benchmarks
-      - /integration-tests/benchmarks/*
+      - /benchmarks
+      - /benchmarks/*
       - /integration-tests/runtimes/helidon
     schedule:
       interval: weekly

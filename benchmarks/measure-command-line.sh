@@ -2,7 +2,7 @@
 # How long the packaged command line takes to answer, beside etcdctl: medians in milliseconds, by the clock and of the
 # processors. Fails if one of Holdfast's takes 150 or more by the clock (300 before Java 25), so give it a quiet machine.
 #
-#   integration-tests/measure-command-line.sh [RUNS]      21 of each unless told; JAVA_HOME chooses the Java
+#   benchmarks/measure-command-line.sh [RUNS]      21 of each unless told; JAVA_HOME chooses the Java
 #
 # Needs etcdctl, curl and python3. The archive is unpacked in a temporary folder, and its member listens on loopback.
 set -euo pipefail

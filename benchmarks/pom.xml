@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.holdfast</groupId>
-    <artifactId>holdfast-integration-tests</artifactId>
+    <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 

@@ -2,7 +2,7 @@
 # Measures rollouts with many reporting instances, each with its own connection and lease, all in one JVM:
 # the CPU time of the idle store, and the time from the request to start a rollout until the instances of its stage have the value.
 #
-#   integration-tests/measure-rollouts.sh [INSTANCES [MEMBERS [SECONDS OF WARM-UP [CONFIG SOURCES]]]]
+#   benchmarks/measure-rollouts.sh [INSTANCES [MEMBERS [SECONDS OF WARM-UP [CONFIG SOURCES]]]]
 #
 # CONFIG SOURCES of the instances (default: 50) are real ones. The others make the same calls, and need less CPU time of their own.
 # Fails if the idle members together use a tenth of a core or more, or if a stage takes a second or more at the 99th percentile.
@@ -18,7 +18,7 @@ if [ -n "${BASELINE:-}" ]; then
   echo "this build:"
 fi
 cd "$root"
-# shellcheck source=integration-tests/measure-lib.sh
-source integration-tests/measure-lib.sh
+# shellcheck source=benchmarks/measure-lib.sh
+source benchmarks/measure-lib.sh
 start_members "$size" 25940 http
 measure RolloutMeasurement "etcd://$endpoints" "$instances" "$real" "$warm_up" "${members[@]}"

@@ -2,7 +2,7 @@
 # Measures what it costs to guard a store: puts on three members with mutual TLS between all, users and roles, and on
 # three that serve anybody, in alternating windows of one warm client. Then what a tenant in a tight loop costs its neighbour.
 #
-#   integration-tests/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
+#   benchmarks/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
 #
 # Fails if the guarded store keeps less than 80 % of the rate, or the neighbour's p99 grows by more than half.
 set -euo pipefail

@@ -2,7 +2,7 @@
 # Measures what 1,000 other applications of 100 keys, and a team that sends heavy requests, cost one application.
 # Authentication and TLS are enabled.
 #
-#   integration-tests/measure-teams.sh [RELEASE [MEMBERS]]
+#   benchmarks/measure-teams.sh [RELEASE [MEMBERS]]
 #
 # RELEASE has the library to compare with: a commit (default: 43e436c5), which is built once, or the directory of a built checkout.
 # Fails if an instance receives more than twice the bytes that it does alone, if a change takes more than 1.2 times as long as with
@@ -27,8 +27,8 @@ for jar in "$release"/config-source/target/holdfast-*.jar; do
 done
 
 cd "$root"
-# shellcheck source=integration-tests/measure-lib.sh
-source integration-tests/measure-lib.sh
+# shellcheck source=benchmarks/measure-lib.sh
+source benchmarks/measure-lib.sh
 start_members "$size" 25970 https
 measure TeamMeasurement "$endpoints" "$work/certs/ca.pem" "$library"
 for pid in "${members[@]}"; do

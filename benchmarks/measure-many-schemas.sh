@@ -2,7 +2,7 @@
 # Measures what many applications with one Quarkus schema cost a member that has the heap of a 1 GiB container: stored bytes,
 # live heap, the time of a checked put, and the rate of unrelated puts beside a member without schemas.
 #
-#   integration-tests/measure-many-schemas.sh SCHEMA-FILE [APPLICATIONS]
+#   benchmarks/measure-many-schemas.sh SCHEMA-FILE [APPLICATIONS]
 #
 # The file is what "holdfast schema get" prints. Needs curl and jcmd.
 set -euo pipefail

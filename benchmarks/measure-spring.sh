@@ -2,18 +2,18 @@
 # Compares the Spring Boot starter with Spring Cloud Config: what each adds to the start of one web application with 100 remote
 # properties, and the time from a change of the shared layer until a bean has it.
 #
-#   integration-tests/measure-spring.sh [STARTS [CHANGES]]
+#   benchmarks/measure-spring.sh [STARTS [CHANGES]]
 #
 # Prints the medians of STARTS alternating starts (default: 7) and of CHANGES changes (default: 40). Fails unless a change arrives ten
 # times sooner and the start is no slower. HOLDFAST_BUILD=never uses what is built. PORT is the first port (default: 25960).
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-starts=${1:-7} changes=${2:-40} port=${PORT:-25960} module=integration-tests/benchmarks/spring
+starts=${1:-7} changes=${2:-40} port=${PORT:-25960} module=benchmarks/spring
 [ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -pl spring-boot-starter,server -am
 export HOLDFAST_BUILD=never
-# shellcheck source=integration-tests/measure-lib.sh
-source integration-tests/measure-lib.sh
+# shellcheck source=benchmarks/measure-lib.sh
+source benchmarks/measure-lib.sh
 bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 
 for kind in plain cloud server; do

@@ -3,7 +3,7 @@
 # warm client, with processor time per operation of every server process. Prints Markdown tables.
 # The rows with mutual TLS and authentication come first; compare-secured.sh has their titles.
 #
-#   integration-tests/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
+#   benchmarks/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
 #                                          [--light-seconds S] [--idle S] [--work PERCENT] [--starts N] [--only REGEX] [--before DIR]
 #
 #   --warm-up S     of load on each store before each row

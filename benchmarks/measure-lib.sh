@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Shared by measure-rollouts.sh and measure-teams.sh, which source it in the repository's root: builds the benchmarks,
+# Shared by the scripts that source it in the repository's root: builds the benchmarks,
 # and removes the members and the directory $work on exit.
-[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am
+[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-measure.XXXXXX")
 members=() endpoints=""
 cleanup() {
@@ -38,8 +38,8 @@ start_members() { # start_members COUNT FIRST_PORT http|https
 
 measure() { # measure CLASS ARGUMENT...
   # With the CDI classes, an instance would wait for its container before it takes part.
-  local path=integration-tests/benchmarks/target/classes jar
-  for jar in integration-tests/benchmarks/target/lib/*.jar; do
+  local path=benchmarks/target/classes jar
+  for jar in benchmarks/target/lib/*.jar; do
     case $jar in */jakarta.enterprise.* | */weld-*) ;; *) path+=":$jar" ;; esac
   done
   printf 'handlers=java.util.logging.ConsoleHandler\n.level=WARNING\n' >"$work/logging.properties"

@@ -2,7 +2,7 @@
 # Measures what the ConfigSource costs an application: a lookup beside one in a map (JMH), the way of a
 # change into a field and to a thousand clients, and the start of the demo application with and without it.
 #
-#   integration-tests/measure-config.sh [lookup] [field] [clients] [start]
+#   benchmarks/measure-config.sh [lookup] [field] [clients] [start]
 #
 # With BESIDE=DIR, the folder of another packaged build, "lookup" also measures that build's ConfigSource.
 set -euo pipefail
@@ -11,8 +11,8 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 parts=("$@")
 [ "${#parts[@]}" -gt 0 ] || parts=(lookup field clients start)
 cd "$root"
-./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks,integration-tests/demo -am
-path="integration-tests/benchmarks/target/classes:integration-tests/benchmarks/target/lib/*"
+./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks,integration-tests/demo -am
+path="benchmarks/target/classes:benchmarks/target/lib/*"
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
 free_port() {

@@ -201,7 +201,7 @@ secured_saturation() {
 
 # From a put to the changed field in the last of 100 instances. They run this build's library, whatever the store.
 secured_change() {
-  local store url built=$root/integration-tests/benchmarks/target
+  local store url built=$root/benchmarks/target
   printf 'handlers=java.util.logging.ConsoleHandler\n.level=WARNING\n' >"$work/logging.properties"
   for store in "${stores[@]}"; do
     start_secured "$store" 3 24500
@@ -252,8 +252,8 @@ secured_row() {
 build_instances() {
   select_stores change || return 0
   [ "${HOLDFAST_BUILD:-}" = never ] ||
-    (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am >&2)
-  [ -f "$root/integration-tests/benchmarks/target/classes/io/holdfast/benchmarks/FleetMeasurement.class" ] || {
+    (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am >&2)
+  [ -f "$root/benchmarks/target/classes/io/holdfast/benchmarks/FleetMeasurement.class" ] || {
     echo "the benchmarks module is not built: unset HOLDFAST_BUILD, or build with -Pbenchmarks" >&2
     exit 1
   }

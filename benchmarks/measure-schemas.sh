@@ -2,7 +2,7 @@
 # Measures what schemas cost: puts on three members that have schemas and on three that have none, in alternating
 # windows of one client. The keys are those of an application with 500 properties, those under a JSON Schema, and others.
 #
-#   integration-tests/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP [REGEX]]]
+#   benchmarks/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP [REGEX]]]
 #
 # Measures only the rows whose title matches REGEX. Fails if a rate with schemas is below 85% of that without, or below 30% for
 # properties with an expression, whose check reads the store.

@@ -1,0 +1,4 @@
+/**
+ * What the ConfigSource costs an application; run by {@code benchmarks/measure-config.sh}.
+ */
+package io.holdfast.benchmarks;
