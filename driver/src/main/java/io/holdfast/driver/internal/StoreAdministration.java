@@ -6,6 +6,7 @@ import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Leases;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.Members;
+import io.holdfast.driver.admin.Previews;
 import io.holdfast.driver.admin.Roles;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.admin.Tenants;
@@ -27,6 +28,7 @@ final class StoreAdministration implements Administration {
   private final StoreRollouts rollouts;
   private final StoreAlerts alerts;
   private final StoreHistory history;
+  private final StorePreviews previews;
 
   StoreAdministration(Caller caller, Requests requests, BlockingCalls waiting) {
     AdministrativeCalls calls = new AdministrativeCalls(caller, requests, waiting);
@@ -41,6 +43,7 @@ final class StoreAdministration implements Administration {
     this.rollouts = new StoreRollouts(calls, !caller.settings().namespace().isEmpty());
     this.alerts = new StoreAlerts(calls);
     this.history = new StoreHistory(calls);
+    this.previews = new StorePreviews(calls);
   }
 
   @Override
@@ -96,5 +99,10 @@ final class StoreAdministration implements Administration {
   @Override
   public History history() {
     return history;
+  }
+
+  @Override
+  public Previews previews() {
+    return previews;
   }
 }

@@ -8,10 +8,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.holdfast.api.holdfastpb.PreviewPart;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.observe.Answer;
+import io.holdfast.driver.internal.wire.PreviewMessages;
 import io.holdfast.driver.shared.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,7 +57,7 @@ final class UnaryCall<Q, A> {
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final Set<String> SLOW_SERVICES =
-      Set.of("holdfastpb.Schemas", "holdfastpb.Rollouts");
+      Set.of("holdfastpb.Schemas", "holdfastpb.Rollouts", "holdfastpb.Previews");
 
   private final Caller caller;
   private final MethodDescriptor<Q, A> method;
@@ -396,7 +398,11 @@ final class UnaryCall<Q, A> {
         call = channel.newCall(method, options);
         call.start(this, headers);
         call.request(2);
-        call.sendMessage(request);
+        if (request instanceof PreviewPart whole) {
+          PreviewMessages.parts(whole).forEach(part -> call.sendMessage(method.parseRequest(part)));
+        } else {
+          call.sendMessage(request);
+        }
         call.halfClose();
       }
       if (result.isDone()) {

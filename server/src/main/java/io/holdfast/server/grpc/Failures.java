@@ -37,7 +37,7 @@ public final class Failures {
     return "rpc error: code = " + code + " desc = " + error.text();
   }
 
-  static StatusRuntimeException of(EtcdError error) {
+  public static StatusRuntimeException of(EtcdError error) {
     return KNOWN.get(error);
   }
 

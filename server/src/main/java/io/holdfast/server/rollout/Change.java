@@ -4,11 +4,14 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
-import java.util.HashSet;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Refusals;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * A put or a delete of one key.
@@ -22,23 +25,35 @@ public record Change(
   public static final int COUNT_MAX = 10_000;
   public static final int BYTES_MAX = 8 << 20;
 
-  /** Checks the changes of a request; throws INVALID_ROLLOUT. */
-  public static void checkAll(List<Change> changes) {
-    Set<Key> keys = new HashSet<>();
+  /** Checks the changes of a request, and returns those whose keys are valid and distinct. */
+  public static List<Change> checkAll(List<Change> changes, Refusals refusals) {
+    Map<Key, Change> valid = new LinkedHashMap<>();
     long bytes = 0;
     for (Change change : changes) {
       byte[] name = change.key.bytes();
       if (name.length == 0 || CompanionKey.owner(name).isPresent()) {
-        throw invalid("a key must not be empty, or the key of a content type");
-      }
-      if (!keys.add(change.key)) {
-        throw invalid("the key " + Texts.shortened(change.key.toString()) + " is changed twice");
+        refusals.add(
+            Kind.RESERVED_KEY,
+            change.key.toString(),
+            invalid("a key must not be empty, or the key of a content type"));
+      } else if (valid.putIfAbsent(change.key, change) != null) {
+        String key = change.key.toString();
+        refusals.add(
+            Kind.OTHER, key, invalid("the key " + Texts.shortened(key) + " is changed twice"));
       }
       bytes += name.length + size(change.after);
     }
     if (changes.size() > COUNT_MAX || bytes > BYTES_MAX) {
-      throw invalid("more than 10,000 keys or 8 MiB; split the changes");
+      String cause =
+          changes.size()
+              + " keys with "
+              + bytes
+              + " bytes exceed the limit of one revision, 10,000 keys and 8 MiB";
+      refusals.add(
+          Finding.refusal(Kind.SIZE, "", cause),
+          invalid("more than 10,000 keys or 8 MiB; split the changes"));
     }
+    return List.copyOf(valid.values());
   }
 
   static StoreException invalid(String detail) {

@@ -2,6 +2,7 @@ package io.holdfast.server.rollout;
 
 import io.grpc.BindableService;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
+import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.WriteCost;
@@ -16,6 +17,7 @@ import io.holdfast.server.member.usecase.ApplicationRecords;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.rollout.api.AlertsGrpcService;
+import io.holdfast.server.rollout.api.PreviewsGrpcService;
 import io.holdfast.server.rollout.api.RolloutsGrpcService;
 import io.holdfast.server.rollout.usecase.ApprovalCheck;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
@@ -24,7 +26,7 @@ import io.holdfast.server.service.WritePhase;
 import java.util.List;
 import java.util.Set;
 
-/** Drafts, staged rollouts and approval rules. */
+/** Drafts, staged rollouts, approval rules, and the previews of writes and drafts. */
 public final class RolloutFeature implements GrpcFeature {
   private static final KeyRange REPORTS = KeyRange.prefix(RolloutKeys.INSTANCES);
   private static final int URGENT_REPORT_BYTES_MAX = 32 << 10;
@@ -41,6 +43,8 @@ public final class RolloutFeature implements GrpcFeature {
     context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.RECORDS));
     context.useCases().hiddenValues().hide(KeyRange.prefix(LayerAlerts.PREFIX));
     context.add(BindableService.class, new AlertsGrpcService(rollouts.alerts()));
+    context.add(
+        BindableService.class, WriteHeaders.around(new PreviewsGrpcService(rollouts.previews())));
     context.add(RolloutUseCases.class, rollouts);
     context.add(ApplicationRecords.class, rollouts.records());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
@@ -80,6 +84,8 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/diff", RolloutsGrpc.getDiffMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/plan", RolloutsGrpc.getPlanMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/overlay", RolloutsGrpc.getOverlayMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("preview", PreviewsGrpc.getPreviewMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("preview/parts", PreviewsGrpc.getPreviewInPartsMethod(), Trait.READ_ONLY),
         Rpc.forUsers("alert/report", AlertsGrpc.getReportMethod()),
         Rpc.forUsers("alert/clear", AlertsGrpc.getClearMethod()),
         Rpc.forUsers("alert/list", AlertsGrpc.getListMethod(), Trait.READ_ONLY),

@@ -283,7 +283,8 @@ final class ApplicationCheck {
       for (String layer : included) {
         // Parses the documents here, because they outlive the indexing.
         stored.dependenciesOf(layer);
-        if (!unread.contains(layer)) {
+        // The values of a preview may be ahead of the store.
+        if (!unread.contains(layer) && values.revision() == store.revision()) {
           Limit.attempt(
               () -> {
                 LayerIndex index = new LayerIndex(layer);

@@ -8,6 +8,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.application.PropertyTable;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The checks that read the store. They may take long, and use only the values that their viewer may
@@ -107,9 +109,16 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return ofWrites(writes, true);
   }
 
+  /** What the viewer may see of some results. Only those that refuse a write are violations. */
+  public Stream<Finding> shown(List<Result> results) {
+    return results.stream()
+        .map(one -> one.refuses() ? one.finding() : one.finding().asWarning())
+        .filter(one -> one.violation() || viewer.mayRead(KeyRange.single(Key.of(one.key()))));
+  }
+
   /**
-   * The same, but it may leave out the warnings that only a check reports. A small write then reads
-   * only the keys that it can affect.
+   * Like {@link #ofWrites}, but it may leave out the warnings that only a check reports. A small
+   * write then reads only the keys that it can affect.
    */
   public List<Result> forWriter(List<Write> writes) {
     return ofWrites(writes, false);

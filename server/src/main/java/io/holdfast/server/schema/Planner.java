@@ -15,6 +15,7 @@ import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService.Options;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Computes one page of a plan, application by application, from what its viewer may read. Used
@@ -51,6 +53,11 @@ public final class Planner {
   private final KnownApplications known;
   private final List<Plan.Application> applications = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
+  private final Set<String> secretKeys = new HashSet<>();
+
+  /** The written keys by their owners, until an application that reads them is compared. */
+  private final Map<ApplicationKeys, Set<Octets>> unexamined = new HashMap<>();
+
   private long resultBytes;
   private long readBytes;
   private boolean oversized;
@@ -71,6 +78,7 @@ public final class Planner {
   /** What some writes do to the store; each step is one revision, and an empty value deletes. */
   public Plan ofChanges(List<Map<Octets, Optional<StoredValue>>> steps) {
     Map<ApplicationKeys, Map<Octets, Optional<StoredValue>>> writes = byOwner(steps);
+    writes.forEach((owner, own) -> unexamined.put(owner, own.keySet()));
     schemaFree =
         steps.stream().allMatch(step -> step.keySet().stream().allMatch(this::isSchemaFree));
     List<ApplicationKeys> reached =
@@ -129,7 +137,18 @@ public final class Planner {
   }
 
   private Plan page(Optional<String> next) {
-    return new Plan(List.copyOf(applications), List.copyOf(notes), next, oversized, schemaFree);
+    Set<String> open =
+        unexamined.values().stream()
+            .flatMap(Set::stream)
+            .map(Octets::toString)
+            .collect(Collectors.toSet());
+    return new Plan(
+        List.copyOf(applications),
+        List.copyOf(notes),
+        next,
+        oversized,
+        schemaFree,
+        new Plan.SecretKeys(secretKeys, open));
   }
 
   private void note(String text) {
@@ -159,7 +178,8 @@ public final class Planner {
     return writes;
   }
 
-  private Optional<Layer> layerOf(Octets key) {
+  /** Empty for a key that belongs to no application. */
+  public Optional<Layer> layerOf(Octets key) {
     String name = key.toString();
     return isInternal(name)
         ? Optional.empty()
@@ -275,6 +295,8 @@ public final class Planner {
             changed,
             new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder);
     Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
+    comparison.secretKeys().forEach(secretKeys::add);
+    place.owners().forEach(unexamined::remove);
     noteUnread(place, comparison.affectedLayers(), changed);
     return plan;
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -24,18 +25,25 @@ public final class Viewer {
 
   private final AuthState auth;
   private final Caller caller;
+  private final UnaryOperator<StoreView> assumed;
   private final Set<String> unreadable = new LinkedHashSet<>();
   private final Set<String> tooLarge = new LinkedHashSet<>();
   private Optional<String> rollbackWarning = Optional.empty();
 
   public Viewer(AuthState auth, Caller caller) {
+    this(auth, caller, UnaryOperator.identity());
+  }
+
+  /** {@code assumed} adds the revisions that precede a previewed one to the values. */
+  public Viewer(AuthState auth, Caller caller, UnaryOperator<StoreView> assumed) {
+    this.assumed = assumed;
     this.auth = auth;
     this.caller = caller;
   }
 
   /** The same caller, for another check. */
   public Viewer withoutNotes() {
-    return new Viewer(auth, caller);
+    return new Viewer(auth, caller, assumed);
   }
 
   public boolean mayRead(KeyRange keys) {
@@ -51,7 +59,8 @@ public final class Viewer {
   }
 
   /** The store without the keys that the caller may not read. Checks get values only from this. */
-  StoreView restrict(StoreView store) {
+  StoreView restrict(StoreView stored) {
+    StoreView store = assumed.apply(stored);
     return new StoreView() {
       @Override
       public long revision() {
@@ -103,8 +112,14 @@ public final class Viewer {
 
   /** That warning, what the check has left out, and why. */
   public List<String> notes() {
+    List<String> notes = omissions();
+    rollbackWarning.ifPresent(warning -> notes.add(0, warning));
+    return notes;
+  }
+
+  /** What the check has left out, and why. */
+  public List<String> omissions() {
     List<String> notes = new ArrayList<>(0);
-    rollbackWarning.ifPresent(notes::add);
     if (!unreadable.isEmpty()) {
       notes.add(note(unreadable, "which you may not read"));
     }

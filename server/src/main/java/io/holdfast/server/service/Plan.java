@@ -1,7 +1,10 @@
 package io.holdfast.server.service;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The properties that a change of keys changes, as one caller may see them
@@ -18,9 +21,23 @@ public record Plan(
     List<String> notes,
     Optional<String> next,
     boolean oversized,
-    boolean schemaFree) {
-  public Plan(List<Application> applications, List<String> notes, Optional<String> next) {
-    this(applications, notes, next, false, false);
+    boolean schemaFree,
+    SecretKeys secrets) {
+  /**
+   * What the examined applications show of the written keys.
+   *
+   * @param keys those with a secret among their present or new properties, even a hidden one
+   * @param unexamined those in layers that no examined application reads
+   */
+  public record SecretKeys(Set<String> keys, Set<String> unexamined) {}
+
+  public Plan withNotes(Collection<String> more) {
+    List<String> all = Stream.concat(notes.stream(), more.stream()).toList();
+    return new Plan(applications, all, next, oversized, schemaFree, secrets);
+  }
+
+  public Plan with(SecretKeys others) {
+    return new Plan(applications, notes, next, oversized, schemaFree, others);
   }
 
   /**

@@ -12,7 +12,7 @@ public enum WritePhase {
   APPROVAL,
   /** The content is valid. Most checks belong here. */
   VALIDATION,
-  /** The owner of the keys has room for them. */
+  /** The owner of the keys has room for them. A preview ends after this phase. */
   QUOTA,
   /** Large writes wait for their turn. A dry run ends after this phase. */
   PACING,

@@ -1,5 +1,8 @@
 package io.holdfast.server.tenant;
 
+import com.google.common.collect.Maps;
+import com.google.common.math.LongMath;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
@@ -13,10 +16,13 @@ import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.lease.Lessor;
+import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.member.replica.Replica;
+import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.ReadCheck;
 import io.holdfast.server.mvcc.CommittedRevision;
@@ -28,8 +34,11 @@ import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ResultMeter;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.watch.WatcherObserver;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +50,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Holds tenants to their quotas. What would go beyond one is refused before it is proposed, as with
@@ -55,6 +65,7 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
   private final MemberContext member;
   private final Lessor lessor;
   private final ReadPath reads;
+  private final ClientWork work;
   private final DelayedRefusals refusals;
   private final Executor workers;
   private final Map<String, TenantUsage> usages = new ConcurrentHashMap<>();
@@ -69,6 +80,7 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     this.member = replica.context();
     this.lessor = replica.lessor();
     this.reads = replica.reads();
+    this.work = replica.clientWork();
     this.refusals = new DelayedRefusals(replica.timer(), member.environment().random());
     this.workers = workers;
   }
@@ -140,6 +152,9 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     if (tenants().isEmpty() || !(write.command() instanceof Operation operation)) {
       return next.proceed(write);
     }
+    if (write.preview().isPresent() && operation instanceof Command.Txn txn) {
+      return preview(write, write.preview().get(), txn).thenCompose(done -> next.proceed(write));
+    }
     List<Tenant> nearlyFull =
         owners(write.caller(), operation).stream()
             .filter(tenant -> mayLackRoom(tenant, operation))
@@ -162,6 +177,57 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
         .thenCompose(next::proceed);
   }
 
+  /** Reads the store also far from a limit, because later revisions build on the result. */
+  private CompletionStage<Void> preview(WriteRequest write, WritePreview preview, Command.Txn txn) {
+    List<Tenant> limited = new ArrayList<>();
+    for (Tenant tenant : owners(write.caller(), txn)) {
+      if (!mayKnowRoom(write.caller(), tenant)) {
+        preview.note("quotas were not checked for a tenant of which you may read only a part");
+      } else if (tenant.quotas().keys() > 0 || tenant.quotas().bytes() > 0) {
+        limited.add(tenant);
+      }
+    }
+    if (limited.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    Function<StoreView, Map<Tenant, TenantGrowth>> measure =
+        store -> {
+          StoreView view = preview.over(store);
+          TenantGrowth.Present present =
+              (range, visitor) ->
+                  WorkMeter.part(
+                      () -> {
+                        view.forEach(range, true, visitor);
+                        return null;
+                      });
+          return Maps.toMap(limited, tenant -> TenantGrowth.of(txn.success(), tenant, present));
+        };
+    return counted(limited)
+        .thenCompose(counted -> work.run(write.caller(), write::isGone, measure))
+        .thenAccept(all -> all.forEach((tenant, growth) -> report(tenant, growth, preview)));
+  }
+
+  private void report(Tenant tenant, TenantGrowth growth, WritePreview preview) {
+    String prefix = tenant.prefix().toString();
+    TenantGrowth earlier =
+        new TenantGrowth(
+            preview.use("keys " + prefix, growth.keys()),
+            preview.use("bytes " + prefix, growth.bytes()));
+    exceeded(tenant, earlier, growth)
+        .map(quota -> quota == EtcdError.QUOTA_OF_KEYS ? "keys" : "bytes")
+        .map(unit -> "the tenant would exceed its quota of " + unit)
+        .ifPresent(cause -> preview.add(Finding.refusal(Kind.QUOTA, prefix, cause)));
+  }
+
+  /** A verdict shows how much a tenant holds, which its writers can look up and readers count. */
+  private boolean mayKnowRoom(Caller caller, Tenant tenant) {
+    AuthState auth = member.applier().auth();
+    return auth.isUnrestricted(caller)
+        || auth.hasRole(caller, tenant.owner())
+        || auth.allows(caller, tenant.keys(), AccessKind.READ)
+        || auth.allowsSome(caller, tenant.keys(), AccessKind.WRITE);
+  }
+
   private Set<Tenant> owners(Caller caller, Operation operation) {
     if (tenants().isEmpty()) {
       return Set.of();
@@ -177,7 +243,7 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
         (tenant.quotas().keys() > 0 && growth.keys() > 0)
             || (tenant.quotas().bytes() > 0 && growth.bytes() > 0);
     return (limited && !usage(tenant).countEnded().isDone())
-        || exceeded(tenant, growth).isPresent();
+        || exceeded(tenant, TenantGrowth.NONE, growth).isPresent();
   }
 
   /** Completes when the keys and bytes of these tenants are counted, as after a start. */
@@ -210,25 +276,27 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     TenantGrowth.Present present =
         (range, visitor) ->
             store.inspect(RangeQuery.of(range), new PairVisitor(meter, bytes -> {}, visitor));
-    Optional<EtcdError> quota = exceeded(tenant, TenantGrowth.of(operation, tenant, present));
+    Optional<EtcdError> quota =
+        exceeded(tenant, TenantGrowth.NONE, TenantGrowth.of(operation, tenant, present));
     if (quota.isPresent()) {
       throw refusal(usage(tenant), quota.get());
     }
   }
 
-  private Optional<EtcdError> exceeded(Tenant tenant, TenantGrowth growth) {
+  /** {@code earlier} is what the revisions before a previewed one add. */
+  private Optional<EtcdError> exceeded(Tenant tenant, TenantGrowth earlier, TenantGrowth growth) {
     TenantUsage usage = usage(tenant);
-    if (exceeds(tenant.quotas().keys(), usage.keys(), growth.keys())) {
+    if (exceeds(tenant.quotas().keys(), usage.keys(), earlier.keys(), growth.keys())) {
       return Optional.of(EtcdError.QUOTA_OF_KEYS);
     }
-    return exceeds(tenant.quotas().bytes(), usage.bytes(), growth.bytes())
+    return exceeds(tenant.quotas().bytes(), usage.bytes(), earlier.bytes(), growth.bytes())
         ? Optional.of(EtcdError.QUOTA_OF_BYTES)
         : Optional.empty();
   }
 
   /** A tenant that is full can still change its values, as long as it does not grow by that. */
-  private static boolean exceeds(long quota, long used, long more) {
-    return quota > 0 && more > 0 && used + more > quota;
+  private static boolean exceeds(long quota, long used, long earlier, long more) {
+    return quota > 0 && more > 0 && LongMath.saturatedAdd(used + more, earlier) > quota;
   }
 
   /**

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * @param bytes of keys and values together; negative where they become fewer
  */
 record TenantGrowth(long keys, long bytes) {
-  private static final TenantGrowth NONE = new TenantGrowth(0, 0);
+  static final TenantGrowth NONE = new TenantGrowth(0, 0);
 
   /** Shows the pairs that a range has now. */
   @FunctionalInterface
@@ -34,7 +34,11 @@ record TenantGrowth(long keys, long bytes) {
   }
 
   static TenantGrowth of(Operation operation, Tenant tenant, Present present) {
-    return new Walk(tenant, present).branch(List.of(operation), new KeyRangeSet());
+    return of(List.of(operation), tenant, present);
+  }
+
+  static TenantGrowth of(List<Operation> branch, Tenant tenant, Present present) {
+    return new Walk(tenant, present).branch(branch, new KeyRangeSet());
   }
 
   private TenantGrowth plus(TenantGrowth other) {

@@ -104,6 +104,8 @@ class SameRightsTest {
           "/api/v1/rights",
           // ReviewTest covers plans.
           "/api/v1/plan",
+          // PreviewTest covers previews.
+          "/api/v1/preview",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

@@ -12,6 +12,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
@@ -109,6 +110,27 @@ class WriteChainTest {
       assertRefused(() -> rollouts.create(Draft.of("a", "frozen/", "", changes.get(0))));
       assertRefused(() -> await(useCases.locks().lock(bytes("frozen"), 0).answer()));
       assertEquals(2, store.connection().put("other/a", "1").revision());
+
+      List<KeyChange> many = new ArrayList<>();
+      for (int number = 0; number < 1_000; number++) {
+        many.add(KeyChange.put((number % 400 == 7 ? "frozen/" : "other/") + number, "1"));
+      }
+      assertEquals(
+          Stream.of("frozen/7", "frozen/407", "frozen/807")
+              .map(
+                  key ->
+                      new Preview.Finding(
+                          Preview.Kind.RESERVED_KEY,
+                          true,
+                          0,
+                          key,
+                          "",
+                          "frozen/ takes no new values"))
+              .toList(),
+          Administration.of(exempt)
+              .previews()
+              .preview(List.of(many), Preview.Options.DEFAULT)
+              .findings());
     }
   }
 

@@ -15,6 +15,7 @@ import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.ErasureGrpc;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
+import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
@@ -73,6 +74,7 @@ class EveryCallTest {
           EncryptionGrpc.getServiceDescriptor(),
           SchemasGrpc.getServiceDescriptor(),
           RolloutsGrpc.getServiceDescriptor(),
+          PreviewsGrpc.getServiceDescriptor(),
           AlertsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
           ErasureGrpc.getServiceDescriptor(),

@@ -58,6 +58,10 @@ final class GeneratedRequests {
   private final SharedStore store;
   private final JsonObject components;
   private final String operation;
+
+  /** A preview takes one of two fields. */
+  private final String leftOutOfPreview;
+
   private String key = "";
 
   /** For one request; {@code operation} is the name of an RPC, or a method and a path. */
@@ -66,6 +70,7 @@ final class GeneratedRequests {
     this.store = store;
     this.components = openApi.getJsonObject("components");
     this.operation = operation.toLowerCase(Locale.ROOT);
+    this.leftOutOfPreview = isFor("/preview") ? anyOf("changes", "revisions") : "";
   }
 
   static String base64(String text) {
@@ -244,6 +249,9 @@ final class GeneratedRequests {
 
   private Optional<?> json(String field, JsonObject described) {
     JsonObject schema = resolved(described);
+    if (isFor("/preview") && field.equals(leftOutOfPreview)) {
+      return Optional.empty();
+    }
     if (schema.containsKey("enum")) {
       return Optional.of(any(schema.getJsonArray("enum").stream().toList()));
     }

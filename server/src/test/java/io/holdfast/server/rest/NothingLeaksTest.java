@@ -194,7 +194,7 @@ class NothingLeaksTest {
     // Those that resolve properties get more attempts.
     List<Operation> checks =
         operations.stream()
-            .filter(one -> one.name.matches(".*/(Put|Txn|[Cc]heck)|PUT .*/keys.*"))
+            .filter(one -> one.name.matches(".*/(Put|Txn|[Cc]heck|[Pp]review)|PUT .*/keys.*"))
             .toList();
     Collections.nCopies(5, checks).forEach(operations::addAll);
     operations.sort(Comparator.comparing(Operation::name));

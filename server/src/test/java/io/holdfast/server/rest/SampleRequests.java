@@ -258,6 +258,8 @@ final class SampleRequests {
     String changes = "[{\"key\":\"" + base64("own/absent") + "\"}]";
     add(service, "{\"changes\":" + changes + "}", "Upload");
     add(service, "{\"changes\":{\"changes\":" + changes + "}}", "Apply");
+    add("holdfastpb.Previews", "{\"revisions\":[{\"changes\":" + changes + "}]}", "Preview");
+    add("holdfastpb.Previews", "{}", "PreviewInParts");
     add(service + "/CreateDraft", "", () -> List.of(newDraft()));
     add(service + "/Approve", " of root's draft", () -> List.of(draftOfRoot()));
     add(
@@ -418,6 +420,10 @@ final class SampleRequests {
         "`POST /api/v1/check`", token -> doors.byAddress("POST", "/api/v1/check", batch, token));
     questions.put(
         "`POST /api/v1/plan`", token -> doors.byAddress("POST", "/api/v1/plan", batch, token));
+    String previewed = "{\"changes\":" + batch + "}";
+    questions.put(
+        "`POST /api/v1/preview`",
+        token -> doors.byAddress("POST", "/api/v1/preview", previewed, token));
     questions.put(
         "`PATCH /api/v1/tree/own`",
         token -> doors.byAddress("PATCH", "/api/v1/tree/own", "{\"merged\":1}", token));

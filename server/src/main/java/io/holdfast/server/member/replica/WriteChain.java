@@ -23,6 +23,12 @@ import java.util.concurrent.CompletionStage;
 public final class WriteChain {
   private record Link(WritePhase phase, WriteCheck check) {}
 
+  private static final Response<CommandResult> EMPTY =
+      new Response<>(new ResponseHeader(0, 0, 0, 0), new CommandResult.Txn(0, true, List.of()));
+
+  /** Takes the place of the log. */
+  static final WriteCheck.Next NOT_PROPOSED = passed -> CompletableFuture.completedStage(EMPTY);
+
   private final List<Link> links = new ArrayList<>();
   private final WriteCheck.Next log;
   private volatile WriteCheck.Next first;
@@ -48,15 +54,27 @@ public final class WriteChain {
   public CompletionStage<?> dryRun(Requester requester, Command.Txn txn) {
     List<Link> checks =
         links.stream().filter(link -> link.phase.compareTo(WritePhase.PACING) <= 0).toList();
-    Response<CommandResult> empty =
-        new Response<>(new ResponseHeader(0, 0, 0, 0), new CommandResult.Txn(0, true, List.of()));
-    return start(
-        connect(checks, passed -> CompletableFuture.completedStage(empty)),
-        new WriteRequest(requester, txn));
+    return start(connect(checks, NOT_PROPOSED), new WriteRequest(requester, txn));
   }
 
-  private static CompletionStage<Response<CommandResult>> start(
-      WriteCheck.Next chain, WriteRequest write) {
+  /**
+   * Passes a transaction of puts and single deletes through every check up to {@link
+   * WritePhase#QUOTA}, except the rate limits. A refusal becomes a finding of the request's {@link
+   * WritePreview}, and the next check still runs.
+   */
+  public CompletionStage<?> preview(WriteRequest write) {
+    CompletionStage<WriteRequest> passed = CompletableFuture.completedStage(write);
+    for (Link link : links) {
+      if (link.phase != WritePhase.RATE_LIMIT
+          && link.phase.compareTo(WritePhase.QUOTA) <= 0
+          && !isExempt(write, link.phase)) {
+        passed = passed.thenCompose(next -> new PreviewedCheck(link.check, next).run());
+      }
+    }
+    return passed;
+  }
+
+  static CompletionStage<Response<CommandResult>> start(WriteCheck.Next chain, WriteRequest write) {
     try {
       return chain.proceed(write);
     } catch (StoreException refusal) {

@@ -16,7 +16,8 @@ public interface WriteCheck {
   /**
    * Passes a write on, now or later, or refuses it by throwing or failing with a {@code
    * StoreException}. It gets every kind of command, and returns {@code next.proceed(write)} for
-   * those that do not concern it.
+   * those that do not concern it. Previews run it too, so a check that counts or logs something
+   * does that only if {@link WriteRequest#preview} is empty.
    */
   CompletionStage<Response<CommandResult>> check(WriteRequest write, Next next);
 }

@@ -12,13 +12,22 @@ import java.util.Optional;
  * A command on its way through the {@link WriteChain}.
  *
  * @param memory the reservation of the call that waits for it
+ * @param preview present if nothing is to be written
  */
-public record WriteRequest(Requester requester, Command command, Optional<ResponseMemory> memory) {
+public record WriteRequest(
+    Requester requester,
+    Command command,
+    Optional<ResponseMemory> memory,
+    Optional<WritePreview> preview) {
   public WriteRequest {
     if (command instanceof Operation && requester.has(Exemption.MAINTENANCE)) {
       throw new IllegalArgumentException(
           "a write of keys is not maintenance: " + Exemption.MAINTENANCE.reason());
     }
+  }
+
+  public WriteRequest(Requester requester, Command command, Optional<ResponseMemory> memory) {
+    this(requester, command, memory, Optional.empty());
   }
 
   public WriteRequest(Requester requester, Command command) {
@@ -36,11 +45,15 @@ public record WriteRequest(Requester requester, Command command, Optional<Respon
   }
 
   public WriteRequest with(Command other) {
-    return new WriteRequest(requester, other, memory);
+    return new WriteRequest(requester, other, memory, preview);
   }
 
   public WriteRequest by(Requester other) {
-    return new WriteRequest(other, command, memory);
+    return new WriteRequest(other, command, memory, preview);
+  }
+
+  public WriteRequest previewedIn(WritePreview other) {
+    return new WriteRequest(requester, command, memory, Optional.of(other));
   }
 
   public WriteRequest by(Caller author) {

@@ -12,6 +12,7 @@ import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +33,9 @@ record KeyWriteChecks(Replica replica) {
     }
     // A member with corrupt data has left the cluster, and cannot catch up.
     replica.damage().check();
+    if (write.preview().filter(preview -> preview.hasRefusal(Kind.PERMISSION)).isPresent()) {
+      return next.proceed(write);
+    }
     return replica.commands().gate().pass(() -> authorizeOrConfirmDenial(write, next));
   }
 

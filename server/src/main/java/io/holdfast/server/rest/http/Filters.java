@@ -55,6 +55,10 @@ public class Filters {
     if (produces != null) {
       exchange.checkAcceptable(produces.value()[0]);
     }
+    LargeBody large = method.getAnnotation(LargeBody.class);
+    if (large != null) {
+      exchange.body().allow(large.bytesMax());
+    }
     CompletionStage<Void> ready = exchange.identify();
     if (method.isAnnotationPresent(Consumes.class)) {
       ready =

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 final class RequestBody {
   private final HttpServerRequest request;
   private final RequestMemory memory;
-  private final int bytesMax;
+  private int bytesMax;
   private long discardedBytes;
   private boolean requested;
 
@@ -21,6 +21,11 @@ final class RequestBody {
     this.request = request;
     this.memory = memory;
     this.bytesMax = bytesMax;
+  }
+
+  /** Raises the limit for a resource with {@link LargeBody}. */
+  void allow(int bytes) {
+    bytesMax = Math.max(bytesMax, bytes);
   }
 
   CompletionStage<byte[]> read() {

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
@@ -19,11 +20,13 @@ import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -31,10 +34,16 @@ import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.DocumentWrite;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -47,6 +56,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   private static final System.Logger LOGGER = System.getLogger(ApprovalCheck.class.getName());
   private static final KeyRange RESERVED = KeyRange.prefix(RolloutKeys.PREFIX);
   private static final KeyRange RULES = KeyRange.prefix(RolloutKeys.APPROVAL);
+
+  private static final String RESERVED_CAUSE =
+      RolloutKeys.PREFIX + " holds drafts and approval rules";
 
   private static final int ATTEMPTS_MAX = 100;
 
@@ -81,6 +93,10 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     }
     List<List<Operation>> branches = new ArrayList<>();
     collect(List.of(write), isRoot(caller), branches);
+    if (request.preview().isPresent()) {
+      return preview(request, request.preview().get(), all, branches)
+          .thenCompose(reported -> next.proceed(request));
+    }
     Optional<StoreException> refusal =
         branches.stream()
             .flatMap(List::stream)
@@ -98,6 +114,58 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
             () -> documents.isPlain(new RolloutReader(PinnedView.of(member.store()))))
         ? next.proceed(request)
         : passDocuments(request, documents, next, 1);
+  }
+
+  /** Reports every reserved key and every rule, of which a write names only the first. */
+  private CompletionStage<Void> preview(
+      WriteRequest request,
+      WritePreview preview,
+      ApprovalRules all,
+      List<List<Operation>> branches) {
+    Caller caller = request.caller();
+    Set<ApprovalRule> covering = new LinkedHashSet<>();
+    for (Operation write : Iterables.concat(branches)) {
+      KeyRange keys = keysOf(write);
+      covering.addAll(all.coveringName(keys));
+      if (isReserved(caller, keys, all) && CompanionKey.owner(keys.start()).isEmpty()) {
+        preview.add(
+            new Finding(
+                Kind.RESERVED_KEY,
+                !skips(request.requester(), preview),
+                Key.of(keys.start()).toString(),
+                "",
+                RESERVED_CAUSE));
+      }
+    }
+    DocumentWrite documents = new DocumentWrite(all, branches);
+    return work.run(caller, request::isGone, view -> verdict(caller, documents, preview.over(view)))
+        .thenAccept(
+            verdict -> {
+              covering.addAll(verdict.rules());
+              report(request.requester(), covering, true, preview);
+            });
+  }
+
+  /** Adds a finding for each rule. It is a warning if nothing is published, or in an emergency. */
+  void report(
+      Requester who, Collection<ApprovalRule> covering, boolean publishes, WritePreview preview) {
+    for (ApprovalRule rule : covering) {
+      boolean refusal = publishes && !skips(who, preview);
+      preview.add(new Finding(Kind.APPROVAL, refusal, rule.prefix(), "", causeOf(rule)));
+    }
+  }
+
+  /** Whether a preview is that of an emergency write. It reports a missing privilege. */
+  private boolean skips(Requester who, WritePreview preview) {
+    boolean emergency = who.has(Exemption.EMERGENCY);
+    if (emergency && !mayWriteInEmergency(who.caller())) {
+      preview.add(Kind.PERMISSION, "", EtcdError.EMERGENCY_DENIED.asException());
+    }
+    return emergency;
+  }
+
+  private boolean mayWriteInEmergency(Caller caller) {
+    return member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE);
   }
 
   /** A document that was checked against its former text must not overwrite an approved change. */
@@ -162,7 +230,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
    * EMERGENCY_DENIED.
    */
   Caller inEmergency(Caller caller, String despite) {
-    if (!member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE)) {
+    if (!mayWriteInEmergency(caller)) {
       throw EtcdError.EMERGENCY_DENIED.asException();
     }
     emergencies.increment();
@@ -260,13 +328,14 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     if (!covering.isEmpty()) {
       return Optional.of(required(covering.get(0)));
     }
-    if (!RESERVED.overlaps(keys) || (all.all().isEmpty() && treatsWholeStore(caller, keys))) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new StoreException(
-            EtcdError.RESERVED_KEY,
-            RolloutKeys.PREFIX + " holds drafts and approval rules; use their commands"));
+    return isReserved(caller, keys, all)
+        ? Optional.of(
+            new StoreException(EtcdError.RESERVED_KEY, RESERVED_CAUSE + "; use their commands"))
+        : Optional.empty();
+  }
+
+  private boolean isReserved(Caller caller, KeyRange keys, ApprovalRules all) {
+    return RESERVED.overlaps(keys) && !(all.all().isEmpty() && treatsWholeStore(caller, keys));
   }
 
   /** Mirroring or deleting all keys keeps working for those who use no approval. */
@@ -283,13 +352,15 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
 
   private static StoreException required(ApprovalRule rule) {
     return new StoreException(
-        EtcdError.APPROVAL_REQUIRED,
-        Texts.shortened(rule.prefix())
-            + " changes only through an approved draft"
-            + (Layer.hasProfile(rule.prefix())
-                ? ", as do the base values that its profile inherits"
-                : "")
-            + "; see holdfast draft create");
+        EtcdError.APPROVAL_REQUIRED, causeOf(rule) + "; see holdfast draft create");
+  }
+
+  private static String causeOf(ApprovalRule rule) {
+    return Texts.shortened(rule.prefix())
+        + " changes only through an approved draft"
+        + (Layer.hasProfile(rule.prefix())
+            ? ", as do the base values that its profile inherits"
+            : "");
   }
 
   @Override

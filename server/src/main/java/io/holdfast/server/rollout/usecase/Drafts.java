@@ -5,6 +5,7 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
@@ -23,10 +24,14 @@ import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Refusals;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,6 +46,8 @@ record Drafts(StepRunner steps) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
   private static final int MESSAGE_CHARS_MAX = 1_000;
   private static final int LAYERS_MAX = 32;
+  private static final String NOTHING_TO_CHANGE =
+      "nothing to change: the keys already have these values";
 
   StepRunner.Attempt<Status> create(
       RolloutReader reader, Requester who, NewDraft request, List<Change> wanted) {
@@ -50,28 +57,20 @@ record Drafts(StepRunner steps) {
   private StepRunner.Attempt<Status> create(
       RolloutReader reader, Requester who, NewDraft request, List<Change> wanted, boolean revert) {
     Permissions permissions = steps.permissions(who.caller());
-    ApplicationKeys target = check(request);
+    checkTexts(request, Refusals.THROWN);
+    ApplicationKeys target = targetOf(request);
     permissions.checkChanges(wanted);
     List<Change> changes =
-        againstPresent(reader, wanted, new LayerOrder(reader, permissions, target));
-    long bytes = changes.stream().mapToLong(Change::sizeBytes).sum();
-    WorkMeter.hold(bytes);
+        againstPresent(
+            reader, wanted, new LayerOrder(reader, permissions, target), Refusals.THROWN);
+    if (changes.isEmpty()) {
+      throw StepRunner.invalid(NOTHING_TO_CHANGE);
+    }
+    WorkMeter.hold(changes.stream().mapToLong(Change::sizeBytes).sum());
     List<byte[]> parts = ChangeCodec.encodeInParts(changes);
     Draft draft =
-        new Draft(
-            steps.newId(),
-            request.message(),
-            permissions.user(),
-            permissions.identity().subject(),
-            steps.nowMillis(),
-            changes.size(),
-            bytes,
-            parts.size(),
-            layers(target, changes),
-            "",
-            List.of(),
-            Signature.NONE,
-            Rejection.NONE);
+        draft(
+            permissions, request, changes, parts.size(), layers(target, changes, Refusals.THROWN));
     Rollout plain = Rollout.of(request.name(), target, draft);
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert);
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
@@ -89,6 +88,69 @@ record Drafts(StepRunner steps) {
     StepRunner.Attempt<Status> step =
         steps.write(permissions.elevated(who, false), transaction, status);
     return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
+  }
+
+  /** Runs the checks of {@link #create} on the readable keys, and returns the draft's changes. */
+  List<Change> preview(
+      RolloutReader reader,
+      Permissions permissions,
+      NewDraft request,
+      List<Change> wanted,
+      WritePreview preview) {
+    checkTexts(request, preview);
+    List<Change> readable = wanted.stream().filter(one -> permissions.mayRead(one.key())).toList();
+    ApplicationKeys target;
+    try {
+      target = targetOf(request);
+    } catch (StoreException invalid) {
+      preview.add(Kind.OTHER, request.target(), invalid);
+      return readable;
+    }
+    List<Change> changes =
+        againstPresent(reader, readable, new LayerOrder(reader, permissions, target), preview);
+    if (changes.isEmpty() && readable.size() == wanted.size()) {
+      preview.add(Finding.refusal(Kind.OTHER, "", NOTHING_TO_CHANGE));
+    }
+    Draft draft = draft(permissions, request, changes, 0, layers(target, changes, preview));
+    Optional<Rollout> old =
+        namesake(reader, permissions, Rollout.of(request.name(), target, draft), false)
+            .map(Stored::rollout)
+            .filter(
+                one ->
+                    permissions.maySee(one)
+                        || (!changes.isEmpty() && permissions.mayChange(changes)));
+    try {
+      old.ifPresent(one -> checkReplaceable(reader, permissions, request, one));
+    } catch (StoreException refusal) {
+      preview.add(
+          refusal.error() == EtcdError.PERMISSION_DENIED
+              ? Finding.refusal(
+                  Kind.PERMISSION, target.target(), "you may not replace the draft of that name")
+              : Finding.refusal(Kind.DRAFT_NAME, target.target(), refusal));
+    }
+    return changes;
+  }
+
+  private Draft draft(
+      Permissions permissions,
+      NewDraft request,
+      List<Change> changes,
+      int parts,
+      List<String> layers) {
+    return new Draft(
+        steps.newId(),
+        request.message(),
+        permissions.user(),
+        permissions.identity().subject(),
+        steps.nowMillis(),
+        changes.size(),
+        changes.stream().mapToLong(Change::sizeBytes).sum(),
+        parts,
+        layers,
+        "",
+        List.of(),
+        Signature.NONE,
+        Rejection.NONE);
   }
 
   /** The record that has the name in this environment, or else in the only one that overlaps it. */
@@ -150,15 +212,21 @@ record Drafts(StepRunner steps) {
                 steps.index().of(reader, added.target()).filter(one -> one.scope().equals(scope)));
   }
 
-  private static ApplicationKeys check(NewDraft request) {
+  private static void checkTexts(NewDraft request, Refusals refusals) {
     if (!NAME.matcher(request.name()).matches()) {
-      throw StepRunner.invalid(
-          "a name has up to 100 ASCII letters, digits, dots, hyphens and underscores, and starts"
-              + " with a letter or digit");
+      refusals.add(
+          Kind.DRAFT_NAME,
+          "",
+          StepRunner.invalid(
+              "a name has up to 100 ASCII letters, digits, dots, hyphens and underscores, and starts"
+                  + " with a letter or digit"));
     }
     if (request.message().length() > MESSAGE_CHARS_MAX) {
-      throw StepRunner.invalid("a message can have up to 1,000 characters");
+      refusals.add(Kind.OTHER, "", StepRunner.invalid("a message can have up to 1,000 characters"));
     }
+  }
+
+  private static ApplicationKeys targetOf(NewDraft request) {
     ApplicationKeys target = RolloutKeys.parseTarget(request.target());
     if (Layer.hasProfile(target.application())) {
       throw StepRunner.invalid("the target is an application's prefix, without a profile");
@@ -168,7 +236,7 @@ record Drafts(StepRunner steps) {
 
   /** In key order, with the present values, and without those that change nothing. */
   private static List<Change> againstPresent(
-      RolloutReader reader, List<Change> wanted, LayerOrder order) {
+      RolloutReader reader, List<Change> wanted, LayerOrder order, Refusals refusals) {
     Set<Key> overtaking = order.overtaking(wanted);
     List<Change> changes = new ArrayList<>();
     List<Key> conflicts = new ArrayList<>();
@@ -176,52 +244,66 @@ record Drafts(StepRunner steps) {
     for (Change change : wanted) {
       RolloutReader.Held held = reader.held(change.key());
       long present = held.present().modRevision();
-      if (change.modRevision().orElse(present) != present) {
+      boolean conflict = change.modRevision().orElse(present) != present;
+      if (conflict) {
         conflicts.add(change.key());
-      } else if (!held.value().equals(change.after()) || overtaking.contains(change.key())) {
+      }
+      if (conflict || !held.value().equals(change.after()) || overtaking.contains(change.key())) {
         changes.add(new Change(change.key(), held.value(), change.after(), OptionalLong.empty()));
         int replaced = held.value().map(value -> value.bytes().length()).orElse(0);
         WorkMeter.hold(replaced);
         bytes += replaced;
       }
       if (bytes > Change.BYTES_MAX) {
-        throw StepRunner.invalid("the values that it replaces exceed 8 MiB; split the changes");
+        refusals.add(
+            Kind.SIZE,
+            "",
+            StepRunner.invalid("the values that it replaces exceed 8 MiB; split the changes"));
+        break;
       }
     }
     if (!conflicts.isEmpty()) {
-      throw new StoreException(
-          EtcdError.DRAFT_CONFLICT,
-          "another client modified " + Texts.keys(conflicts) + "; review the values and retry");
-    }
-    if (changes.isEmpty()) {
-      throw StepRunner.invalid("nothing to change: the keys already have these values");
+      StoreException modified =
+          new StoreException(
+              EtcdError.DRAFT_CONFLICT,
+              "another client modified " + Texts.keys(conflicts) + "; review the values and retry");
+      conflicts.forEach(key -> refusals.add(conflict(key), modified));
     }
     changes.sort(Comparator.comparing(Change::key));
     return changes;
   }
 
-  private static List<String> layers(ApplicationKeys target, List<Change> changes) {
-    List<String> layers =
-        changes.stream()
-            .map(
-                change ->
-                    target
-                        .ownLayerOf(change.key().toString())
-                        .orElseThrow(
-                            () ->
-                                StepRunner.invalid(
-                                    Texts.shortened(change.key().toString())
-                                        + " is not a key under "
-                                        + Texts.shortened(target.target())
-                                        + " or its profiles")))
-            .distinct()
-            .toList();
+  static Finding conflict(Key key) {
+    return Finding.refusal(Kind.CONFLICT, key.toString(), "the key has changed since it was read");
+  }
+
+  private static List<String> layers(
+      ApplicationKeys target, List<Change> changes, Refusals refusals) {
+    Set<String> layers = new LinkedHashSet<>();
+    for (Change change : changes) {
+      String key = change.key().toString();
+      target
+          .ownLayerOf(key)
+          .ifPresentOrElse(
+              layers::add,
+              () ->
+                  refusals.add(
+                      Kind.OTHER,
+                      key,
+                      StepRunner.invalid(
+                          Texts.shortened(key)
+                              + " is not a key under "
+                              + Texts.shortened(target.target())
+                              + " or its profiles")));
+    }
     if (layers.size() > LAYERS_MAX
         || layers.stream().anyMatch(layer -> layer.length() > MESSAGE_CHARS_MAX)) {
-      throw StepRunner.invalid(
-          "a draft can change up to 32 layers, of up to 1,000 characters each");
+      refusals.add(
+          Kind.SIZE,
+          "",
+          StepRunner.invalid("a draft can change up to 32 layers, of up to 1,000 characters each"));
     }
-    return layers;
+    return List.copyOf(layers);
   }
 
   private static void checkReplaceable(

@@ -32,10 +32,12 @@ import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What one caller may see of drafts and rollouts. */
@@ -127,9 +129,14 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         .toList();
   }
 
+  /** Prefers a draft to an ended rollout of the same name. */
+  Rollout find(Name name) {
+    return steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
+  }
+
   /** A completed rollout is compared with the revision before the one that wrote it. */
-  Plan plan(Name name, PlanService plans, PlanService.Options options) {
-    Rollout rollout = steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
+  Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
+    Map<Octets, Optional<StoredValue>> writes = writesOf(reader.changes(rollout.draft()));
     long revision = reader.revision();
     if (rollout.state() == Rollout.State.COMPLETED) {
       revision =
@@ -141,18 +148,30 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
       if (revision < Math.max(1, steps.member().store().compactRevision())) {
         String note =
             "the properties that it changed are no longer known: its revision was compacted";
-        return new Plan(List.of(), List.of(note), Optional.empty());
+        Set<String> keys =
+            writes.keySet().stream().map(Octets::toString).collect(Collectors.toSet());
+        return new Plan(
+            List.of(),
+            List.of(note),
+            Optional.empty(),
+            false,
+            false,
+            new Plan.SecretKeys(Set.of(), keys));
       }
-    }
-    Map<Octets, Optional<StoredValue>> writes = new HashMap<>();
-    for (Change change : reader.changes(rollout.draft())) {
-      writes.put(Octets.of(change.key().bytes()), change.after().map(Queries::stored));
     }
     return plans.ofChanges(
         permissions.caller(),
         revision,
         List.of(writes),
         options.withPrefix(rollout.place().root()));
+  }
+
+  static Map<Octets, Optional<StoredValue>> writesOf(List<Change> changes) {
+    Map<Octets, Optional<StoredValue>> writes = new LinkedHashMap<>();
+    for (Change change : changes) {
+      writes.put(Octets.of(change.key().bytes()), change.after().map(Queries::stored));
+    }
+    return writes;
   }
 
   private static StoredValue stored(Value value) {
@@ -162,7 +181,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   Diff diff(Name name, int part) {
-    Rollout rollout = steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
+    Rollout rollout = find(name);
     checkPart(part, rollout.draft().parts());
     boolean completed = rollout.state() == Rollout.State.COMPLETED;
     List<KeyDiff> keys =
@@ -210,13 +229,12 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   List<ApprovalRule> rules() {
+    return reader.rules().stream().filter(rule -> maySee(permissions, rule)).toList();
+  }
 
-    return reader.rules().stream()
-        .filter(
-            rule ->
-                permissions.mayReadSome(ApplicationKeys.of(rule.prefix()).ownPrefixes())
-                    || ApprovalRules.baseLayersOf(rule)
-                        .anyMatch(layer -> permissions.may(layer, AccessKind.READ)))
-        .toList();
+  static boolean maySee(Permissions permissions, ApprovalRule rule) {
+    return permissions.mayReadSome(ApplicationKeys.of(rule.prefix()).ownPrefixes())
+        || ApprovalRules.baseLayersOf(rule)
+            .anyMatch(layer -> permissions.may(layer, AccessKind.READ));
   }
 }

@@ -134,6 +134,10 @@ public final class RolloutUseCases {
     return new AlertUseCases(steps, workers.calls);
   }
 
+  public Previews previews() {
+    return new Previews(steps, extensions);
+  }
+
   public ApplicationRecords records() {
     return new RolloutPurge(steps);
   }
@@ -280,7 +284,9 @@ public final class RolloutUseCases {
 
   public CompletionStage<Response<Plan>> plan(
       Requester who, Name name, PlanService.Options options) {
-    return query(who, queries -> queries.plan(name, extensions.get(PlanService.class), options));
+    return query(
+        who,
+        queries -> queries.plan(queries.find(name), extensions.get(PlanService.class), options));
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {

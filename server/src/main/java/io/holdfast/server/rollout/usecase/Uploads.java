@@ -5,6 +5,7 @@ import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
@@ -16,6 +17,9 @@ import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Refusals;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
@@ -49,7 +53,7 @@ record Uploads(StepRunner steps) {
           if (all.isEmpty() || part < 0 || part >= PARTS_PER_USER_MAX || (given == 0 && part > 0)) {
             throw StepRunner.invalid("an upload has up to 100 parts with changes, numbered from 0");
           }
-          Change.checkAll(all);
+          Change.checkAll(all, Refusals.THROWN);
           for (Change change : all) {
             permissions.auth().checkKeys(caller, KeyRange.single(change.key()), AccessKind.WRITE);
           }
@@ -129,12 +133,25 @@ record Uploads(StepRunner steps) {
     List<Change> changes =
         new ArrayList<>(reader.upload(user, set.uploadId(), set.uploadedParts()));
     changes.addAll(set.changes());
-    Change.checkAll(changes);
-    int limit = steps.member().config().maxRequestBytes();
-    if (changes.stream().anyMatch(change -> change.sizeBytes() > limit)) {
-      throw EtcdError.REQUEST_IS_TOO_LARGE.asException();
+    return checkLimits(steps.member().config(), changes, Refusals.THROWN);
+  }
+
+  /** Returns the changes whose keys are valid and distinct. */
+  static List<Change> checkLimits(MemberConfig config, List<Change> changes, Refusals refusals) {
+    List<Change> valid = Change.checkAll(changes, refusals);
+    for (Change change : valid) {
+      if (change.sizeBytes() > config.maxRequestBytes()) {
+        String cause =
+            "the key and its value have "
+                + change.sizeBytes()
+                + " bytes, and the member accepts "
+                + config.maxRequestBytes();
+        refusals.add(
+            Finding.refusal(Kind.SIZE, change.key().toString(), cause),
+            EtcdError.REQUEST_IS_TOO_LARGE.asException());
+      }
     }
-    return changes;
+    return valid;
   }
 
   /** Frees an upload once its request has a final outcome. If that fails, it expires. */
@@ -180,6 +197,15 @@ record Uploads(StepRunner steps) {
     List<Change> changes = changes(reader, owner(who.caller()), set);
     permissions.checkChanges(changes);
     Transaction transaction = new Transaction(reader);
+    List<Key> conflicts = change(reader, changes, transaction);
+    if (changes.isEmpty() || !conflicts.isEmpty()) {
+      return steps.nothing(reader, conflicts);
+    }
+    return steps.writeDirectly(who, transaction, List.of());
+  }
+
+  /** Adds the changes to a transaction, and returns the keys whose condition fails. */
+  static List<Key> change(RolloutReader reader, List<Change> changes, Transaction transaction) {
     List<Key> conflicts = new ArrayList<>();
     for (Change change : changes) {
       Present present = reader.held(change.key()).present();
@@ -188,9 +214,6 @@ record Uploads(StepRunner steps) {
       }
       transaction.change(present, change);
     }
-    if (changes.isEmpty() || !conflicts.isEmpty()) {
-      return steps.nothing(reader, conflicts);
-    }
-    return steps.writeDirectly(who, transaction, List.of());
+    return conflicts;
   }
 }

@@ -64,6 +64,12 @@ public final class Comparison {
   /** The changed properties that the application's build has fixed. */
   private final Set<String> fixed = new TreeSet<>();
 
+  /** The changed keys, each with the names and identities of its properties. */
+  private final Map<String, Set<String>> namesByKey = new HashMap<>();
+
+  /** The changed keys with a secret that is hidden, or keeps its value. */
+  private final Set<String> keysWithSecrets = new HashSet<>();
+
   private final Set<String> affectedLayers = new LinkedHashSet<>();
 
   /**
@@ -82,6 +88,17 @@ public final class Comparison {
     this.after = after;
     this.changed = new HashSet<>(changed);
     this.schemas = schemas;
+    changed.forEach(key -> namesByKey.put(key.toString(), new HashSet<>()));
+  }
+
+  /** After {@link #run}: the changed keys that hold a secret in either state. */
+  public Stream<String> secretKeys() {
+    return namesByKey.entrySet().stream()
+        .filter(
+            one ->
+                keysWithSecrets.contains(one.getKey())
+                    || one.getValue().stream().anyMatch(secrets::contains))
+        .map(Map.Entry::getKey);
   }
 
   /** The layers of all lists of profiles that read a changed key. */
@@ -223,7 +240,26 @@ public final class Comparison {
     // Another profile may change a property that only this one uses in a secret.
     secrets.addAll(former.referenced);
     secrets.addAll(next.referenced);
+    Set<String> examined = changes.stream().map(Plan.Change::name).collect(Collectors.toSet());
+    noteKeys(former, examined);
+    noteKeys(next, examined);
     return changes;
+  }
+
+  private void noteKeys(Side side, Set<String> examined) {
+    for (StoredClaim claim : side.config.claims()) {
+      String key = claim.property().key();
+      Set<String> names = namesByKey.get(key);
+      if (names != null) {
+        names.add(claim.name());
+        names.add(side.config.identity(claim.name()));
+        if (!examined.contains(claim.name())
+            && !keysWithSecrets.contains(key)
+            && side.holdsSecret(claim.name())) {
+          keysWithSecrets.add(key);
+        }
+      }
+    }
   }
 
   private static boolean differ(Optional<Plan.Value> from, Optional<Plan.Value> to) {

@@ -18,6 +18,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.Catalog;
@@ -28,10 +29,13 @@ import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Preview;
+import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +86,10 @@ public final class SchemaCheck implements WriteCheck {
     if (writes.isEmpty()) {
       return next.proceed(request);
     }
+    if (request.preview().isPresent()) {
+      return preview(request, request.preview().get(), writes)
+          .thenCompose(reported -> next.proceed(request));
+    }
     Requester who = request.requester();
     Caller viewer = who.viewer();
     QuickCheck quick = new QuickCheck(cache, new Viewer(member.applier().auth(), viewer));
@@ -89,11 +97,9 @@ public final class SchemaCheck implements WriteCheck {
       quick.viewer().notes().forEach(who.notes());
       return next.proceed(request);
     }
-    boolean putsSchema =
-        writes.stream()
-            .flatMap(one -> one.puts().stream())
-            .anyMatch(put -> Catalog.KEYS.contains(put.key()));
-    return (putsSchema ? commands.require(Feature.SCHEMAS) : CompletableFuture.completedStage(null))
+    return (putsSchema(writes)
+            ? commands.require(Feature.SCHEMAS)
+            : CompletableFuture.completedStage(null))
         .thenCompose(
             supported ->
                 work.admit(
@@ -130,6 +136,75 @@ public final class SchemaCheck implements WriteCheck {
                         return result;
                       });
             });
+  }
+
+  private static boolean putsSchema(List<Write> writes) {
+    return writes.stream()
+        .flatMap(one -> one.puts().stream())
+        .anyMatch(put -> Catalog.KEYS.contains(put.key()));
+  }
+
+  /** Reports all findings, of which a write names a few. An override makes them warnings. */
+  private CompletionStage<Void> preview(
+      WriteRequest request, WritePreview preview, List<Write> writes) {
+    Requester who = request.requester();
+    if (putsSchema(writes)) {
+      commands.levels().require(Feature.SCHEMAS);
+    }
+    return work.run(
+            who.viewer(),
+            request::isGone,
+            store -> {
+              Viewer viewer = new Viewer(member.applier().auth(), who.viewer(), preview::over);
+              FullCheck check = new FullCheck(store, cache, viewer);
+              return Map.entry(check, check.ofWrites(writes));
+            })
+        .thenAccept(checked -> report(who, checked.getKey(), checked.getValue(), preview));
+  }
+
+  private void report(
+      Requester who, FullCheck check, List<FullCheck.Result> results, WritePreview preview) {
+    boolean override = who.has(Exemption.SCHEMA_OVERRIDE);
+    if (override
+        && results.stream().anyMatch(FullCheck.Result::refuses)
+        && !mayOverride(who.caller(), vetoedLayer(results))) {
+      preview.add(Kind.PERMISSION, "", EtcdError.SCHEMA_OVERRIDE_DENIED.asException());
+    }
+    check
+        .shown(results)
+        .forEach(
+            one ->
+                preview.add(
+                    new Preview.Finding(
+                        Kind.SCHEMA,
+                        one.violation() && !override,
+                        one.key(),
+                        one.property(),
+                        one.message())));
+    check
+        .viewer()
+        .rollbackWarning()
+        .ifPresent(text -> preview.add(new Preview.Finding(Kind.SCHEMA, false, "", "", text)));
+    check.viewer().omissions().forEach(preview::note);
+  }
+
+  /** Present if only other applications refuse a write to this one shared layer. */
+  private static Optional<String> vetoedLayer(List<FullCheck.Result> results) {
+    List<Optional<String>> vetoed =
+        results.stream()
+            .filter(FullCheck.Result::refuses)
+            .map(FullCheck.Result::sharedLayer)
+            .distinct()
+            .toList();
+    return vetoed.size() == 1 ? vetoed.get(0) : Optional.empty();
+  }
+
+  private boolean mayOverride(Caller caller, Optional<String> sharedLayer) {
+    AuthState auth = member.applier().auth();
+    return auth.hasPrivilege(caller, Privilege.OVERRIDE_SCHEMA)
+        || sharedLayer
+            .filter(layer -> auth.allows(caller, Catalog.keysOf(layer), AccessKind.WRITE))
+            .isPresent();
   }
 
   /** These warnings are returned with the write; the others only by a check. */
@@ -190,14 +265,7 @@ public final class SchemaCheck implements WriteCheck {
       }
       return caller;
     }
-    List<Optional<String>> vetoed =
-        results.stream()
-            .filter(FullCheck.Result::refuses)
-            .map(FullCheck.Result::sharedLayer)
-            .distinct()
-            .toList();
-
-    Optional<String> sharedLayer = vetoed.size() == 1 ? vetoed.get(0) : Optional.empty();
+    Optional<String> sharedLayer = vetoedLayer(results);
     String remedy =
         sharedLayer
             .map(
@@ -216,11 +284,7 @@ public final class SchemaCheck implements WriteCheck {
               .toList();
       throw new StoreException(EtcdError.SCHEMA_VIOLATION, text(all) + remedy);
     }
-    AuthState auth = member.applier().auth();
-    if (!auth.hasPrivilege(caller, Privilege.OVERRIDE_SCHEMA)
-        && sharedLayer
-            .filter(layer -> auth.allows(caller, Catalog.keysOf(layer), AccessKind.WRITE))
-            .isEmpty()) {
+    if (!mayOverride(caller, sharedLayer)) {
       throw new StoreException(EtcdError.SCHEMA_OVERRIDE_DENIED, text(refusing) + remedy);
     }
     LOGGER.log(

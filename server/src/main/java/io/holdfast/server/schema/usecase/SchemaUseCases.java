@@ -296,10 +296,7 @@ public record SchemaUseCases(
                 .forEach(
                     range -> member.applier().auth().checkKeys(caller, range, AccessKind.WRITE));
           }
-          Stream<Finding> findings =
-              check.ofWrites(writes).stream()
-                  .map(one -> one.refuses() ? one.finding() : one.finding().asWarning())
-                  .filter(one -> one.violation() || check.viewer().mayRead(single(one.key())));
+          Stream<Finding> findings = check.shown(check.ofWrites(writes));
           String first =
               writes.stream()
                   .flatMap(Write::ranges)

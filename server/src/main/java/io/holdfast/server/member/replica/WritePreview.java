@@ -1,0 +1,121 @@
+package io.holdfast.server.member.replica;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.math.LongMath;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Refusals;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The preview of one revision, while it passes the checks. A check that finds it in its {@link
+ * WriteRequest} reports here and proceeds, without counting or logging anything. One thread uses it
+ * at a time.
+ */
+public final class WritePreview implements Refusals {
+  /** What the revisions of one request share. */
+  public static final class Series {
+    /** Beyond this number, a revision keeps only the first refusal and warning of each kind. */
+    private static final int FINDINGS_MAX = 5_000;
+
+    private final AssumedWrites written;
+    private final Map<String, Long> usage;
+    private final Set<String> notes = new LinkedHashSet<>();
+    private int findings;
+
+    /** Takes the {@link #usage} of earlier requests, which the client may have made up. */
+    public Series(AssumedWrites written, Map<String, Long> usage) {
+      this.written = written;
+      this.usage = new HashMap<>(usage);
+    }
+
+    /** Begins the preview of a revision that follows all that are written so far. */
+    public WritePreview next() {
+      return new WritePreview(this, written.count(), true);
+    }
+
+    /** Begins one that neither follows other revisions nor is followed, as that of a draft. */
+    public WritePreview separate() {
+      return new WritePreview(this, 0, false);
+    }
+
+    public Map<String, Long> usage() {
+      return usage;
+    }
+
+    /** What could not be checked. */
+    public Set<String> notes() {
+      return notes;
+    }
+  }
+
+  private static final int NOTES_MAX = 50;
+
+  private final Series series;
+  private final int earlierRevisions;
+  private final boolean cumulative;
+  private final Set<Finding> findings = new LinkedHashSet<>();
+  private final Multiset<Map.Entry<Kind, Boolean>> kinds = HashMultiset.create();
+
+  private WritePreview(Series series, int earlierRevisions, boolean cumulative) {
+    this.series = series;
+    this.earlierRevisions = earlierRevisions;
+    this.cumulative = cumulative;
+  }
+
+  /** The same revision, for a repeated check whose reports are not wanted. */
+  WritePreview discarding() {
+    return new WritePreview(new Series(series.written, Map.of()), earlierRevisions, false);
+  }
+
+  /** The store as this revision would find it. Nothing that is read from it may be cached. */
+  public StoreView over(StoreView store) {
+    return series.written.over(store, earlierRevisions);
+  }
+
+  /** Adds to the use of a quota, and returns what the earlier revisions have added. */
+  public long use(String quota, long amount) {
+    if (!cumulative) {
+      return 0;
+    }
+    long earlier = series.usage.getOrDefault(quota, 0L);
+    series.usage.put(quota, LongMath.saturatedAdd(earlier, amount));
+    return earlier;
+  }
+
+  @Override
+  public void add(Finding finding, StoreException error) {
+    add(finding);
+  }
+
+  public void add(Finding finding) {
+    boolean first = kinds.add(Map.entry(finding.kind(), finding.refusal()), 1) == 0;
+    if (!first && series.findings >= Series.FINDINGS_MAX) {
+      series.notes.add("there are more findings than these; preview fewer changes at a time");
+    } else if (findings.add(finding)) {
+      series.findings++;
+    }
+  }
+
+  /** Says what could not be checked. */
+  public void note(String text) {
+    series.notes.add(
+        series.notes.size() < NOTES_MAX || series.notes.contains(text)
+            ? text
+            : "more things could not be checked; preview fewer changes at a time");
+  }
+
+  public boolean hasRefusal(Kind kind) {
+    return kinds.contains(Map.entry(kind, true));
+  }
+
+  public List<Finding> findings() {
+    return List.copyOf(findings);
+  }
+}

@@ -1,0 +1,218 @@
+package io.holdfast.server.rollout.api;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.holdfast.api.etcdserverpb.ResponseHeader;
+import io.holdfast.api.holdfastpb.PreviewDraft;
+import io.holdfast.api.holdfastpb.PreviewFinding;
+import io.holdfast.api.holdfastpb.PreviewPart;
+import io.holdfast.api.holdfastpb.PreviewRequest;
+import io.holdfast.api.holdfastpb.PreviewResponse;
+import io.holdfast.api.holdfastpb.PreviewRevision;
+import io.holdfast.api.holdfastpb.PreviewUsage;
+import io.holdfast.api.holdfastpb.PreviewWrite;
+import io.holdfast.api.holdfastpb.PreviewsGrpc;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.grpc.Answers;
+import io.holdfast.server.grpc.Failures;
+import io.holdfast.server.grpc.PlanMessages;
+import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.memory.Reservation;
+import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.usecase.Previews;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Preview;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** {@code holdfastpb.Previews}. */
+public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
+  private static final int BYTES_MAX = 32 << 20;
+  private static final int REVISIONS_MAX = 10_000;
+
+  /** Four for each of the 1,000 tenants that a store can have. */
+  private static final int USAGE_ENTRIES_MAX = 4_000;
+
+  /** The parts, and the request that is decoded from them. */
+  private static final long COPIES = 2;
+
+  /** What a part takes beside its bytes, so that empty ones are bounded too. */
+  private static final int PART_OVERHEAD_BYTES = 64;
+
+  private final Previews previews;
+
+  public PreviewsGrpcService(Previews previews) {
+    this.previews = previews;
+  }
+
+  @Override
+  public void preview(PreviewRequest request, StreamObserver<PreviewResponse> observer) {
+    Set<Exemption> asked = EnumSet.noneOf(Exemption.class);
+    if (request.getOverrideSchema()) {
+      asked.add(Exemption.SCHEMA_OVERRIDE);
+    }
+    if (request.getEmergency()) {
+      asked.add(Exemption.EMERGENCY);
+    }
+    Answers.send(
+        observer,
+        () ->
+            previews.preview(
+                RolloutsGrpcService.requester().with(asked),
+                request(request),
+                CallMemory.ofResponse()),
+        PreviewsGrpcService::response);
+  }
+
+  @Override
+  public StreamObserver<PreviewPart> previewInParts(StreamObserver<PreviewResponse> observer) {
+    return new Parts(observer, CallMemory.ofResponse().map(ResponseMemory::reservation));
+  }
+
+  private static Previews.Request request(PreviewRequest request) {
+    int revisions = request.getAssumedCount() + request.getRevisionsCount();
+    if (revisions > REVISIONS_MAX) {
+      throw invalid("a preview can have up to 10,000 revisions; split it");
+    }
+    if (!request.getStoredDraft().isEmpty() && (revisions > 0 || request.hasDraft())) {
+      throw invalid("specify either a stored draft or changes");
+    }
+    PreviewDraft draft = request.getDraft();
+    return new Previews.Request(
+        changes(request.getAssumedList()),
+        changes(request.getRevisionsList()),
+        Optional.of(
+                new NewDraft(
+                    draft.getName(), draft.getTarget(), draft.getMessage(), draft.getReplace()))
+            .filter(any -> request.hasDraft()),
+        request.getStoredDraft(),
+        PlanMessages.options(request.getOptions()),
+        usage(request.getAfter()),
+        request.getSerializedSize());
+  }
+
+  private static List<List<Change>> changes(List<PreviewRevision> revisions) {
+    return revisions.stream().map(one -> RolloutMessages.changes(one.getChangesList())).toList();
+  }
+
+  private static Map<String, Long> usage(ByteString after) {
+    String expected = "the field after must be the usage of an earlier preview";
+    try {
+      Map<String, Long> amounts = PreviewUsage.parseFrom(after).getAmountsMap();
+      if (amounts.size() > USAGE_ENTRIES_MAX) {
+        throw invalid(expected);
+      }
+      return amounts;
+    } catch (InvalidProtocolBufferException malformed) {
+      throw invalid(expected);
+    }
+  }
+
+  private static StatusRuntimeException invalid(String detail) {
+    return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + detail));
+  }
+
+  private static PreviewResponse response(ResponseHeader header, Preview preview) {
+    PreviewResponse.Builder response =
+        PreviewResponse.newBuilder()
+            .setHeader(header)
+            .setPlan(PlanMessages.response(header, preview.plan()))
+            .setUsage(
+                PreviewUsage.newBuilder().putAllAmounts(preview.usage()).build().toByteString());
+    for (int revision = 0; revision < preview.writes().size(); revision++) {
+      for (Preview.Write write : preview.writes().get(revision)) {
+        response.addWrites(
+            PreviewWrite.newBuilder()
+                .setRevision(revision)
+                .setKey(ByteString.copyFrom(write.key().bytes()))
+                .setAction(PreviewWrite.Action.valueOf(write.action().name()))
+                .setSecret(write.secret())
+                .setUnexamined(write.unexamined()));
+      }
+    }
+    for (int revision = 0; revision < preview.findings().size(); revision++) {
+      for (Preview.Finding finding : preview.findings().get(revision)) {
+        response.addFindings(
+            PreviewFinding.newBuilder()
+                .setKind(PreviewFinding.Kind.valueOf(finding.kind().name()))
+                .setRefusal(finding.refusal())
+                .setRevision(revision)
+                .setKey(finding.key())
+                .setProperty(finding.property())
+                .setMessage(finding.message()));
+      }
+    }
+    return response.build();
+  }
+
+  /** Collects a request within the memory budget, whose timer may end it from another thread. */
+  private final class Parts implements StreamObserver<PreviewPart> {
+    private final StreamObserver<PreviewResponse> observer;
+    private final Optional<Reservation> memory;
+    private ByteString encoded = ByteString.EMPTY;
+    private boolean ended;
+
+    Parts(StreamObserver<PreviewResponse> observer, Optional<Reservation> memory) {
+      this.observer = observer;
+      this.memory = memory;
+    }
+
+    @Override
+    public synchronized void onNext(PreviewPart part) {
+      if (ended) {
+        return;
+      }
+      long bytes = part.getData().size();
+      long total = encoded.size() + bytes;
+      if (total > BYTES_MAX) {
+        fail(EtcdError.REQUEST_IS_TOO_LARGE);
+      } else if (memory.filter(held -> COPIES * total > held.budget().workBytesMax()).isPresent()) {
+        fail(EtcdError.TOO_LARGE_TO_PROCESS);
+      } else if (memory
+          .filter(held -> !held.tryAdd(PART_OVERHEAD_BYTES + COPIES * bytes))
+          .isPresent()) {
+        memory.get().budget().countRefusal();
+        fail(EtcdError.TOO_MANY_REQUESTS);
+      } else {
+        encoded = encoded.concat(part.getData());
+        memory.ifPresent(held -> held.awaitClient(() -> fail(EtcdError.CLIENT_TOO_SLOW)));
+      }
+    }
+
+    private synchronized void fail(EtcdError error) {
+      if (!ended) {
+        onError(error.asException());
+        observer.onError(Failures.of(error));
+      }
+    }
+
+    @Override
+    public synchronized void onError(Throwable cancelled) {
+      ended = true;
+      encoded = ByteString.EMPTY;
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      memory.ifPresent(Reservation::clientCaughtUp);
+      try {
+        preview(PreviewRequest.parseFrom(encoded), observer);
+      } catch (InvalidProtocolBufferException malformed) {
+        observer.onError(invalid("the parts do not make up a PreviewRequest"));
+      }
+      encoded = ByteString.EMPTY;
+    }
+  }
+}

@@ -1,0 +1,317 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.AssumedWrites;
+import io.holdfast.server.member.replica.WritePreview;
+import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.Value;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Plan;
+import io.holdfast.server.service.PlanService;
+import io.holdfast.server.service.Preview;
+import io.holdfast.server.service.Preview.Action;
+import io.holdfast.server.service.Preview.Finding;
+import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * One preview. It runs the checks that precede the chain of write checks and computes the plan, all
+ * at one revision, and then passes each revision through the chain. No check gets a key that the
+ * caller may not read, so none can reveal anything about it. Used once.
+ */
+final class PreviewRun {
+  /** A change is also held as an operation with its comparison, and as a message. */
+  private static final long CHANGE_BYTES = 400;
+
+  private static final long SCAN_STEPS = 30;
+  private static final KeyRange SCHEMAS = KeyRange.prefix(SchemaKey.PREFIX);
+  private static final KeyRange DRAFT_DATA = KeyRange.prefix(RolloutKeys.DATA);
+
+  private record Revision(
+      List<Preview.Write> writes, Command.Txn txn, WritePreview preview, boolean mayWrite) {}
+
+  private final StepRunner steps;
+  private final Requester who;
+  private final Permissions permissions;
+  private final Previews.Request request;
+  private final AssumedWrites written = new AssumedWrites();
+  private final WritePreview.Series series;
+  private final List<Revision> revisions = new ArrayList<>();
+  private final List<Map<Octets, Optional<StoredValue>>> planned = new ArrayList<>();
+  private long storeRevision;
+  private Plan plan;
+
+  PreviewRun(StepRunner steps, Requester who, Previews.Request request) {
+    this.steps = steps;
+    this.who = who;
+    this.permissions = steps.permissions(who.caller());
+    this.request = request;
+    this.series = new WritePreview.Series(written, request.usage());
+  }
+
+  /** The part that runs inside {@code ClientWork}. */
+  PreviewRun prepare(RolloutReader reader, PlanService plans) {
+    storeRevision = reader.revision();
+    if (!request.storedDraft().isEmpty()) {
+      Queries queries = new Queries(steps, reader, permissions);
+      Rollout rollout = queries.find(new Name(request.storedDraft(), ""));
+      addStored(reader, rollout);
+      plan = queries.plan(rollout, plans, request.options());
+      return this;
+    }
+    for (List<Change> changes : request.assumed()) {
+      WritePreview unreported = new WritePreview.Series(written, Map.of()).next();
+      List<Change> valid = Change.checkAll(changes, unreported);
+      assume(valid, transaction(unreported, reader, readable(valid)));
+    }
+    request.revisions().forEach(changes -> add(reader, changes));
+    plan = plans.ofChanges(who.caller(), storeRevision, planned, request.options());
+    return this;
+  }
+
+  private void add(RolloutReader store, List<Change> changes) {
+    WritePreview preview = request.draft().isPresent() ? series.separate() : series.next();
+    RolloutReader reader = new RolloutReader(preview.over(store.view()));
+    List<Change> valid = Uploads.checkLimits(steps.member().config(), changes, preview);
+    boolean mayWrite = checkPermissions(valid, preview);
+    List<Change> readable = readable(valid);
+    checkMembers(preview);
+    Command.Txn txn;
+    if (request.draft().isPresent()) {
+      NewDraft draft = withTarget(request.draft().get(), valid);
+      List<Change> effective =
+          new Drafts(steps).preview(reader, permissions, draft, valid, preview);
+      steps.gate().report(who, steps.approval(reader, effective).rules(), false, preview);
+      txn = transaction(preview, store, effective);
+    } else {
+      Transaction transaction = new Transaction(reader);
+      Uploads.change(reader, readable, transaction)
+          .forEach(key -> preview.add(Drafts.conflict(key)));
+      txn = transaction.build();
+    }
+    revisions.add(new Revision(writes(reader, changes), txn, preview, mayWrite));
+    assume(valid, txn);
+  }
+
+  /** As {@link Controls#start} checks it. A rollout that cannot start has only writes. */
+  private void addStored(RolloutReader reader, Rollout rollout) {
+    WritePreview preview = series.separate();
+    List<Change> all = reader.changes(rollout.draft());
+    List<Change> readable = readable(all);
+    List<Change> checked = rollout.canStart() ? readable : List.of();
+    boolean mayWrite = checkPermissions(checked, preview) && readable.size() == all.size();
+    if (rollout.canStart()) {
+      if (readable.size() < all.size()) {
+        preview.add(Finding.refusal(Kind.PERMISSION, "", "you may not read all keys of the draft"));
+      }
+      if (rollout.draft().isRejected()) {
+        preview.add(Finding.refusal(Kind.OTHER, "", "the draft was rejected"));
+      }
+      reader.conflicts(readable).forEach(key -> preview.add(Drafts.conflict(key)));
+      Approval approval = Approval.of(steps.gate().rules(), reader, all, permissions::mayRead);
+      if (approval.isMissing(permissions.auth(), rollout.draft(), all)) {
+        steps.gate().report(who, approval.rules(), true, preview);
+      }
+    }
+    List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
+    revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
+  }
+
+  private List<Change> readable(List<Change> changes) {
+    return changes.stream().filter(one -> permissions.mayRead(one.key())).toList();
+  }
+
+  private static Command.Txn transaction(
+      WritePreview preview, RolloutReader store, List<Change> changes) {
+    RolloutReader reader = new RolloutReader(preview.over(store.view()));
+    Transaction transaction = new Transaction(reader);
+    Uploads.change(reader, changes, transaction);
+    return transaction.build();
+  }
+
+  private void assume(List<Change> changes, Command.Txn txn) {
+    WorkMeter.hold(changes.stream().mapToLong(one -> CHANGE_BYTES + one.sizeBytes()).sum());
+    written.add(txn.success());
+    planned.add(Queries.writesOf(changes));
+    if (planned.size() < request.assumed().size() + request.revisions().size()
+        && changes.stream().anyMatch(one -> SCHEMAS.contains(one.key()))) {
+      series.notes().add("the stored schemas apply, not those that an earlier revision writes");
+    }
+  }
+
+  /** Clients write with transactions until all members support more, but cannot create drafts. */
+  private void checkMembers(WritePreview preview) {
+    try {
+      steps.commands().levels().require(Feature.ROLLOUTS);
+    } catch (StoreException tooOld) {
+      preview.add(new Finding(Kind.OTHER, request.draft().isPresent(), "", "", tooOld.summary()));
+    }
+  }
+
+  /** Names the first key of each layer. Returns whether the caller may change all. */
+  private boolean checkPermissions(List<Change> changes, WritePreview preview) {
+    Map<String, List<Key>> denied = new LinkedHashMap<>();
+    for (Change change : changes) {
+      try {
+        permissions.checkChanges(List.of(change));
+      } catch (StoreException refusal) {
+        if (refusal.error() != EtcdError.PERMISSION_DENIED) {
+          throw refusal;
+        }
+        denied.computeIfAbsent(layerOf(change.key()), first -> new ArrayList<>()).add(change.key());
+      }
+    }
+    denied.forEach(
+        (layer, keys) -> {
+          boolean readable = keys.stream().allMatch(permissions::mayRead);
+          Key first =
+              keys.stream().filter(key -> readable || !permissions.mayRead(key)).findFirst().get();
+          String others =
+              keys.size() == 1
+                  ? ""
+                  : ", and lack a permission on "
+                      + (keys.size() - 1)
+                      + " more"
+                      + (layer.isEmpty() ? "" : " in its layer");
+          preview.add(
+              Finding.refusal(
+                  Kind.PERMISSION,
+                  first.toString(),
+                  "you may not " + (readable ? "write" : "read") + " this key" + others));
+          if (!readable) {
+            preview.note("the changes to keys that you may not read were not checked");
+          } else if (!layer.isEmpty()
+              && !permissions.may(KeyRange.prefix(layer), AccessKind.READ)) {
+            preview.note("approval rules for layers that you may not read are left out");
+          }
+        });
+    return denied.isEmpty();
+  }
+
+  private Optional<Layer> layer(Key key) {
+    String name = key.toString();
+    return request
+        .options()
+        .prefix()
+        .flatMap(root -> Layer.of(name, root))
+        .or(() -> Layer.of(name));
+  }
+
+  private String layerOf(Key key) {
+    return layer(key).map(Layer::prefix).orElse("");
+  }
+
+  private NewDraft withTarget(NewDraft draft, List<Change> changes) {
+    return changes.stream()
+        .findFirst()
+        .filter(any -> draft.target().isEmpty())
+        .flatMap(first -> layer(first.key()))
+        .map(one -> one.owner().target())
+        .map(target -> new NewDraft(draft.name(), target, draft.message(), draft.replace()))
+        .orElse(draft);
+  }
+
+  private List<Preview.Write> writes(RolloutReader reader, List<Change> changes) {
+    return changes.stream()
+        .map(
+            one ->
+                one.key().bytes().length > 0 && permissions.mayRead(one.key())
+                    ? write(one, reader.held(one.key()).value())
+                    : new Preview.Write(one.key(), Action.UNKNOWN, true, false))
+        .toList();
+  }
+
+  /** The plan adds the secrets that neither a key's name nor its values show. */
+  private Preview.Write write(Change change, Optional<Value> before) {
+    Key key = change.key();
+    List<Value> values = Stream.concat(before.stream(), change.after().stream()).toList();
+    values.forEach(value -> WorkMeter.spend(SCAN_STEPS * value.bytes().length()));
+    boolean secret =
+        DRAFT_DATA.contains(key)
+            || steps.member().config().encryption().rules().cover(KeyRange.single(key))
+            || Secrets.isKey(
+                key.toString().substring(layerOf(key).length()),
+                values.stream().map(value -> value.bytes().toString()));
+    Action changed = change.after().isEmpty() ? Action.DELETE : Action.UPDATE;
+    Action action = before.isEmpty() ? Action.CREATE : changed;
+    return new Preview.Write(
+        key, before.equals(change.after()) ? Action.NONE : action, secret, false);
+  }
+
+  /** The later pages of a plan have no findings. */
+  CompletionStage<Response<Preview>> passChain() {
+    boolean direct = request.draft().isEmpty() && request.storedDraft().isEmpty();
+    Requester writer =
+        who.with(steps.exemptions()).with(direct ? Set.of() : Set.of(Exemption.APPROVED));
+    boolean firstPage = request.options().after().isEmpty();
+    CompletionStage<?> passed = CompletableFuture.completedStage(null);
+    for (Revision one : revisions) {
+      if (firstPage && !one.txn.success().isEmpty()) {
+        WriteRequest write = new WriteRequest(writer, one.txn).previewedIn(one.preview);
+        passed = passed.thenCompose(earlier -> steps.commands().chain().preview(write));
+      }
+    }
+    return passed.thenApply(
+        all ->
+            new Response<>(
+                steps.member().header(storeRevision),
+                new Preview(
+                    revisions.stream().map(this::maskedWrites).toList(),
+                    plan.withNotes(series.notes()),
+                    firstPage ? revisions.stream().map(this::findings).toList() : List.of(),
+                    firstPage ? series.usage() : Map.of())));
+  }
+
+  private List<Preview.Write> maskedWrites(Revision revision) {
+    return revision.writes.stream()
+        .map(
+            one ->
+                new Preview.Write(
+                    one.key(),
+                    one.action(),
+                    one.secret() || plan.secrets().keys().contains(one.key().toString()),
+                    plan.secrets().unexamined().contains(one.key().toString())))
+        .toList();
+  }
+
+  /** A write names the rule that refuses it; whoever cannot write sees only the listed rules. */
+  private List<Finding> findings(Revision revision) {
+    return revision.preview.findings().stream()
+        .filter(
+            one ->
+                one.kind() != Kind.APPROVAL
+                    || revision.mayWrite
+                    || Queries.maySee(permissions, new ApprovalRule(one.key(), "")))
+        .toList();
+  }
+}

@@ -1,0 +1,61 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.service.Extensions;
+import io.holdfast.server.service.PlanService;
+import io.holdfast.server.service.Preview;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Says what a write, a new draft or the start of a stored one would do (docs/adr/0078). */
+public final class Previews {
+  /**
+   * What to preview; see previews.proto.
+   *
+   * @param storedDraft empty unless it takes the place of the revisions
+   */
+  public record Request(
+      List<List<Change>> assumed,
+      List<List<Change>> revisions,
+      Optional<NewDraft> draft,
+      String storedDraft,
+      PlanService.Options options,
+      Map<String, Long> usage,
+      long sizeBytes) {}
+
+  private final StepRunner steps;
+  private final Extensions extensions;
+
+  Previews(StepRunner steps, Extensions extensions) {
+    this.steps = steps;
+    this.extensions = extensions;
+  }
+
+  /** Each check takes its own turn among the work of all users, as it does for a write. */
+  public CompletionStage<Response<Preview>> preview(
+      Requester who, Request request, Optional<ResponseMemory> memory) {
+    PlanService plans = extensions.get(PlanService.class);
+    return steps
+        .clientWork()
+        .admit(
+            who.caller(),
+            request.sizeBytes,
+            () ->
+                steps
+                    .clientWork()
+                    .respond(
+                        who.caller(),
+                        memory,
+                        store ->
+                            new PreviewRun(steps, who, request)
+                                .prepare(new RolloutReader(store), plans))
+                    .thenCompose(PreviewRun::passChain));
+  }
+}

@@ -1,0 +1,61 @@
+package io.holdfast.server.service;
+
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the changes of some revisions would do, as one caller may see it (docs/adr/0078).
+ *
+ * @param writes by revision
+ * @param findings by revision
+ * @param usage what they add to quotas, by names that the quotas' checks choose
+ */
+public record Preview(
+    List<List<Write>> writes, Plan plan, List<List<Finding>> findings, Map<String, Long> usage) {
+  /**
+   * The effect on one key.
+   *
+   * @param unexamined whether the plan has examined no application that reads the key
+   */
+  public record Write(Key key, Action action, boolean secret, boolean unexamined) {}
+
+  /** What happens to a key; unknown if the caller may not read it. */
+  public enum Action {
+    UNKNOWN,
+    CREATE,
+    UPDATE,
+    DELETE,
+    NONE
+  }
+
+  /** The cause of a finding, by which a client chooses the remedy. */
+  public enum Kind {
+    OTHER,
+    PERMISSION,
+    APPROVAL,
+    SCHEMA,
+    QUOTA,
+    SIZE,
+    CONFLICT,
+    RESERVED_KEY,
+    DRAFT_NAME
+  }
+
+  /**
+   * A refusal or a warning.
+   *
+   * @param key a key or a prefix; empty for the revision as a whole
+   * @param message names the cause, and neither a value nor a command
+   */
+  public record Finding(Kind kind, boolean refusal, String key, String property, String message) {
+    public static Finding refusal(Kind kind, String key, String message) {
+      return new Finding(kind, true, key, "", message);
+    }
+
+    public static Finding refusal(Kind kind, String key, StoreException error) {
+      return refusal(kind, key, error.detail().orElseGet(error::summary));
+    }
+  }
+}
