@@ -6,7 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.holdfast.api.etcdserverpb.AuthGrpc;
+import io.holdfast.api.etcdserverpb.AuthenticateRequest;
+import io.holdfast.api.holdfastpb.PreviewPart;
+import io.holdfast.api.holdfastpb.PreviewResponse;
 import io.holdfast.api.holdfastpb.PreviewUsage;
+import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
@@ -25,12 +36,14 @@ import io.holdfast.driver.admin.TenantUse;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -316,6 +329,75 @@ class PreviewTest {
     String notes = preview.plan().notes().toString();
     assertTrue(
         notes.contains("quotas were not checked") && notes.contains("approval rules"), notes);
+  }
+
+  @Test
+  void theHiddenValuesOfDraftsCannotBeGuessed() {
+    Administration.of(teams.as("ann"))
+        .rollouts()
+        .create(Draft.of(test, root + "shop/", "", put("shop/a", "1")));
+    String key = RolloutKeys.record(test).toString();
+    String record = teams.as("root").get(key).orElseThrow().value().asUtf8();
+    String reader = userWith(Permission.read(KeyRange.prefix(RolloutKeys.PREFIX)));
+    Options asDraft = Options.DEFAULT.withDraft(new Preview.Draft("a", root + "shop/", "", false));
+
+    for (Options options : List.of(Options.DEFAULT, asDraft)) {
+      Preview right = preview(reader, options, KeyChange.put(key, record));
+      Preview wrong = preview(reader, options, KeyChange.put(key, "{}"));
+      assertEquals(wrong.writes(), right.writes());
+      assertEquals(wrong.findings(), right.findings());
+      assertTrue(findings(right).contains("0 RESERVED_KEY " + key), findings(right)::toString);
+    }
+  }
+
+  @Test
+  void partsAreBoundedByWhatTheyDecodeTo() {
+    // Each change takes two bytes here, and hundreds on the heap.
+    byte[] changes = new byte[30 << 20];
+    for (int index = 0; index < changes.length; index += 2) {
+      changes[index] = 0x0a;
+    }
+    UnknownFieldSet.Field revision =
+        UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFrom(changes)).build();
+
+    assertEquals(
+        EtcdError.TOO_LARGE_TO_PROCESS.text(),
+        refusalOfParts(UnknownFieldSet.newBuilder().addField(1, revision).build().toByteString()));
+    assertEquals(
+        EtcdError.REQUEST_IS_TOO_LARGE.text(),
+        refusalOfParts(ByteString.copyFrom(new byte[(32 << 20) + 1])));
+    assertTrue(refusalOfParts(ByteString.copyFrom(new byte[1])).contains("do not make up"));
+  }
+
+  private static String refusalOfParts(ByteString data) {
+    String token =
+        AuthGrpc.newBlockingStub(store.member().channel())
+            .authenticate(
+                AuthenticateRequest.newBuilder().setName("ann").setPassword("ann").build())
+            .getToken();
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    CompletableFuture<Status> closed = new CompletableFuture<>();
+    ClientCall<PreviewPart, PreviewResponse> call =
+        store
+            .member()
+            .channel()
+            .newCall(PreviewsGrpc.getPreviewInPartsMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            closed.complete(status);
+          }
+        },
+        headers);
+    call.request(1);
+    for (int start = 0; start < data.size(); start += 1 << 20) {
+      ByteString part = data.substring(start, Math.min(data.size(), start + (1 << 20)));
+      call.sendMessage(PreviewPart.newBuilder().setData(part).build());
+    }
+    call.halfClose();
+    return closed.join().getDescription();
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.holdfast.api.holdfastpb.PreviewRequest;
 import io.holdfast.api.holdfastpb.PreviewResponse;
 import io.holdfast.api.holdfastpb.PreviewRevision;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.LargeBody;
@@ -33,6 +34,9 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 @Path("/preview")
 @RequestScoped
 public class PreviewResource {
+  private static final long ELEMENTS_MAX = 500_000;
+  private static final long ELEMENT_BYTES = 150;
+
   /** The request. */
   @Schema(name = "PreviewRequest", additionalProperties = Schema.False.class)
   public record Request(
@@ -116,9 +120,28 @@ public class PreviewResource {
   public CompletionStage<Preview> preview(byte[] body) {
     // No document is parsed here, so half of the copies that the exchange reserves are enough.
     return exchange
-        .work(body == null ? 0 : body.length / 2, () -> message(Requests.read(body, Request.class)))
+        .work(body == null ? 0 : body.length / 2, () -> message(read(body)))
         .thenCompose(request -> exchange.call(PreviewsGrpc.getPreviewMethod(), request))
         .thenApply(PreviewResource::result);
+  }
+
+  /** Two bytes can be an element, so the size of a body does not bound what it decodes to. */
+  private static Request read(byte[] body) {
+    long elements = 0;
+    boolean quoted = false;
+    for (int index = 0; body != null && index < body.length; index++) {
+      switch (body[index]) {
+        case '\\' -> index++;
+        case '"' -> quoted = !quoted;
+        case ',' -> elements += quoted ? 0 : 1;
+        default -> {}
+      }
+    }
+    if (elements > ELEMENTS_MAX) {
+      throw WorkMeter.exceeded();
+    }
+    WorkMeter.hold(ELEMENT_BYTES * elements);
+    return Requests.read(body, Request.class);
   }
 
   private static PreviewRequest message(Request request) {

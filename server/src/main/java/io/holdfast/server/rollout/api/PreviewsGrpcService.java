@@ -1,7 +1,10 @@
 package io.holdfast.server.rollout.api;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -27,6 +30,7 @@ import io.holdfast.server.rollout.usecase.Previews;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Preview;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +42,12 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
   private static final int BYTES_MAX = 32 << 20;
   private static final int REVISIONS_MAX = 10_000;
 
-  /** Four for each of the 1,000 tenants that a store can have. */
-  private static final int USAGE_ENTRIES_MAX = 4_000;
+  private static final int USAGE_BYTES_MAX = 1 << 20;
+
+  /** Two bytes can encode a change, so the size of a request does not bound what it decodes to. */
+  private static final int ELEMENTS_MAX = 200_000;
+
+  private static final long ELEMENT_BYTES = 300;
 
   /** The parts, and the request that is decoded from them. */
   private static final long COPIES = 2;
@@ -105,12 +113,11 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
 
   private static Map<String, Long> usage(ByteString after) {
     String expected = "the field after must be the usage of an earlier preview";
+    if (after.size() > USAGE_BYTES_MAX) {
+      throw invalid(expected);
+    }
     try {
-      Map<String, Long> amounts = PreviewUsage.parseFrom(after).getAmountsMap();
-      if (amounts.size() > USAGE_ENTRIES_MAX) {
-        throw invalid(expected);
-      }
-      return amounts;
+      return PreviewUsage.parseFrom(after).getAmountsMap();
     } catch (InvalidProtocolBufferException malformed) {
       throw invalid(expected);
     }
@@ -167,35 +174,41 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
 
     @Override
     public synchronized void onNext(PreviewPart part) {
-      if (ended) {
-        return;
-      }
-      long bytes = part.getData().size();
-      long total = encoded.size() + bytes;
-      if (total > BYTES_MAX) {
+      int bytes = part.getData().size();
+      if (encoded.size() + bytes > BYTES_MAX) {
         fail(EtcdError.REQUEST_IS_TOO_LARGE);
-      } else if (memory.filter(held -> COPIES * total > held.budget().workBytesMax()).isPresent()) {
-        fail(EtcdError.TOO_LARGE_TO_PROCESS);
-      } else if (memory
-          .filter(held -> !held.tryAdd(PART_OVERHEAD_BYTES + COPIES * bytes))
-          .isPresent()) {
-        memory.get().budget().countRefusal();
-        fail(EtcdError.TOO_MANY_REQUESTS);
-      } else {
+      } else if (!ended && reserve(PART_OVERHEAD_BYTES + COPIES * bytes)) {
         encoded = encoded.concat(part.getData());
         memory.ifPresent(held -> held.awaitClient(() -> fail(EtcdError.CLIENT_TOO_SLOW)));
       }
     }
 
+    /** Ends the call if there is no room. */
+    private boolean reserve(long bytes) {
+      if (memory.isPresent()) {
+        Reservation held = memory.get();
+        boolean never = held.bytes() + bytes > held.budget().workBytesMax();
+        if (never || !held.tryAdd(bytes)) {
+          held.budget().countRefusal();
+          fail(never ? EtcdError.TOO_LARGE_TO_PROCESS : EtcdError.TOO_MANY_REQUESTS);
+        }
+      }
+      return !ended;
+    }
+
     private synchronized void fail(EtcdError error) {
       if (!ended) {
-        onError(error.asException());
+        end();
         observer.onError(Failures.of(error));
       }
     }
 
     @Override
-    public synchronized void onError(Throwable cancelled) {
+    public void onError(Throwable cancelled) {
+      end();
+    }
+
+    private synchronized void end() {
       ended = true;
       encoded = ByteString.EMPTY;
     }
@@ -205,14 +218,41 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
       if (ended) {
         return;
       }
-      ended = true;
       memory.ifPresent(Reservation::clientCaughtUp);
       try {
-        preview(PreviewRequest.parseFrom(encoded), observer);
-      } catch (InvalidProtocolBufferException malformed) {
+        int elements = countElements(encoded.newCodedInput());
+        if (elements > ELEMENTS_MAX) {
+          fail(EtcdError.TOO_LARGE_TO_PROCESS);
+        } else if (reserve(ELEMENT_BYTES * elements)) {
+          preview(
+              DiscardUnknownFieldsParser.wrap(PreviewRequest.parser()).parseFrom(encoded),
+              observer);
+        }
+      } catch (IOException malformed) {
         observer.onError(invalid("the parts do not make up a PreviewRequest"));
       }
-      encoded = ByteString.EMPTY;
+      end();
     }
+  }
+
+  /** Counts the fields of a request, and those of its revisions and options. */
+  private static int countElements(CodedInputStream request) throws IOException {
+    int count = 0;
+    for (int tag = request.readTag(); tag != 0; tag = request.readTag(), count++) {
+      if (WireFormat.getTagFieldNumber(tag) <= PreviewRequest.OPTIONS_FIELD_NUMBER
+          && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        int outer = request.pushLimit(request.readRawVarint32());
+        for (; !request.isAtEnd() && count <= ELEMENTS_MAX; count++) {
+          request.skipField(request.readTag());
+        }
+        request.popLimit(outer);
+      } else {
+        request.skipField(tag);
+      }
+      if (count > ELEMENTS_MAX) {
+        break;
+      }
+    }
+    return count;
   }
 }

@@ -57,8 +57,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   private static final KeyRange RESERVED = KeyRange.prefix(RolloutKeys.PREFIX);
   private static final KeyRange RULES = KeyRange.prefix(RolloutKeys.APPROVAL);
 
-  private static final String RESERVED_CAUSE =
-      RolloutKeys.PREFIX + " holds drafts and approval rules";
+  static final String RESERVED_CAUSE = RolloutKeys.PREFIX + " holds drafts and approval rules";
 
   private static final int ATTEMPTS_MAX = 100;
 

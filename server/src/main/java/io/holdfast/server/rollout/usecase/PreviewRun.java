@@ -14,6 +14,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.AssumedWrites;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.HiddenValues;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
@@ -55,6 +56,7 @@ final class PreviewRun {
 
   private static final long SCAN_STEPS = 30;
   private static final KeyRange SCHEMAS = KeyRange.prefix(SchemaKey.PREFIX);
+  private static final KeyRange RESERVED = KeyRange.prefix(RolloutKeys.PREFIX);
   private static final KeyRange DRAFT_DATA = KeyRange.prefix(RolloutKeys.DATA);
 
   private record Revision(
@@ -102,7 +104,16 @@ final class PreviewRun {
   private void add(RolloutReader store, List<Change> changes) {
     WritePreview preview = request.draft().isPresent() ? series.separate() : series.next();
     RolloutReader reader = new RolloutReader(preview.over(store.view()));
-    List<Change> valid = Uploads.checkLimits(steps.member().config(), changes, preview);
+    List<Change> valid = new ArrayList<>();
+    for (Change change : Uploads.checkLimits(steps.member().config(), changes, preview)) {
+      if (isHidden(change.key())) {
+        preview.add(
+            Finding.refusal(
+                Kind.RESERVED_KEY, change.key().toString(), ApprovalCheck.RESERVED_CAUSE));
+      } else {
+        valid.add(change);
+      }
+    }
     boolean mayWrite = checkPermissions(valid, preview);
     List<Change> readable = readable(valid);
     checkMembers(preview);
@@ -145,6 +156,13 @@ final class PreviewRun {
     }
     List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
     revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
+  }
+
+  /**
+   * Read permission does not show the values of these keys, so nothing may be compared with them.
+   */
+  private boolean isHidden(Key key) {
+    return RESERVED.contains(key) && HiddenValues.areHiddenFrom(permissions.auth(), who.caller());
   }
 
   private List<Change> readable(List<Change> changes) {
@@ -195,7 +213,10 @@ final class PreviewRun {
         (layer, keys) -> {
           boolean readable = keys.stream().allMatch(permissions::mayRead);
           Key first =
-              keys.stream().filter(key -> readable || !permissions.mayRead(key)).findFirst().get();
+              keys.stream()
+                  .filter(key -> !permissions.mayRead(key))
+                  .findFirst()
+                  .orElse(keys.get(0));
           String others =
               keys.size() == 1
                   ? ""
@@ -245,7 +266,9 @@ final class PreviewRun {
     return changes.stream()
         .map(
             one ->
-                one.key().bytes().length > 0 && permissions.mayRead(one.key())
+                one.key().bytes().length > 0
+                        && permissions.mayRead(one.key())
+                        && !isHidden(one.key())
                     ? write(one, reader.held(one.key()).value())
                     : new Preview.Write(one.key(), Action.UNKNOWN, true, false))
         .toList();

@@ -87,6 +87,62 @@ class ApprovalOverHttpTest {
   }
 
   @Test
+  void aPreviewNamesTheRuleAndEveryOtherRefusal() throws Exception {
+    String large = "{'key':'config/cart/blob','value':'" + "x".repeat(2 << 20) + "'}";
+    String changes =
+        "'changes':[{'key':'config/shop,eu/password','value':'2'},"
+            + large
+            + ",{'key':'frozen/a','deleted':true}]";
+
+    JsonObject preview = ann.post("preview", "{" + changes + "}");
+
+    assertEquals(
+        JsonCaller.json(
+            "[{'revision':0,'key':'config/shop,eu/password','action':'create','secret':true},"
+                + "{'revision':0,'key':'config/cart/blob','action':'create','secret':false},"
+                + "{'revision':0,'key':'frozen/a','action':'unknown','secret':true}]"),
+        preview.getJsonArray("writes").encode());
+    assertEquals(
+        List.of(
+            "size config/cart/blob true", "permission frozen/a true", "approval config/shop/ true"),
+        findings(preview));
+    String one = "'revisions':[[{'key':'config/shop,eu/size','value':'2'}]]";
+    JsonObject draft = ann.post("preview", "{" + one + ",'draft':{'name':'a/b'}}");
+    assertEquals(List.of("draft_name null true", "approval config/shop/ false"), findings(draft));
+    assertEquals(
+        "shop",
+        draft
+            .getJsonObject("plan")
+            .getJsonArray("applications")
+            .getJsonObject(0)
+            .getString("application"));
+    assertEquals(
+        List.of("approval config/shop/ false"),
+        findings(USERS.get("oncall").with(EMERGENCY, "true").post("preview", "{" + one + "}")));
+    assertEquals(
+        List.of("reserved_key frozen/a true"),
+        findings(root.post("preview", "{'changes':[{'key':'frozen/a','value':'1'}]}")));
+    for (String invalid :
+        List.of("{'changes':[],'revisions':[]}", "{'assumed':[null]}", "{'after':'?'}", "[]")) {
+      ann.refused(400, "invalid-body", "POST", "preview", invalid);
+    }
+    ann.expect(413, "POST", "preview", "{'changes':[" + "{},".repeat(5_000_000) + "{}]}");
+  }
+
+  private static List<String> findings(JsonObject preview) {
+    return preview.getJsonArray("findings").stream()
+        .map(JsonObject.class::cast)
+        .map(
+            one ->
+                one.getString("kind")
+                    + " "
+                    + one.getString("key")
+                    + " "
+                    + one.getBoolean("refusal"))
+        .toList();
+  }
+
+  @Test
   void everyWayToWriteIsRefused() throws Exception {
     JsonArray before = root.get("keys?prefix=config/shop&values=true").getJsonArray("keys");
     String changes = "[{'key':'config/shop,prod/size','modRevision':0,'value':'2'}]";
