@@ -8,9 +8,6 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
-import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import java.util.Collections;
 import java.util.List;
@@ -22,19 +19,6 @@ import java.util.stream.Collectors;
 
 /** The drafts of {@code apply --draft}: one of this name for each application that changes. */
 record ApplicationDrafts(Rollouts rollouts, String root, String name, String message) {
-  /** Throws a {@link CommandFailure} if another change of this name is being rolled out. */
-  void check(Comparison one) {
-    for (Rollout old : namesakes(one)) {
-      if (old.state().isActive() && !isSame(old, one)) {
-        throw new CommandFailure(
-            ExitCodes.FAILED,
-            TerminalText.line(
-                "the rollout " + reference(old) + " is in progress with other changes"),
-            "Nothing was changed. Wait for it, abort it, or choose another name.");
-      }
-    }
-  }
-
   /** Creates the draft unless an identical one exists, and returns the line that says so. */
   String create(Comparison one) {
     List<Rollout> old = namesakes(one);

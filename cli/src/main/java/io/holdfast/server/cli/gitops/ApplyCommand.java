@@ -11,16 +11,15 @@ import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.error.EtcdError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -32,8 +31,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code holdfast apply}: plans and checks all applications, and then compares each one again and
- * writes it, so that memory does not grow with their number.
+ * {@code holdfast apply}: previews all applications, and then compares each one again and writes
+ * it, so that memory does not grow with their number.
  */
 @Command(
     name = "apply",
@@ -45,15 +44,15 @@ import picocli.CommandLine.Spec;
       "  holdfast apply config-repo --prune --draft release-42",
       "  holdfast apply reviewed.plan                       # from holdfast plan --out",
       "",
-      "Files, schemas, permissions, approval rules and quotas are checked for all applications"
-          + " before the first is written. A key that another client modifies meanwhile is not overwritten."
+      "The store previews all applications before the first is written, as for holdfast plan."
+          + " A key that another client modifies meanwhile is not overwritten."
     })
 public final class ApplyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private FolderOptions given;
   @Mixin private PlanOptions planOptions;
-  @Mixin private OverrideOption override;
+  @Mixin private WriteOptions writeOptions;
 
   @Parameters(
       arity = "0..1",
@@ -67,20 +66,8 @@ public final class ApplyCommand implements Callable<Integer> {
       description = "Apply this saved plan, unless it is stale. DIR says where its files are now.")
   private Path planFile;
 
-  @Option(
-      names = "--draft",
-      paramLabel = "name",
-      description = "Create a draft of this name for each application that changes, and no keys.")
-  private String draft;
-
-  @Option(
-      names = "--in-steps",
-      description = "Write an application in several revisions if one cannot hold its changes.")
-  private boolean inSteps;
-
   private Access access;
   private FolderOptions options;
-  private boolean largeRevisions = true;
 
   @Override
   public Integer call() {
@@ -100,7 +87,7 @@ public final class ApplyCommand implements Callable<Integer> {
             directory != null ? directory : Path.of(saved.orElseThrow().directory()), options);
     return access.use(
         Folder.of(options.root()).action("read", "read"),
-        override,
+        writeOptions.override(),
         store -> {
           if (saved.isPresent()) {
             // Before anything is printed that nobody has reviewed.
@@ -132,111 +119,36 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private void apply(Connection store, Planner planner, Optional<SavedPlan> saved) {
-
     Optional<ApplicationDrafts> drafts =
-        Optional.ofNullable(draft)
+        writeOptions
+            .draft()
             .map(
                 name ->
                     new ApplicationDrafts(
                         Administration.of(store).rollouts(),
                         options.root(),
                         name,
-                        override.message()));
+                        writeOptions.override().message()));
     PlanReport report =
-        new PlanReport(store, spec, PlanReport.Form.simple, options.root(), planOptions.reveal());
-    WriteChecks checks = new WriteChecks(store);
-    QuotaCheck quotas = new QuotaCheck(store, options.root());
-    planner.plan(
-        report,
-        drafts.isPresent(),
-        one -> {
-          check(checks, drafts, one);
-          quotas.add(one);
-        });
+        new PlanReport(
+            spec, PlanReport.Form.simple, options.root(), planOptions.reveal(), writeOptions);
+    planner.plan(report, writeOptions);
     saved.ifPresent(plan -> plan.checkSameAs(planner.saved()));
-    if (!override.isGiven()) {
-      planner.checkValid();
-    }
-    List<List<String>> revisions = planner.revisions();
-    if (!revisions.isEmpty()) {
-      checkSize(String.join(", ", revisions.get(0)), planner.withShared());
-    }
-    if (drafts.isEmpty()) {
-      quotas.check(revisions);
+    if (report.refusals().count() > 0) {
+      throw report.refusals().failure(report.refusals().exitCode());
     }
     int done = 0;
-    for (List<String> names : revisions) {
+    for (List<String> names : planner.revisions()) {
       try {
         write(store, planner, drafts, names, saved);
       } catch (CommandFailure failed) {
-        if (done == 0) {
-          throw failed;
-        }
-        throw new CommandFailure(
-            failed.exitCode(),
-            failed.getMessage(),
-            "%d of %d applications were done before this one; run the command again for the others. %s"
-                .formatted(
-                    done,
-                    planner.changed().size(),
-                    failed.remedy().replace("Nothing was changed. ", ""))
-                .strip());
+        throw done == 0
+            ? failed
+            : failed.withOutcome(
+                "%d of %d applications were done before this one; run the command again for the others."
+                    .formatted(done, planner.changed().size()));
       }
       done += names.size();
-    }
-  }
-
-  private void check(WriteChecks checks, Optional<ApplicationDrafts> drafts, Comparison one) {
-    Changes changes = one.changes();
-    checkSize(one.name(), changes);
-    try {
-      if (changes.fitsOneRevision()) {
-        largeRevisions = largeRevisions && checks.checkPermissions(changes);
-        checkSize(one.name(), changes);
-      }
-      if (drafts.isPresent()) {
-        drafts.get().check(one);
-      } else if (!largeRevisions
-          || !changes.fitsOneRevision()
-          || override.isGiven()
-          || !checks.warnings(changes).isEmpty()) {
-        checks.checkDirectWrite(changes);
-      }
-    } catch (HoldfastException failed) {
-      boolean unapproved = failed.getMessage().startsWith(EtcdError.APPROVAL_REQUIRED.text());
-      // The store's message names the protected layer, which need not be all that change.
-      CommandFailure reason =
-          access.explain(
-              unapproved
-                  ? Action.ofUser("change", TerminalText.line(one.name()))
-                  : writing(changes),
-              failed);
-      throw new CommandFailure(
-          reason.exitCode(),
-          reason.getMessage(),
-          ("Nothing was changed. "
-                  + (unapproved ? "Add --draft NAME to create drafts." : reason.remedy()))
-              .strip());
-    }
-  }
-
-  private boolean needsSteps(Changes changes) {
-    return largeRevisions ? !changes.fitsOneRevision() : changes.steps().size() > 1;
-  }
-
-  private void checkSize(String name, Changes changes) {
-    if (needsSteps(changes) && (!inSteps || draft != null)) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "the changes of %s (%s) exceed one revision of %s"
-                  .formatted(
-                      name,
-                      Changes.keys(changes.all().size()),
-                      largeRevisions
-                          ? "10,000 keys and 8 MiB"
-                          : "64 keys and 1 MiB on this store")),
-          "Nothing was changed. Without --draft, --in-steps writes several revisions.");
     }
   }
 
@@ -268,10 +180,11 @@ public final class ApplyCommand implements Callable<Integer> {
               .filter(plan -> !one.stored().version().equals(plan.versions().get(name)))
               .isPresent()) {
         throw new CommandFailure(
-            ExitCodes.FAILED,
-            TerminalText.line(
-                "conflict: the keys or files of " + name + " changed after they were planned"),
-            "Nothing was changed. Review the new plan and retry.");
+                ExitCodes.FAILED,
+                TerminalText.line(
+                    "conflict: the keys or files of " + name + " changed after they were planned"),
+                "Review the new plan and retry.")
+            .unchanged();
       }
       all.add(one);
       keys.addAll(one.changes().all());
@@ -297,13 +210,27 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private long make(Connection store, Changes changes) {
-    if (needsSteps(changes)) {
-      return changes.makeInSteps(
-          store, changes.steps(), failed -> access.explain(writing(changes), failed));
+    List<List<Change>> steps = changes.steps();
+    if (steps.size() == 1) {
+      return changes.makeAtOnce(store);
     }
-    return changes.steps().size() == 1
-        ? changes.makeAtOnce(store)
-        : changes.makeInOneRevision(store).orElseThrow();
+    OptionalLong revision = changes.makeInOneRevision(store);
+    if (revision.isEmpty() && !writeOptions.allowsSteps()) {
+      throw new CommandFailure(
+              ExitCodes.FAILED,
+              "the store takes no large revisions until all members are upgraded",
+              "Add --in-steps.")
+          .unchanged();
+    }
+    try {
+      return revision.orElseGet(
+          () ->
+              changes.makeInSteps(
+                  store, steps, failed -> access.explain(writing(changes), failed)));
+    } catch (CommandFailure failed) {
+      // Which steps were written must not give way to the count of applications.
+      throw new CommandFailure(failed.exitCode(), failed.getMessage(), failed.remedy());
+    }
   }
 
   private static void print(Comparison one, String outcome) {

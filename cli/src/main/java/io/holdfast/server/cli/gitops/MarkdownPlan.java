@@ -74,8 +74,12 @@ final class MarkdownPlan {
     changes.add(line.stripLeading());
   }
 
+  void addError(String line) {
+    errors.add(line);
+  }
+
   void addNote(String note) {
-    (note.startsWith("error: ") ? errors : notes).add(note);
+    notes.add(note);
   }
 
   void addFiles(String line) {

@@ -1,10 +1,13 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.Findings;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -33,6 +36,7 @@ public final class PlanCommand implements Callable<Integer> {
   @Mixin private ConnectionOptions connection;
   @Mixin private FolderOptions options;
   @Mixin private PlanOptions planOptions;
+  @Mixin private WriteOptions writeOptions;
 
   @Parameters(paramLabel = "DIR", description = "The folder of configuration files.")
   private Path directory;
@@ -50,11 +54,6 @@ public final class PlanCommand implements Callable<Integer> {
   @Option(names = "--out", paramLabel = "file", description = "Save the plan for holdfast apply.")
   private Path out;
 
-  @Option(
-      names = "--override-schema",
-      description = "Report schema violations without failing, for apply --override-schema.")
-  private boolean overrideSchema;
-
   @Override
   public Integer call() {
     Access access = connection.access();
@@ -65,11 +64,11 @@ public final class PlanCommand implements Callable<Integer> {
           Planner planner =
               new Planner(store, access, folder, options, planOptions.prune(), out != null);
           PlanReport report =
-              new PlanReport(store, spec, form, options.root(), planOptions.reveal());
-          WriteChecks checks = new WriteChecks(store);
-          planner.plan(report, false, one -> checks.warnings(one.changes()).forEach(report::note));
-          if (!overrideSchema) {
-            planner.checkValid();
+              new PlanReport(spec, form, options.root(), planOptions.reveal(), writeOptions);
+          planner.plan(report, writeOptions);
+          Refusals refusals = report.refusals();
+          if (refusals.any(this::fails)) {
+            throw refusals.failure(ExitCodes.FAILED);
           }
           if (out != null) {
             planner.saved().write(out);
@@ -82,5 +81,11 @@ public final class PlanCommand implements Callable<Integer> {
           }
           return exitCode && !planner.changed().isEmpty() ? ExitCodes.DRIFT : 0;
         });
+  }
+
+  /** A reader can plan for another user, who may override schemas. */
+  private boolean fails(Finding refusal) {
+    return Findings.isError(refusal)
+        && !(refusal.kind() == Kind.SCHEMA && writeOptions.override().isGiven());
   }
 }

@@ -1,12 +1,11 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
@@ -14,16 +13,16 @@ import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.KeyContent;
 import io.holdfast.server.cli.content.LineDifference;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
-import io.holdfast.server.cli.plan.Plans;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints the plan of a folder while it is made. Notes go to standard error in every form. */
@@ -35,21 +34,31 @@ final class PlanReport {
     markdown
   }
 
-  private final Connection store;
   private final CommandSpec command;
   private final Form form;
   private final Plan.Options options;
+  private final Refusals refusals;
   private final MarkdownPlan markdown = new MarkdownPlan();
   private final Set<String> generalNotes = new LinkedHashSet<>();
   private int applications;
   private int changed;
   private long keys;
+  private long violations;
 
-  PlanReport(Connection store, CommandSpec command, Form form, String root, boolean reveal) {
-    this.store = store;
+  PlanReport(CommandSpec command, Form form, String root, boolean reveal, WriteOptions write) {
     this.command = command;
     this.form = form;
     options = Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal);
+    refusals = new Refusals(root, write);
+  }
+
+  /** What the plans that it prints cover. */
+  Plan.Options options() {
+    return options;
+  }
+
+  Refusals refusals() {
+    return refusals;
   }
 
   /** A note that belongs to no single application. Each is printed once. */
@@ -64,28 +73,12 @@ final class PlanReport {
     markdown.addNote(note);
   }
 
-  /**
-   * Requests an application's plan, on any thread. Empty without changes, or if the store has none.
-   *
-   * @param earlier the changes of the shared layer
-   * @param shown for the shared layer, the applications to leave out
-   */
-  Optional<Plan> fetch(Comparison one, List<Change> earlier, Set<String> shown) {
-    if (one.changes().isEmpty()) {
-      return Optional.empty();
-    }
-    Plan.Options own = options.withDialect(one.merged().dialect().toString());
-    return Plans.of(
-        store,
-        Stream.concat(earlier.stream(), one.changes().all().stream())
-            .map(Change::conditional)
-            .toList(),
-        one.name().equals(Layer.SHARED)
-            ? own.withExcluded(List.copyOf(shown))
-            : own.withApplications(List.of(one.name())));
+  void addViolations(long count) {
+    violations += count;
   }
 
-  void add(Comparison one, Optional<Plan> plan, List<String> notes) {
+  /** The plan is empty without changes, or if the store makes none. */
+  void add(Comparison one, Optional<Plan> plan, List<String> remarks, List<Finding> findings) {
     List<Change> changes = one.changes().all();
     String files =
         one.name()
@@ -95,7 +88,10 @@ final class PlanReport {
     if (!one.files().isEmpty()) {
       Notes.print(command, files);
     }
+    List<String> notes = new ArrayList<>(remarks);
+    Findings.print(findings.stream().filter(any -> !any.refusal()).toList(), notes::add);
     notes.forEach(this::print);
+    findings.stream().filter(Finding::refusal).forEach(any -> notes.add(refuse(one.name(), any)));
     if (form == Form.json) {
       Output.print(
           (applications == 0 ? "{\"applications\":[" : ",") + JsonText.of(json(one, plan, notes)));
@@ -108,6 +104,19 @@ final class PlanReport {
     applications++;
     changed += changes.isEmpty() ? 0 : 1;
     keys += changes.size();
+  }
+
+  /** Prints a refusal, with the application's name if it has no key, and returns the line. */
+  private String refuse(String application, Finding found) {
+    Finding refusal =
+        found.key().isEmpty()
+            ? new Finding(found.kind(), true, 0, "", "", application + ": " + found.message())
+            : found;
+    refusals.add(refusal);
+    String line = Findings.line(refusal);
+    Notes.print(command, line);
+    markdown.addError(line);
+    return line;
   }
 
   private static String describe(ApplicationFile file) {
@@ -194,7 +203,7 @@ final class PlanReport {
   }
 
   /** Prints the summary. At least one application has been added. */
-  void end(int violations) {
+  void end() {
     String all = applications + (applications == 1 ? " application" : " applications");
     String summary =
         (changed == 0

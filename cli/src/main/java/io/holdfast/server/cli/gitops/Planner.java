@@ -8,8 +8,6 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.admin.Plan;
-import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.PropertyName;
@@ -22,13 +20,11 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
-import io.holdfast.server.cli.content.SchemaPreview;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.SecretKeys;
 import io.holdfast.server.input.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +32,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -45,9 +40,6 @@ import java.util.stream.Stream;
 final class Planner {
   private static final int NAMED_MAX = 20;
   private static final int SUGGESTION_DISTANCE_MAX = 2;
-
-  private record Examined(
-      Comparison one, Optional<Plan> plan, SchemaPreview schemas, List<String> notes) {}
 
   private final Connection store;
   private final Access access;
@@ -66,13 +58,10 @@ final class Planner {
   private final SortedMap<String, String> changed = new TreeMap<>();
   private final Digest files = new Digest();
 
-  /** The applications that are written in the shared layer's revision, and all changes of that. */
+  /** The applications that are written in the shared layer's revision. */
   private final SortedSet<String> joined = new TreeSet<>();
 
-  private Changes withShared = new Changes(List.of(), List.of());
-  private Set<String> leavingShared = Set.of();
   private boolean writesProfiles;
-  private int violations;
 
   Planner(
       Connection store,
@@ -134,56 +123,41 @@ final class Planner {
     }
   }
 
-  /**
-   * Reports all selected applications.
-   *
-   * @param drafts whether each application is to become a draft, which is checked alone
-   * @param check is called for each application that changes
-   */
-  void plan(PlanReport report, boolean drafts, Consumer<Comparison> check) {
+  /** Reports all selected applications, with what the store says of writing them in this way. */
+  void plan(PlanReport report, WriteOptions write) {
     SortedSet<String> names = selected();
     if (!folder.skipped().isEmpty()) {
       report.note("skipped, as no application has such a file: " + some(folder.skipped()));
     }
     Optional<Comparison> shared =
         names.remove(SHARED) ? Optional.of(compare(SHARED)) : Optional.empty();
-    shared.ifPresent(
-        one -> {
-          withShared = one.changes();
-          leavingShared = drafts ? Set.of() : one.update().deletedNames();
-          record(one, check);
-        });
-    List<Change> ofShared = withShared.all();
     Optional<SortedSet<String>> present = storedApplications(report);
     boolean complete = present.isPresent() && StoredApplication.mayRead(store, options.root());
+    FolderPreview preview = new FolderPreview(store, write, report);
+    shared.ifPresent(this::record);
+    shared
+        .filter(one -> !one.changes().isEmpty())
+        .map(one -> write.draft().isPresent() ? one.changes() : join(one, names))
+        .ifPresent(first -> preview.begin(first, joined));
     Lookahead.forEach(
         names,
         name -> {
           Comparison one = compare(name, complete && !present.orElseThrow().contains(name));
-          List<String> notes = notes(one, shared);
-          Optional<Plan> plan = report.fetch(one, ofShared, Set.of());
-          SchemaPreview schemas =
-              one.changes().isEmpty() || plan.filter(Plan::schemaFree).isPresent()
-                  ? new SchemaPreview(List.of(), false)
-                  : checkSchemas(one.changes(), drafts ? List.of() : ofShared, notes);
-          return new Examined(one, plan, schemas, notes);
+          return new FolderPreview.Entry(one, notes(one, shared));
         },
         next -> {
-          record(next.one, check);
-          if (!join(next.one)) {
-            count(next.schemas, next.notes);
-          }
-          report.add(next.one, next.plan, next.notes);
+          record(next.one());
+          preview.add(next);
         });
+    preview.flush();
     // Last, since it shows only the applications that have no changes of their own.
     shared.ifPresent(
         one -> {
           List<String> notes = notes(one, Optional.empty());
           notes.addAll(bounded(spring.outdatedCopies(one.changes(), options, published)));
-          count(checkSchemas(withShared, List.of(), notes), notes);
-          Set<String> shown = new HashSet<>(changed.keySet());
-          shown.remove(SHARED);
-          report.add(one, report.fetch(one, List.of(), shown), notes);
+          preview.addShared(
+              new FolderPreview.Entry(one, notes),
+              changed.keySet().stream().filter(name -> !name.equals(SHARED)).toList());
         });
     present.ifPresent(all -> noteAbsent(all, report));
     if (writesProfiles && encrypted.isEmpty()) {
@@ -191,7 +165,7 @@ final class Planner {
           "only administrators see which prefixes are encrypted at rest; a rule for a base layer"
               + " does not cover the layers of its profiles");
     }
-    report.end(violations);
+    report.end();
   }
 
   /**
@@ -200,9 +174,9 @@ final class Planner {
   SavedPlan inputs() {
     SortedSet<String> names = selected();
     if (names.remove(SHARED)) {
-      record(compare(SHARED), one -> {});
+      record(compare(SHARED));
     }
-    Lookahead.forEach(names, this::compare, one -> record(one, changing -> {}));
+    Lookahead.forEach(names, this::compare, this::record);
     return saved();
   }
 
@@ -227,7 +201,7 @@ final class Planner {
     return new TreeSet<>(options.applications());
   }
 
-  private void record(Comparison one, Consumer<Comparison> check) {
+  private void record(Comparison one) {
     if (hashes) {
       versions.put(one.name(), one.stored().version());
       one.files().forEach(file -> files.add(file.source().path()).add(file.text()));
@@ -239,32 +213,36 @@ final class Planner {
           writesProfiles
               || one.changes().all().stream()
                   .anyMatch(key -> key.after().isPresent() && key.key().startsWith(profiles));
-      check.accept(one);
     }
   }
 
-  /** A property that moves out of the shared layer must not be missing between two revisions. */
-  private boolean join(Comparison one) {
-    if (leavingShared.isEmpty() || one.changes().all().stream().noneMatch(this::takesOver)) {
-      return false;
-    }
-    Changes together = new Changes(both(withShared.all(), one.changes().all()), List.of());
-    if (!together.fitsOneRevision()) {
-      return false;
-    }
-    withShared = together;
-    return joined.add(one.name());
+  /**
+   * Returns the changes of the first revision. A property that moves out of the shared layer must
+   * not be missing between two revisions, so the applications that take it over join that layer.
+   */
+  private Changes join(Comparison shared, Set<String> others) {
+    Set<String> leaving = shared.update().deletedNames();
+    List<Change> all = new ArrayList<>(shared.changes().all());
+    Lookahead.forEach(
+        leaving.isEmpty() ? Set.of() : others,
+        this::compare,
+        one -> {
+          List<Change> own = one.changes().all();
+          if (own.stream().anyMatch(change -> takesOver(change, leaving))
+              && new Changes(Stream.concat(all.stream(), own.stream()).toList(), List.of())
+                  .fitsOneRevision()) {
+            all.addAll(own);
+            joined.add(one.name());
+          }
+        });
+    return new Changes(all, List.of());
   }
 
-  private boolean takesOver(Change change) {
+  private boolean takesOver(Change change, Set<String> leaving) {
     String key = change.key().asUtf8();
     String path = key.substring(Layer.of(key, options.root()).orElseThrow().prefix().length());
     return change.after().isPresent()
-        && PropertyName.of(path).filter(leavingShared::contains).isPresent();
-  }
-
-  private static List<Change> both(List<Change> some, List<Change> others) {
-    return Stream.concat(some.stream(), others.stream()).toList();
+        && PropertyName.of(path).filter(leaving::contains).isPresent();
   }
 
   private List<String> notes(Comparison one, Optional<Comparison> shared) {
@@ -304,26 +282,6 @@ final class Planner {
       // There is something to prune, and --prune explains what prevents it.
       return true;
     }
-  }
-
-  /** Changes that violate a schema alone may be valid after the earlier ones. */
-  private SchemaPreview checkSchemas(Changes changes, List<Change> earlier, List<String> notes) {
-    SchemaPreview preview = SchemaPreview.of(store, changes, notes::add);
-    if (!earlier.isEmpty() && preview.findings().stream().anyMatch(SchemaFinding::violation)) {
-      Set<SchemaFinding> later =
-          new HashSet<>(
-              SchemaPreview.of(
-                      store, new Changes(both(earlier, changes.all()), List.of()), notes::add)
-                  .findings());
-      preview =
-          new SchemaPreview(preview.findings().stream().filter(later::contains).toList(), true);
-    }
-    return preview;
-  }
-
-  private void count(SchemaPreview preview, List<String> notes) {
-    preview.report(true, notes::add);
-    violations += (int) preview.findings().stream().filter(SchemaFinding::violation).count();
   }
 
   private void noteAbsent(SortedSet<String> present, PlanReport report) {
@@ -368,16 +326,6 @@ final class Planner {
     return first;
   }
 
-  /** Throws a {@link CommandFailure} if the plan has found a schema violation. */
-  void checkValid() {
-    if (violations > 0) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          violations + (violations == 1 ? " schema violation" : " schema violations"),
-          "Nothing was changed. Correct the values, or see holdfast schema --help.");
-    }
-  }
-
   /** The {@link Comparison#digestOfChanges} of each application that changes, if it is hashed. */
   SortedMap<String, String> changed() {
     return changed;
@@ -393,11 +341,6 @@ final class Planner {
         .filter(name -> !name.equals(SHARED) && !joined.contains(name))
         .forEach(name -> revisions.add(List.of(name)));
     return revisions;
-  }
-
-  /** The changes of the first of the {@link #revisions}, if the shared layer changes. */
-  Changes withShared() {
-    return withShared;
   }
 
   /** What the plan was made from; call it once. */

@@ -159,8 +159,9 @@ record SavedPlan(
 
   private static CommandFailure stale(String reason) {
     return new CommandFailure(
-        ExitCodes.FAILED,
-        TerminalText.line("the saved plan is stale: " + reason),
-        "Nothing was changed. Run holdfast plan again, and review it.");
+            ExitCodes.FAILED,
+            TerminalText.line("the saved plan is stale: " + reason),
+            "Run holdfast plan again, and review it.")
+        .unchanged();
   }
 }

@@ -1,0 +1,200 @@
+package io.holdfast.server.cli.gitops;
+
+import static io.holdfast.formats.layers.Layer.SHARED;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.Changes;
+import io.holdfast.server.cli.plan.Findings;
+import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.Previewer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Has the store preview the revisions of a folder in the order in which {@code apply} writes them,
+ * a few applications in each request, and passes the answers to the report.
+ */
+final class FolderPreview {
+  /** An application, and what there is to say about its files. */
+  record Entry(Comparison one, List<String> notes) {}
+
+  private final Connection store;
+  private final WriteOptions write;
+  private final PlanReport report;
+  private final Plan.Options covered;
+  private final List<Entry> batch = new ArrayList<>();
+
+  /** They carry the shared layer's revision, and what all earlier revisions use of quotas. */
+  private Preview.Options options;
+
+  private Set<String> joined = Set.of();
+  private List<Finding> sharedFindings = List.of();
+
+  /** Whether the store takes more than one transaction in a revision; null until it matters. */
+  private Boolean largeRevisions;
+
+  FolderPreview(Connection store, WriteOptions write, PlanReport report) {
+    this.store = store;
+    this.write = write;
+    this.report = report;
+    covered = report.options();
+    options =
+        Preview.Options.DEFAULT
+            .withSchemaOverride(write.override().isGiven())
+            .withEmergency(write.override().isEmergency());
+    write
+        .draft()
+        .map(name -> new Preview.Draft(name, "", write.override().message(), true))
+        .ifPresent(draft -> options = options.withDraft(draft));
+  }
+
+  /** Previews the first revision: that of the shared layer and the applications that join it. */
+  void begin(Changes first, Set<String> joining) {
+    joined = joining;
+    List<List<KeyChange>> revisions = revisionsOf(first);
+    Preview preview = request(revisions, covered.withApplications(List.of(SHARED)));
+    sharedFindings = findings(preview, first, 0, revisions.size());
+    accept(preview, revisions);
+    options = options.withAssumed(revisions);
+  }
+
+  /** Takes the other applications, in order. */
+  void add(Entry entry) {
+    List<Change> together = new ArrayList<>(entry.one.changes().all());
+    batch.forEach(other -> together.addAll(other.one.changes().all()));
+    if (!batch.isEmpty()
+        && (batch.get(0).one.merged().dialect() != entry.one.merged().dialect()
+            || !new Changes(together, List.of()).fitsOneRevision())) {
+      flush();
+    }
+    batch.add(entry);
+    if (batch.size() == Lookahead.PENDING_MAX) {
+      flush();
+    }
+  }
+
+  /** Reports the applications that wait for a full batch. */
+  void flush() {
+    preview(List.copyOf(batch));
+    batch.clear();
+  }
+
+  /** Reports the shared layer, as the applications see it that have no changes of their own. */
+  void addShared(Entry shared, List<String> changed) {
+    Optional<Plan> plan =
+        Optional.of(shared.one)
+            .filter(one -> !one.changes().isEmpty())
+            .map(one -> request(List.of(), inDialectOf(one).withExcluded(changed)))
+            .filter(Previewer::hasPlan)
+            .map(Preview::plan);
+    report.add(shared.one, plan, shared.notes, sharedFindings);
+  }
+
+  private void preview(List<Entry> entries) {
+    List<Comparison> changing =
+        entries.stream().map(Entry::one).filter(one -> !one.changes().isEmpty()).toList();
+    if (changing.isEmpty()) {
+      entries.forEach(entry -> report.add(entry.one, Optional.empty(), entry.notes, List.of()));
+      return;
+    }
+    List<List<KeyChange>> revisions = new ArrayList<>();
+    List<Integer> starts = new ArrayList<>(List.of(0));
+    for (Entry entry : entries) {
+      revisions.addAll(revisionsOf(ownChanges(entry.one)));
+      starts.add(revisions.size());
+    }
+    List<String> names = changing.stream().map(Comparison::name).toList();
+    Preview preview = request(revisions, inDialectOf(changing.get(0)).withApplications(names));
+    if (names.size() > 1 && !preview.plan().notes().isEmpty()) {
+      // A note does not say which application it is about.
+      entries.forEach(entry -> preview(List.of(entry)));
+      return;
+    }
+    accept(preview, revisions);
+    for (int index = 0; index < entries.size(); index++) {
+      Comparison one = entries.get(index).one;
+      report.add(
+          one,
+          names.contains(one.name()) ? planOf(one.name(), preview) : Optional.empty(),
+          entries.get(index).notes,
+          findings(preview, ownChanges(one), starts.get(index), starts.get(index + 1)));
+    }
+  }
+
+  private Preview request(List<List<KeyChange>> revisions, Plan.Options plan) {
+    return Previewer.of(store, revisions, options.withPlan(plan));
+  }
+
+  /** Counts the violations, also those that an override has turned into warnings. */
+  private void accept(Preview preview, List<List<KeyChange>> revisions) {
+    boolean overridden =
+        options.schemaOverride()
+            && preview.findings().stream().anyMatch(one -> one.kind() == Kind.SCHEMA);
+    Preview strict =
+        overridden
+            ? Previewer.of(store, revisions, options.withSchemaOverride(false).withPlan(covered))
+            : preview;
+    report.addViolations(
+        strict.refusals().stream().filter(one -> one.kind() == Kind.SCHEMA).count());
+    options = options.after(preview);
+  }
+
+  private Plan.Options inDialectOf(Comparison one) {
+    return covered.withDialect(one.merged().dialect().toString());
+  }
+
+  private Changes ownChanges(Comparison one) {
+    return joined.contains(one.name()) ? new Changes(List.of(), List.of()) : one.changes();
+  }
+
+  private static Optional<Plan> planOf(String name, Preview preview) {
+    Plan all = preview.plan();
+    List<Plan.Application> own =
+        all.applications().stream().filter(one -> one.application().equals(name)).toList();
+    return Optional.of(new Plan(all.revision(), own, all.notes()))
+        .filter(any -> Previewer.hasPlan(preview));
+  }
+
+  /** Those of some revisions. etcd and older members do not say that there are too many changes. */
+  private List<Finding> findings(Preview preview, Changes changes, int start, int end) {
+    List<Finding> findings = new ArrayList<>(preview.findings());
+    findings.removeIf(one -> one.revision() < start || one.revision() >= end);
+    if (!write.allowsSteps()
+        && findings.stream().noneMatch(Findings::needsSteps)
+        && exceedsOneRevision(changes)) {
+      String message = "the changes of " + changes.all().size() + " keys exceed one revision";
+      findings.add(new Finding(Kind.SIZE, true, start, "", "", message));
+    }
+    return findings;
+  }
+
+  private List<List<KeyChange>> revisionsOf(Changes changes) {
+    List<List<Change>> revisions =
+        write.allowsSteps() && exceedsOneRevision(changes)
+            ? changes.steps()
+            : List.of(changes.all());
+    return revisions.stream()
+        .filter(all -> !all.isEmpty())
+        .map(all -> all.stream().map(Change::conditional).toList())
+        .toList();
+  }
+
+  private boolean exceedsOneRevision(Changes changes) {
+    if (largeRevisions == null && changes.steps().size() > 1) {
+      largeRevisions =
+          Plans.ifAvailable(Administration.of(store).rollouts()::approvalRules).isPresent();
+    }
+    return Boolean.FALSE.equals(largeRevisions)
+        ? changes.steps().size() > 1
+        : !changes.fitsOneRevision();
+  }
+}

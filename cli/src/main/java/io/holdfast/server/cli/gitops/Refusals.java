@@ -1,0 +1,74 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.Findings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Counts the refusals of a plan, and keeps the first of each kind for the remedies. */
+final class Refusals {
+  private static final Set<Kind> DENIALS =
+      Set.of(Kind.PERMISSION, Kind.APPROVAL, Kind.RESERVED_KEY);
+
+  private final Findings remedies;
+  private final List<Finding> firsts = new ArrayList<>();
+  private long count;
+
+  Refusals(String root, WriteOptions write) {
+    remedies =
+        new Findings(
+            Optional.of(root),
+            Map.of(
+                Kind.APPROVAL, "Add --draft NAME to create drafts.",
+                Kind.SIZE, "Without --draft, --in-steps writes several revisions.",
+                Kind.DRAFT_NAME,
+                    "Replace --draft " + write.draft().orElse("") + " with another name."));
+  }
+
+  void add(Finding refusal) {
+    count++;
+    if (!any(
+        one ->
+            one.kind() == refusal.kind() && Findings.isError(one) == Findings.isError(refusal))) {
+      firsts.add(refusal);
+    }
+  }
+
+  long count() {
+    return count;
+  }
+
+  boolean any(Predicate<Finding> test) {
+    return firsts.stream().anyMatch(test);
+  }
+
+  /** Not escaped. */
+  String remedy() {
+    return remedies.remedy(firsts);
+  }
+
+  /** The exit code that the refused write would have. */
+  int exitCode() {
+    return any(one -> DENIALS.contains(one.kind())) ? ExitCodes.REFUSED : ExitCodes.FAILED;
+  }
+
+  /** Repeats the first refusal, since the lines of many applications may follow it. */
+  CommandFailure failure(int exitCode) {
+    Finding first = firsts.get(0);
+    String message =
+        (count == 1 ? "1 refusal: " : count + " refusals, the first: ")
+            + first.key()
+            + (first.key().isEmpty() ? "" : ": ")
+            + first.message();
+    return new CommandFailure(exitCode, TerminalText.line(message), TerminalText.line(remedy()))
+        .unchanged();
+  }
+}

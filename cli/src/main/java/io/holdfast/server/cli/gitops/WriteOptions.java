@@ -1,0 +1,35 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.server.cli.access.OverrideOption;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** How {@code apply} writes. {@code plan} takes them too, since they decide what is refused. */
+final class WriteOptions {
+  @Mixin private OverrideOption override = new OverrideOption();
+
+  @Option(
+      names = "--draft",
+      paramLabel = "name",
+      description = "Create a draft of this name for each application that changes, and no keys.")
+  private String draft;
+
+  @Option(
+      names = "--in-steps",
+      description = "Write an application in several revisions if one cannot hold its changes.")
+  private boolean inSteps;
+
+  OverrideOption override() {
+    return override;
+  }
+
+  Optional<String> draft() {
+    return Optional.ofNullable(draft);
+  }
+
+  /** A draft is always one revision. */
+  boolean allowsSteps() {
+    return inSteps && draft == null;
+  }
+}
