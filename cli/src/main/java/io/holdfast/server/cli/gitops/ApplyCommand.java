@@ -102,14 +102,17 @@ public final class ApplyCommand implements Callable<Integer> {
 
   private FolderOptions optionsOf(SavedPlan saved) {
     FolderOptions own = new FolderOptions();
+    WriteOptions ownWrite = new WriteOptions();
     try {
       new CommandLine(own)
+          .addMixin("write", ownWrite)
           .setExpandAtFiles(false)
           .parseArgs(saved.arguments().toArray(String[]::new));
     } catch (ParameterException unknown) {
       throw SavedPlan.invalid(planFile);
     }
     if (!own.arguments().containsAll(given.arguments())
+        || !writeOptions.adopt(ownWrite)
         || (planOptions.prune() && !saved.prune())) {
       throw CommandFailure.usage(
           "a saved plan is applied with the options that it was made with",

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
       "  holdfast plan config-repo -w markdown --out reviewed.plan",
       "",
       "DIR has files such as orders/application.yaml and orders/application-prod.properties, or"
-          + " orders.yml and orders-prod.yml. It needs only read permission."
+          + " orders.yml and orders-prod.yml. It needs only read permission. The options"
+          + " of apply, such as --draft, show what apply would do with them; nothing is written."
     })
 public final class PlanCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -54,6 +55,13 @@ public final class PlanCommand implements Callable<Integer> {
   @Option(names = "--out", paramLabel = "file", description = "Save the plan for holdfast apply.")
   private Path out;
 
+  @Option(
+      names = "--fail-on-refusal",
+      description =
+          "Exit with 1 also for a refusal that depends on who applies and how, such as a missing"
+              + " permission or approval.")
+  private boolean failOnRefusal;
+
   @Override
   public Integer call() {
     Access access = connection.access();
@@ -70,8 +78,13 @@ public final class PlanCommand implements Callable<Integer> {
           if (refusals.any(this::fails)) {
             throw refusals.failure(ExitCodes.FAILED);
           }
+          if (refusals.count() > 0) {
+            Notes.print(
+                spec,
+                "warning: apply would fail for this user with these options. " + refusals.remedy());
+          }
           if (out != null) {
-            planner.saved().write(out);
+            planner.saved().with(writeOptions).write(out);
             Notes.print(
                 spec,
                 "saved the plan to "
@@ -83,9 +96,9 @@ public final class PlanCommand implements Callable<Integer> {
         });
   }
 
-  /** A reader can plan for another user, who may override schemas. */
+  /** A reader can plan for another user, who may write, or override schemas. */
   private boolean fails(Finding refusal) {
-    return Findings.isError(refusal)
-        && !(refusal.kind() == Kind.SCHEMA && writeOptions.override().isGiven());
+    boolean overridden = refusal.kind() == Kind.SCHEMA && writeOptions.override().isGiven();
+    return failOnRefusal || (Findings.isError(refusal) && !overridden);
   }
 }

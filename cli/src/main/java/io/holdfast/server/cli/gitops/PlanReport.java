@@ -19,6 +19,7 @@ import io.holdfast.server.cli.plan.PlanText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -93,8 +94,9 @@ final class PlanReport {
     notes.forEach(this::print);
     findings.stream().filter(Finding::refusal).forEach(any -> notes.add(refuse(one.name(), any)));
     if (form == Form.json) {
-      Output.print(
-          (applications == 0 ? "{\"applications\":[" : ",") + JsonText.of(json(one, plan, notes)));
+      Map<String, Object> json = json(one, plan, notes);
+      json.put("findings", findings.stream().map(PlanReport::json).toList());
+      Output.print((applications == 0 ? "{\"applications\":[" : ",") + JsonText.of(json));
     } else if (!changes.isEmpty() && form == Form.simple) {
       Output.print(text(one, plan));
     } else if (!changes.isEmpty()) {
@@ -202,6 +204,15 @@ final class PlanReport {
         change.after().isEmpty() ? "delete" : change.before().isEmpty() ? "create" : "update");
   }
 
+  private static Map<String, Object> json(Finding finding) {
+    return JsonText.object(
+        "kind", finding.kind().name().toLowerCase(Locale.ROOT),
+        "refusal", finding.refusal(),
+        "key", finding.key().isEmpty() ? null : finding.key(),
+        "property", finding.property().isEmpty() ? null : finding.property(),
+        "message", finding.message());
+  }
+
   /** Prints the summary. At least one application has been added. */
   void end() {
     String all = applications + (applications == 1 ? " application" : " applications");
@@ -216,7 +227,11 @@ final class PlanReport {
                     + " of "
                     + all
                     + ".")
-            + (violations == 0 ? "" : " Schema violations: " + violations + ".");
+            + (violations == 0 ? "" : " Schema violations: " + violations + ".")
+            + (refusals.count() == 0 ? "" : " Refusals: " + refusals.count() + ".");
+    if (!refusals.remedy().isEmpty()) {
+      markdown.addError(refusals.remedy());
+    }
     Output.print(
         switch (form) {
           case simple -> summary + "\n";
@@ -225,7 +240,14 @@ final class PlanReport {
               "],"
                   + JsonText.of(
                           JsonText.object(
-                              "changed", changed, "violations", violations, "notes", generalNotes))
+                              "changed",
+                              changed,
+                              "violations",
+                              violations,
+                              "notes",
+                              generalNotes,
+                              "refusals",
+                              refusals.count()))
                       .substring(1)
                   + "\n";
         });

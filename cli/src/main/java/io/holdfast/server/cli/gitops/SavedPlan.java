@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * What a plan was made from. Equal inputs give equal changes, so it holds no value.
  *
- * @param arguments those of {@link FolderOptions}
+ * @param arguments those of {@link FolderOptions} and {@link WriteOptions}
  * @param versions the {@link StoredApplication#version} of each application that was read
  * @param files one hash of all files, so that a guess at a secret needs everything else too
  * @param changes a hash of the files and the changes
@@ -41,6 +41,12 @@ record SavedPlan(
   private static final String FORMAT = "holdfastPlan";
   private static final int BYTES_MAX = 16 << 20;
   private static final int NAMED_MAX = 5;
+
+  /** The same plan for writing in this way. */
+  SavedPlan with(WriteOptions write) {
+    List<String> all = Stream.concat(arguments.stream(), write.arguments().stream()).toList();
+    return new SavedPlan(directory, all, prune, cluster, versions, files, changes);
+  }
 
   /** Only its owner can read the file. */
   void write(Path file) {

@@ -1,7 +1,9 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.server.cli.access.OverrideOption;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -31,5 +33,20 @@ final class WriteOptions {
   /** A draft is always one revision. */
   boolean allowsSteps() {
     return inSteps && draft == null;
+  }
+
+  /** What a saved plan keeps. An override is not kept, so that each use of one is deliberate. */
+  List<String> arguments() {
+    return Stream.concat(
+            draft().map(name -> "--draft=" + name).stream(),
+            inSteps ? Stream.of("--in-steps") : Stream.empty())
+        .toList();
+  }
+
+  /** Adds the options of a saved plan; returns false if that is for another draft. */
+  boolean adopt(WriteOptions saved) {
+    inSteps |= saved.inSteps;
+    draft = draft == null ? saved.draft : draft;
+    return saved.draft == null || saved.draft.equals(draft);
   }
 }

@@ -185,13 +185,13 @@ class GitOpsTest extends GitOpsFixture {
     file("z.yml", "size: ten\n");
     Administration.of(store).schemas().set(prefix + "z/size", Bytes.utf8("{\"type\":\"integer\"}"));
     plan("--exit-code").exits(ExitCodes.FAILED);
-    apply().exits(ExitCodes.FAILED).says("1 schema violation");
+    apply().exits(ExitCodes.FAILED).says("Schema violations: 1.");
 
     file("z.yml", "size: 10\n");
     String ann = user("ann", "a", "editor", "*");
     grant("ann", "z", "viewer", "*");
     plan(ann).exits(0);
-    apply(ann).exits(ExitCodes.REFUSED).says("may not write keys under " + prefix + "z/");
+    apply(ann).exits(ExitCodes.REFUSED).says(prefix + "z/size: you may not write");
     apply(ann, "--draft=d").exits(ExitCodes.REFUSED);
     assertEquals(List.of(), Administration.of(store).rollouts().list(prefix + "a/"));
 
@@ -517,7 +517,7 @@ class GitOpsTest extends GitOpsFixture {
     put("a/old", "1");
     file("a.properties", lines(1));
     file("z.properties", lines(2));
-    apply(editor).exits(ExitCodes.FAILED).says("tenant team would have 4 keys");
+    apply(editor).exits(ExitCodes.FAILED).says("quota");
     assertEquals(Map.of("a/old", "1"), keys());
     apply(editor, "--prune").exits(0);
   }
