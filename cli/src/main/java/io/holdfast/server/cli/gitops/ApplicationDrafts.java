@@ -1,62 +1,169 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.plan.Previewer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The drafts of {@code apply --draft}: one of this name for each application that changes. */
-record ApplicationDrafts(Rollouts rollouts, String root, String name, String message) {
-  /** Creates the draft unless an identical one exists, and returns the line that says so. */
-  String create(Comparison one) {
-    List<Rollout> old = namesakes(one);
-    Optional<Rollout> same = old.stream().filter(other -> isSame(other, one)).findFirst();
-    if (same.isPresent()) {
-      return describe("kept", rollouts.get(withId(same.get())).orElse(same.get()));
+/**
+ * The drafts of {@code --draft}. In the selected layers, an application has one of this name if it
+ * changes, and otherwise none.
+ */
+record ApplicationDrafts(Connection store, FolderOptions options, String name, String message) {
+  /** What happens to a draft. */
+  enum Action {
+    CREATE,
+    KEEP,
+    REPLACE,
+    WITHDRAW;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
     }
-    List<KeyChange> changes = one.changes().all().stream().map(Change::conditional).toList();
-    Rollout created =
-        rollouts.create(new Draft(name, one.stored().prefix(""), message, changes, true));
-    return describe(old.size() == 1 ? "replaced" : "created", created);
   }
 
-  /** Those that change one of the same layers; the base layer is part of every environment. */
-  private List<Rollout> namesakes(Comparison one) {
-    String base = one.stored().prefix("");
+  /**
+   * One action.
+   *
+   * @param reference such as {@code pool@shop,prod}
+   * @param old empty for a new draft
+   */
+  record Step(Action action, String reference, Optional<Rollout> old) {
+    Step(Action action, Rollout old) {
+      this(action, referenceOf(old), Optional.of(old));
+    }
+
+    @Override
+    public String toString() {
+      return action + " " + old.map(ApplicationDrafts::describe).orElse("the draft " + reference);
+    }
+  }
+
+  /** The steps for one application, withdrawals first, and why they cannot be taken. */
+  record Update(List<Step> steps, List<Finding> refusals) {
+    static final Update NONE = new Update(List.of(), List.of());
+
+    long count(Action action) {
+      return steps.stream().filter(step -> step.action == action).count();
+    }
+
+    /** Whether it is beside the point that the store would not take a new draft of this name. */
+    boolean decidesOnName() {
+      return count(Action.KEEP) > 0 || !refusals.isEmpty();
+    }
+  }
+
+  /** Compares the drafts of an application with the changes that its files need. */
+  Update compare(String application, List<Change> changes) {
+    List<Step> steps = steps(application, changes);
+    return new Update(
+        steps,
+        steps.stream()
+            .filter(step -> step.action != Action.KEEP)
+            .flatMap(step -> step.old.flatMap(old -> obstacle(step, old)).stream())
+            .toList());
+  }
+
+  private List<Step> steps(String application, List<Change> changes) {
+    ApplicationKeys keys = new ApplicationKeys(options.root(), application);
     Set<String> layers =
-        one.changes().all().stream()
-            .map(change -> Layer.of(change.key().asUtf8(), root).orElseThrow().prefix())
+        changes.stream()
+            .map(change -> keys.layerOf(change.key().asUtf8()).orElseThrow())
             .collect(Collectors.toSet());
-    return rollouts.list(base).stream()
-        .filter(other -> other.name().equals(name) && other.draft().target().equals(base))
-        .filter(
-            other ->
-                layers.contains(base)
-                    || other.draft().layers().contains(base)
-                    || !Collections.disjoint(layers, other.draft().layers()))
+    List<Step> steps = new ArrayList<>();
+    Optional<Step> last = Optional.empty();
+    List<Rollout> overlapping = new ArrayList<>();
+    for (Rollout old : namesakes(keys.target())) {
+      boolean sameLayers = layers.equals(Set.copyOf(old.draft().layers()));
+      if (!isOpenAndSelected(old)) {
+        if (overlaps(old, layers)) {
+          overlapping.add(old);
+        }
+      } else if (last.isEmpty() && isSame(old, changes)) {
+        last = Optional.of(new Step(Action.KEEP, old));
+      } else if (last.isEmpty() && sameLayers) {
+        last = Optional.of(new Step(Action.REPLACE, old));
+      } else {
+        steps.add(new Step(Action.WITHDRAW, old));
+      }
+    }
+    if (!changes.isEmpty()) {
+      String reference = name + "@" + keys.environmentOf(List.copyOf(layers));
+      steps.add(
+          last.orElse(
+              overlapping.size() == 1 && mayChange(overlapping.get(0))
+                  ? new Step(Action.REPLACE, overlapping.get(0))
+                  : new Step(Action.CREATE, reference, Optional.empty())));
+    }
+    return steps;
+  }
+
+  /** The drafts that can still be published, of all applications under the root. */
+  List<Rollout> open() {
+    return namesakes("").stream()
+        .filter(one -> ApplicationKeys.of(one.draft().target()).root().equals(options.root()))
+        .filter(this::isOpenAndSelected)
         .toList();
   }
 
-  private boolean isSame(Rollout old, Comparison one) {
-    if (old.state() == Rollout.State.COMPLETED
-        || old.draft().keys() != one.changes().all().size()) {
+  private List<Rollout> namesakes(String target) {
+    return rollouts().list(target).stream()
+        .filter(one -> one.name().equals(name))
+        .filter(one -> target.isEmpty() || one.draft().target().equals(target))
+        .toList();
+  }
+
+  /** A rollout that was rolled back can be started again; a completed one is kept for a revert. */
+  private boolean isOpenAndSelected(Rollout old) {
+    return old.state() != Rollout.State.COMPLETED
+        && old.draft().layers().stream().anyMatch(layer -> isSelected(old, layer));
+  }
+
+  private boolean isSelected(Rollout old, String key) {
+    return options.hasProfile(ApplicationKeys.of(old.draft().target()).profileOf(key).orElse(""));
+  }
+
+  /** A new draft takes the place of such a one; the base layer is part of every environment. */
+  private static boolean overlaps(Rollout old, Set<String> layers) {
+    String base = old.draft().target();
+    return layers.contains(base)
+        || old.draft().layers().contains(base)
+        || !Collections.disjoint(layers, old.draft().layers());
+  }
+
+  /** In the selected layers. */
+  private boolean isSame(Rollout old, List<Change> changes) {
+    if (changes.isEmpty()
+        || (options.profiles().isEmpty() && old.draft().keys() != changes.size())) {
       return false;
     }
     Map<Bytes, KeyChange> wanted =
-        one.changes().all().stream().collect(Collectors.toMap(Change::key, Change::conditional));
-    List<KeyDiff> keys = rollouts.diff(withId(old), true);
+        changes.stream().collect(Collectors.toMap(Change::key, Change::conditional));
+    List<KeyDiff> keys =
+        rollouts().diff(withId(old), true).stream()
+            .filter(key -> isSelected(old, key.key().asUtf8()))
+            .toList();
     return keys.size() == wanted.size()
         && keys.stream()
             .allMatch(
@@ -66,26 +173,74 @@ record ApplicationDrafts(Rollouts rollouts, String root, String name, String mes
                         && wanted.get(key.key()).value().equals(key.after()));
   }
 
+  private Optional<Finding> obstacle(Step step, Rollout old) {
+    String layer = old.draft().layers().get(0);
+    if (old.state().isActive()) {
+      String cause = "the rollout " + step.reference + " is in progress with other changes";
+      return Optional.of(new Finding(Kind.CONFLICT, true, 0, layer, "", cause));
+    }
+    if (step.action == Action.WITHDRAW && !mayChange(old)) {
+      String cause = "you may not withdraw the draft " + step.reference + ", which the files lack";
+      return Optional.of(new Finding(Kind.PERMISSION, true, 0, layer, "", cause));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * It takes the same permissions as a change of the draft's keys. A diff has only readable keys.
+   */
+  private boolean mayChange(Rollout old) {
+    List<KeyChange> keys =
+        rollouts().diff(withId(old), false).stream()
+            .map(key -> new KeyChange(key.key(), Optional.empty(), OptionalLong.empty()))
+            .toList();
+    return keys.size() == old.draft().keys()
+        && Previewer.of(store, List.of(keys), Preview.Options.DEFAULT).refusals().stream()
+            .noneMatch(one -> one.kind() == Kind.PERMISSION && !one.key().isEmpty());
+  }
+
+  /** Takes the steps for an application, and reports each. */
+  void apply(String application, List<Change> changes, Consumer<String> done) {
+    for (Step step : steps(application, changes)) {
+      if (step.action == Action.WITHDRAW) {
+        rollouts().delete(withId(step.old.orElseThrow()));
+        done.accept("withdrew " + describe(step.old.orElseThrow()));
+      } else if (step.action == Action.KEEP) {
+        Rollout old = step.old.orElseThrow();
+        done.accept("kept " + describe(rollouts().get(withId(old)).orElse(old)));
+      } else {
+        String target = new ApplicationKeys(options.root(), application).target();
+        List<KeyChange> keys = changes.stream().map(Change::conditional).toList();
+        Rollout created = rollouts().create(new Draft(name, target, message, keys, true));
+        done.accept((step.old.isPresent() ? "replaced " : "created ") + describe(created));
+      }
+    }
+  }
+
+  private Rollouts rollouts() {
+    return Administration.of(store).rollouts();
+  }
+
   private static String withId(Rollout rollout) {
     return rollout.name() + "@" + rollout.draft().id();
   }
 
-  private static String reference(Rollout rollout) {
+  /** Such as {@code pool@shop,prod}. */
+  static String referenceOf(Rollout rollout) {
     return rollout.name()
         + "@"
         + ApplicationKeys.of(rollout.draft().target()).environmentOf(rollout.draft().layers());
   }
 
-  private static String describe(String verb, Rollout rollout) {
+  private static String describe(Rollout rollout) {
     Rollout.Content draft = rollout.draft();
     String state =
         rollout.state() == Rollout.State.DRAFT
             ? ""
             : ", " + rollout.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    return "%s the draft %s (ID %s)%s%s%s"
+    return "the draft %s (ID %s)%s%s%s"
         .formatted(
-            verb,
-            reference(rollout),
+            referenceOf(rollout),
             draft.id(),
             state,
             draft.approver().map(user -> ", approved by " + user).orElse(""),

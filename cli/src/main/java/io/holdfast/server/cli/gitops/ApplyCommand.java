@@ -2,7 +2,6 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
@@ -122,16 +121,7 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private void apply(Connection store, Planner planner, Optional<SavedPlan> saved) {
-    Optional<ApplicationDrafts> drafts =
-        writeOptions
-            .draft()
-            .map(
-                name ->
-                    new ApplicationDrafts(
-                        Administration.of(store).rollouts(),
-                        options.root(),
-                        name,
-                        writeOptions.override().message()));
+    Optional<ApplicationDrafts> drafts = writeOptions.drafts(store, options);
     PlanReport report =
         new PlanReport(
             spec, PlanReport.Form.simple, options.root(), planOptions.reveal(), writeOptions);
@@ -139,6 +129,10 @@ public final class ApplyCommand implements Callable<Integer> {
     saved.ifPresent(plan -> plan.checkSameAs(planner.saved()));
     if (report.refusals().count() > 0) {
       throw report.refusals().failure(report.refusals().exitCode());
+    }
+    // First, so that they cannot be published if a later write fails.
+    for (String name : planner.reverted()) {
+      applyDrafts(drafts.orElseThrow(), name, List.of());
     }
     int done = 0;
     for (List<String> names : planner.revisions()) {
@@ -192,23 +186,33 @@ public final class ApplyCommand implements Callable<Integer> {
       all.add(one);
       keys.addAll(one.changes().all());
     }
+    if (drafts.isPresent()) {
+      all.forEach(one -> applyDrafts(drafts.get(), one.name(), one.changes().all()));
+      return;
+    }
     Changes changes = new Changes(keys, List.of());
     try {
-      if (drafts.isPresent()) {
-        all.forEach(one -> print(one, drafts.get().create(one)));
-        return;
-      }
       long revision = make(store, changes);
       all.forEach(
           one ->
               print(
-                  one,
+                  one.name(),
                   "changed "
                       + Changes.keys(one.changes().all().size())
                       + " at revision "
                       + revision));
     } catch (HoldfastException failed) {
       throw access.explain(writing(changes), failed);
+    }
+  }
+
+  private void applyDrafts(ApplicationDrafts drafts, String name, List<Change> changes) {
+    try {
+      drafts.apply(name, changes, outcome -> print(name, outcome));
+    } catch (HoldfastException failed) {
+      String draft = TerminalText.line("the draft " + drafts.name() + " of " + name);
+      String layer = TerminalText.line(options.root() + name + "/");
+      throw access.explain(new Action("write", draft, "--prefix readwrite " + layer), failed);
     }
   }
 
@@ -236,7 +240,7 @@ public final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  private static void print(Comparison one, String outcome) {
-    Output.print(TerminalText.line(one.name() + ": " + outcome) + "\n");
+  private static void print(String application, String outcome) {
+    Output.print(TerminalText.line(application + ": " + outcome) + "\n");
   }
 }

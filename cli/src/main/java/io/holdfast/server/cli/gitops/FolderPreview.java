@@ -24,8 +24,8 @@ import java.util.Set;
  * a few applications in each request, and passes the answers to the report.
  */
 final class FolderPreview {
-  /** An application, and what there is to say about its files. */
-  record Entry(Comparison one, List<String> notes) {}
+  /** An application, what there is to say about its files, and what happens to its drafts. */
+  record Entry(Comparison one, List<String> notes, ApplicationDrafts.Update drafts) {}
 
   private final Connection store;
   private final WriteOptions write;
@@ -96,14 +96,14 @@ final class FolderPreview {
             .map(one -> request(List.of(), inDialectOf(one).withExcluded(changed)))
             .filter(Previewer::hasPlan)
             .map(Preview::plan);
-    report.add(shared.one, plan, shared.notes, sharedFindings);
+    report.add(shared, plan, sharedFindings);
   }
 
   private void preview(List<Entry> entries) {
     List<Comparison> changing =
         entries.stream().map(Entry::one).filter(one -> !one.changes().isEmpty()).toList();
     if (changing.isEmpty()) {
-      entries.forEach(entry -> report.add(entry.one, Optional.empty(), entry.notes, List.of()));
+      entries.forEach(entry -> report.add(entry, Optional.empty(), List.of()));
       return;
     }
     List<List<KeyChange>> revisions = new ArrayList<>();
@@ -123,9 +123,8 @@ final class FolderPreview {
     for (int index = 0; index < entries.size(); index++) {
       Comparison one = entries.get(index).one;
       report.add(
-          one,
+          entries.get(index),
           names.contains(one.name()) ? planOf(one.name(), preview) : Optional.empty(),
-          entries.get(index).notes,
           findings(preview, ownChanges(one), starts.get(index), starts.get(index + 1)));
     }
   }

@@ -92,7 +92,8 @@ public final class PlanCommand implements Callable<Integer> {
                     + ", for its owner only: it holds no value, but a hash of all files, which can"
                     + " confirm a guess at a secret in them");
           }
-          return exitCode && !planner.changed().isEmpty() ? ExitCodes.DRIFT : 0;
+          boolean drift = !planner.changed().isEmpty() || !planner.reverted().isEmpty();
+          return exitCode && drift ? ExitCodes.DRIFT : 0;
         });
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.gitops;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
@@ -13,6 +14,7 @@ import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.KeyContent;
 import io.holdfast.server.cli.content.LineDifference;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.gitops.ApplicationDrafts.Step;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
@@ -45,6 +47,7 @@ final class PlanReport {
   private int changed;
   private long keys;
   private long violations;
+  private long withdrawn;
 
   PlanReport(CommandSpec command, Form form, String root, boolean reveal, WriteOptions write) {
     this.command = command;
@@ -79,7 +82,11 @@ final class PlanReport {
   }
 
   /** The plan is empty without changes, or if the store makes none. */
-  void add(Comparison one, Optional<Plan> plan, List<String> remarks, List<Finding> findings) {
+  void add(FolderPreview.Entry entry, Optional<Plan> plan, List<Finding> previewed) {
+    Comparison one = entry.one();
+    List<Finding> findings = new ArrayList<>(previewed);
+    findings.removeIf(any -> any.kind() == Kind.DRAFT_NAME && entry.drafts().decidesOnName());
+    findings.addAll(entry.drafts().refusals());
     List<Change> changes = one.changes().all();
     String files =
         one.name()
@@ -89,20 +96,28 @@ final class PlanReport {
     if (!one.files().isEmpty()) {
       Notes.print(command, files);
     }
-    List<String> notes = new ArrayList<>(remarks);
+    List<String> notes = new ArrayList<>(entry.notes());
     Findings.print(findings.stream().filter(any -> !any.refusal()).toList(), notes::add);
     notes.forEach(this::print);
     findings.stream().filter(Finding::refusal).forEach(any -> notes.add(refuse(one.name(), any)));
     if (form == Form.json) {
       Map<String, Object> json = json(one, plan, notes);
       json.put("findings", findings.stream().map(PlanReport::json).toList());
+      json.put("drafts", entry.drafts().steps().stream().map(PlanReport::json).toList());
       Output.print((applications == 0 ? "{\"applications\":[" : ",") + JsonText.of(json));
-    } else if (!changes.isEmpty() && form == Form.simple) {
-      Output.print(text(one, plan));
-    } else if (!changes.isEmpty()) {
-      text(one, plan).lines().forEach(markdown::addChange);
-      markdown.addFiles(files);
+    } else {
+      StringBuilder text = new StringBuilder(changes.isEmpty() ? "" : text(one, plan));
+      for (Step step : entry.drafts().steps()) {
+        text.append(TerminalText.line(one.name() + ": will " + step)).append('\n');
+      }
+      if (form == Form.simple) {
+        Output.print(text.toString());
+      } else if (!text.isEmpty()) {
+        text.toString().lines().forEach(markdown::addChange);
+        markdown.addFiles(files);
+      }
     }
+    withdrawn += entry.drafts().count(ApplicationDrafts.Action.WITHDRAW);
     applications++;
     changed += changes.isEmpty() ? 0 : 1;
     keys += changes.size();
@@ -213,12 +228,19 @@ final class PlanReport {
         "message", finding.message());
   }
 
+  private static Map<String, Object> json(Step step) {
+    return JsonText.object(
+        "action", step.action().toString(),
+        "draft", step.reference(),
+        "id", step.old().map(old -> old.draft().id()).orElse(null));
+  }
+
   /** Prints the summary. At least one application has been added. */
   void end() {
     String all = applications + (applications == 1 ? " application" : " applications");
     String summary =
         (changed == 0
-                ? "Nothing to change in " + all + "."
+                ? (withdrawn == 0 ? "Nothing" : "No keys") + " to change in " + all + "."
                 : "Plan: "
                     + keys
                     + (keys == 1 ? " key" : " keys")
@@ -227,6 +249,7 @@ final class PlanReport {
                     + " of "
                     + all
                     + ".")
+            + (withdrawn == 0 ? "" : " Drafts to withdraw: " + withdrawn + ".")
             + (violations == 0 ? "" : " Schema violations: " + violations + ".")
             + (refusals.count() == 0 ? "" : " Refusals: " + refusals.count() + ".");
     if (!refusals.remedy().isEmpty()) {

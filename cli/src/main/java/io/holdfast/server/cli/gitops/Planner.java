@@ -8,6 +8,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.PropertyName;
@@ -18,6 +19,7 @@ import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Login;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.plan.PublishedDialects;
@@ -25,6 +27,7 @@ import io.holdfast.server.cli.plan.SecretKeys;
 import io.holdfast.server.input.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +35,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +64,9 @@ final class Planner {
 
   /** The applications that are written in the shared layer's revision. */
   private final SortedSet<String> joined = new TreeSet<>();
+
+  /** The applications that have no changes, but drafts to withdraw. */
+  private final SortedSet<String> reverted = new ConcurrentSkipListSet<>();
 
   private boolean writesProfiles;
 
@@ -134,21 +141,32 @@ final class Planner {
     Optional<SortedSet<String>> present = storedApplications(report);
     boolean complete = present.isPresent() && StoredApplication.mayRead(store, options.root());
     FolderPreview preview = new FolderPreview(store, write, report);
+    Optional<ApplicationDrafts> drafts = write.drafts(store, options);
     shared.ifPresent(this::record);
     shared
         .filter(one -> !one.changes().isEmpty())
-        .map(one -> write.draft().isPresent() ? one.changes() : join(one, names))
+        .map(one -> drafts.isPresent() ? one.changes() : join(one, names))
         .ifPresent(first -> preview.begin(first, joined));
     Lookahead.forEach(
         names,
         name -> {
           Comparison one = compare(name, complete && !present.orElseThrow().contains(name));
-          return new FolderPreview.Entry(one, notes(one, shared));
+          List<String> notes = notes(one, shared);
+          shared
+              .filter(any -> drafts.isPresent() && !one.changes().isEmpty())
+              .flatMap(all -> new DraftOrder(options.root(), all, one).note())
+              .ifPresent(notes::add);
+          return entry(one, notes, drafts);
         },
         next -> {
           record(next.one());
           preview.add(next);
         });
+    if (drafts.isPresent() && options.applications().isEmpty()) {
+      for (String name : abandoned(drafts.get(), present, report)) {
+        preview.add(entry(compare(name, true), List.of(), drafts));
+      }
+    }
     preview.flush();
     // Last, since it shows only the applications that have no changes of their own.
     shared.ifPresent(
@@ -156,7 +174,7 @@ final class Planner {
           List<String> notes = notes(one, Optional.empty());
           notes.addAll(bounded(spring.outdatedCopies(one.changes(), options, published)));
           preview.addShared(
-              new FolderPreview.Entry(one, notes),
+              entry(one, notes, drafts),
               changed.keySet().stream().filter(name -> !name.equals(SHARED)).toList());
         });
     present.ifPresent(all -> noteAbsent(all, report));
@@ -166,6 +184,48 @@ final class Planner {
               + " does not cover the layers of its profiles");
     }
     report.end();
+  }
+
+  /** On any thread. */
+  private FolderPreview.Entry entry(
+      Comparison one, List<String> notes, Optional<ApplicationDrafts> drafts) {
+    ApplicationDrafts.Update update =
+        drafts
+            .map(all -> all.compare(one.name(), one.changes().all()))
+            .orElse(ApplicationDrafts.Update.NONE);
+    if (one.changes().isEmpty() && !update.steps().isEmpty()) {
+      reverted.add(one.name());
+    }
+    return new FolderPreview.Entry(one, notes, update);
+  }
+
+  /**
+   * The applications that exist only as this user's drafts, and whose files are gone. Any other
+   * draft of an application that the folder lacks may come from another folder, and is only named.
+   */
+  private SortedSet<String> abandoned(
+      ApplicationDrafts drafts, Optional<SortedSet<String>> present, PlanReport report) {
+    SortedSet<String> own = new TreeSet<>();
+    Set<String> foreign = new HashSet<>();
+    for (Rollout old : drafts.open()) {
+      String name = ApplicationKeys.of(old.draft().target()).application();
+      if (folder.applications().contains(name)) {
+        continue;
+      }
+      if (prune
+          && present.filter(all -> !all.contains(name)).isPresent()
+          && old.draft().author().equals(access.login().map(Login::name))) {
+        own.add(name);
+      } else {
+        foreign.add(name);
+        report.note(
+            ("warning: the draft %1$s stays, although the folder has no application %2$s; if it"
+                    + " came from this folder, run holdfast draft delete %1$s")
+                .formatted(ApplicationDrafts.referenceOf(old), name));
+      }
+    }
+    own.removeAll(foreign);
+    return own;
   }
 
   /**
@@ -329,6 +389,10 @@ final class Planner {
   /** The {@link Comparison#digestOfChanges} of each application that changes, if it is hashed. */
   SortedMap<String, String> changed() {
     return changed;
+  }
+
+  SortedSet<String> reverted() {
+    return reverted;
   }
 
   /** The applications that change, by revision and in the order in which they are written. */

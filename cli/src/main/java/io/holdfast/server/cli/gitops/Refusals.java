@@ -27,10 +27,16 @@ final class Refusals {
         new Findings(
             Optional.of(root),
             Map.of(
-                Kind.APPROVAL, "Add --draft NAME to create drafts.",
-                Kind.SIZE, "Without --draft, --in-steps writes several revisions.",
+                Kind.APPROVAL,
+                "Add --draft NAME to create drafts.",
+                Kind.SIZE,
+                "Without --draft, --in-steps writes several revisions.",
+                Kind.CONFLICT,
+                write.draft().isPresent()
+                    ? "Wait for a rollout in progress, abort it, or choose another name; then retry."
+                    : "Review the new plan and retry.",
                 Kind.DRAFT_NAME,
-                    "Replace --draft " + write.draft().orElse("") + " with another name."));
+                "Replace --draft " + write.draft().orElse("") + " with another name."));
   }
 
   void add(Finding refusal) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.server.cli.access.OverrideOption;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,9 @@ final class WriteOptions {
   @Option(
       names = "--draft",
       paramLabel = "name",
-      description = "Create a draft of this name for each application that changes, and no keys.")
+      description =
+          "Create a draft of this name for each application that changes, and no keys. Withdraw"
+              + " the drafts of this name that the files no longer ask for.")
   private String draft;
 
   @Option(
@@ -28,6 +31,11 @@ final class WriteOptions {
 
   Optional<String> draft() {
     return Optional.ofNullable(draft);
+  }
+
+  /** Empty without {@code --draft}. */
+  Optional<ApplicationDrafts> drafts(Connection store, FolderOptions folder) {
+    return draft().map(name -> new ApplicationDrafts(store, folder, name, override.message()));
   }
 
   /** A draft is always one revision. */

@@ -1,0 +1,69 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.schema.Placeholder;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.KeyContent;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says in which order the drafts of an application and of the shared layer must be published, so
+ * that no property is missing in between.
+ */
+record DraftOrder(String root, Comparison shared, Comparison application) {
+  private static final Predicate<Change> CREATES = change -> change.before().isEmpty();
+  private static final Predicate<Change> DELETES = change -> change.after().isEmpty();
+
+  /** Empty if the order does not matter. */
+  Optional<String> note() {
+    Optional<String> leaving =
+        firstOf(Stream.concat(names(application, CREATES), references(Change::before)), DELETES);
+    Optional<String> arriving =
+        firstOf(names(application, DELETES), DELETES.negate())
+            .or(() -> firstOf(references(Change::after), CREATES));
+    if (leaving.isPresent() && arriving.isPresent()) {
+      return Optional.of(
+          ("warning: no order of the drafts is safe: %s needs its own first because of %s, and that"
+                  + " of the shared layer first because of %s; move one of them in a later change")
+              .formatted(application.name(), leaving.get(), arriving.get()));
+    }
+    return leaving
+        .or(() -> arriving)
+        .map(
+            name ->
+                "warning: publish the draft of %s %s that of the shared layer, because of %s"
+                    .formatted(application.name(), leaving.isPresent() ? "before" : "after", name));
+  }
+
+  /** The first of the properties that the shared layer changes in this way, in any spelling. */
+  private Optional<String> firstOf(Stream<String> properties, Predicate<Change> inShared) {
+    Dialect dialect = application.merged().dialect();
+    Set<String> units = names(shared, inShared).map(dialect::unit).collect(Collectors.toSet());
+    return properties.filter(name -> units.contains(dialect.unit(name))).findFirst();
+  }
+
+  private Stream<String> names(Comparison one, Predicate<Change> wanted) {
+    return one.changes().all().stream()
+        .filter(wanted)
+        .map(change -> change.key().asUtf8())
+        .map(key -> key.substring(Layer.of(key, root).orElseThrow().prefix().length()))
+        .flatMap(path -> PropertyName.of(path).stream())
+        .map(ProfileNames::plain);
+  }
+
+  /** The properties that the application's old or new values refer to. */
+  private Stream<String> references(Function<Change, Optional<KeyContent>> side) {
+    return application.changes().all().stream()
+        .flatMap(change -> side.apply(change).stream())
+        .flatMap(content -> Placeholder.in(content.value().asUtf8()).stream())
+        .map(Placeholder::name);
+  }
+}
