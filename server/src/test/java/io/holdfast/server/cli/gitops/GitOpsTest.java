@@ -196,7 +196,7 @@ class GitOpsTest extends GitOpsFixture {
     assertEquals(List.of(), Administration.of(store).rollouts().list(prefix + "a/"));
 
     requireApproval("z/");
-    plan().exits(0).says("requires approval");
+    plan().exits(0).says("only through an approved draft");
     apply().exits(ExitCodes.REFUSED).says("--draft");
     assertEquals(Map.of(), keys());
 

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PlanAgreesWithApplyTest extends GitOpsFixture {
   private static final String SHARED = "application";
+  private static final int FIRST_LARGE_SEED = 7;
   private static final List<String> NAMES = List.of("size", "region", "pool.max");
   private static final List<String> PROFILES = List.of("", "prod");
 
@@ -71,7 +72,7 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
   /** Prepares the store and the folder, and returns the options of both commands. */
   private List<String> generate(long seed) throws IOException {
     random = new SplittableRandom(seed);
-    prefix = (chance(8) ? "frozen/" : "") + "seed" + seed + "/";
+    prefix = (chance(8) && seed != FIRST_LARGE_SEED ? "frozen/" : "") + "seed" + seed + "/";
     folder = Files.createDirectory(work.resolve("seed" + seed));
     List<String> applications = new ArrayList<>(chance(60) ? List.of(SHARED) : List.of());
     IntStream.range(0, chance(10) ? 20 : 1 + random.nextInt(3))
@@ -97,8 +98,13 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
         .filter(option -> chance(option.getValue()))
         .forEach(option -> options.add(option.getKey()));
     addSizes(seed, pick(applications), options);
+    if (seed == FIRST_LARGE_SEED) {
+      // No chance refusal may keep the only large revision of a short run from being written.
+      return List.of("--in-steps");
+    }
     addLimits(seed, applications);
-    if (chance(30)) {
+    // Each grant takes a connection.
+    if (chance(30) && applications.size() < 10) {
       options.add(user("user" + seed, SHARED, chance(60) ? "editor" : "viewer", "*"));
       for (String application : applications) {
         grant("user" + seed, application, "viewer", "*");
@@ -111,14 +117,16 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
   /** Large revisions take seconds, so few seeds have one. */
   private void addSizes(long seed, String application, List<String> options) throws IOException {
     String path = application + "/application-large.properties";
-    if (seed % 20 == 7) {
+    if (seed % 20 == FIRST_LARGE_SEED) {
       Map<String, String> values = new TreeMap<>();
       IntStream.range(0, 9).forEach(one -> values.put("large" + one, "x".repeat(940_000)));
       file(path, seed % 200 < 160 ? text(values) : lines(10_001));
-      if (seed % 40 == 7) {
+      if (seed % 40 == FIRST_LARGE_SEED) {
         options.add("--in-steps");
       }
-    } else if (chance(8)) {
+    } else if (seed % 20 == 13) {
+      file(path, "large=" + "x".repeat(2_000_000));
+    } else if (chance(5)) {
       // Around the limit of a request, 1.5 MiB.
       file(path, "large=" + "x".repeat(1_572_500 + random.nextInt(1_000)));
     }
