@@ -38,6 +38,7 @@ public final class SchemaFeature implements GrpcFeature {
             Optional.empty());
     context.addCheck(WritePhase.VALIDATION, new SchemaCheck(context.replica(), cache));
     context.add(SchemaUseCases.class, schemas);
+    context.add(LayerList.Source.class, (store, caller) -> new LayerList(member, store, caller));
     context.add(PlanService.class, new Plans(member, cache));
     context.add(BindableService.class, new SchemasGrpcService(schemas));
   }

@@ -106,6 +106,8 @@ class SameRightsTest {
           "/api/v1/plan",
           // PreviewTest covers previews.
           "/api/v1/preview",
+          // ApproversTest covers the list of layers.
+          "/api/v1/layers",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

@@ -399,6 +399,7 @@ final class SampleRequests {
             "GET /api/v1/application-history?application=none&prefix=own/config/",
             "GET /api/v1/application-history/rollback?application=none&prefix=own/config/&revision=1",
             "GET /api/v1/rights",
+            "GET /api/v1/layers",
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",
             "GET /api/v1/backups",

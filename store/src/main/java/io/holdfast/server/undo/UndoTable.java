@@ -136,6 +136,21 @@ public final class UndoTable {
     return RecordedLayers.isDefault(root) ? 0 : revision(ROOT, root).orElse(Long.MAX_VALUE);
   }
 
+  /** The layers with a prefix that have changed, including deleted ones. */
+  public List<Key> layersUnder(Key prefix) {
+    List<Key> layers = new ArrayList<>();
+    forEach(LEDGER, prefix, (layer, record) -> layers.add(layer));
+    return layers;
+  }
+
+  /** Empty if the last change of the layer is not kept. */
+  public Optional<UndoEntry> newestEntry(Key layer) {
+    return bucket
+        .get(key(LEDGER, layer))
+        .map(record -> key(ENTRY, layer, Ledger.decode(layer, record).newestFirst))
+        .flatMap(key -> bucket.get(key).map(record -> decodeEntry(key, record)));
+  }
+
   /** Visits the entries of a layer, the oldest first. */
   public void forEachEntry(Key layer, Consumer<UndoEntry> visitor) {
     bucket.scanPrefix(

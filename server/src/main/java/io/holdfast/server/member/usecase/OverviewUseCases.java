@@ -4,6 +4,7 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
+import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.overview.CallerRights;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /** A caller's rights out of this member's state, and members' figures over the peer port. */
 public final class OverviewUseCases implements OverviewService {
@@ -31,8 +33,11 @@ public final class OverviewUseCases implements OverviewService {
   @Override
   public CallerRights rightsOf(Caller caller) {
     AuthState state = member.applier().auth();
+    List<Privilege> privileges =
+        Stream.of(Privilege.values()).filter(one -> state.hasPrivilege(caller, one)).toList();
     if (state.isRoot(caller)) {
-      return new CallerRights(true, List.of(new Permission(KeyRange.all(), AccessKind.READ_WRITE)));
+      return new CallerRights(
+          true, List.of(new Permission(KeyRange.all(), AccessKind.READ_WRITE)), privileges);
     }
     return new CallerRights(
         false,
@@ -40,7 +45,8 @@ public final class OverviewUseCases implements OverviewService {
             .filter(role -> role.extension().forGuests() || state.hasRole(caller, role.name()))
             .flatMap(role -> state.flattened(role.name()).permissions().stream())
             .distinct()
-            .toList());
+            .toList(),
+        privileges);
   }
 
   /** What this member tells of itself. */

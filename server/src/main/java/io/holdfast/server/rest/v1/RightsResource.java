@@ -12,6 +12,7 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -29,7 +30,8 @@ public class RightsResource {
       boolean root,
       List<Entry.Range> read,
       List<Entry.Range> write,
-      @Schema(description = "Absent for an anonymous caller.") String user) {}
+      @Schema(description = "Absent for an anonymous caller.") String user,
+      @Schema(description = "The admin privileges, such as audit.") List<String> privileges) {}
 
   @Inject Exchange exchange;
 
@@ -47,7 +49,10 @@ public class RightsResource {
         rights.root(),
         ranges(rights, AccessKind.READ),
         ranges(rights, AccessKind.WRITE),
-        identity.isAnonymous() ? null : identity.getPrincipal().getName());
+        identity.isAnonymous() ? null : identity.getPrincipal().getName(),
+        rights.privileges().stream()
+            .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList());
   }
 
   private static List<Entry.Range> ranges(CallerRights rights, AccessKind kind) {

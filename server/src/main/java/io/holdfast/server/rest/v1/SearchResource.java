@@ -2,7 +2,11 @@ package io.holdfast.server.rest.v1;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.mvccpb.KeyValue;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
@@ -45,7 +49,18 @@ public class SearchResource {
       @Schema(description = "The cursor for the next page. An empty page can have one too.")
           String after,
       @Schema(description = "With properties=true: up to 20 matching entries of each document.")
-          List<FoundProperty> properties) {}
+          List<FoundProperty> properties,
+      @Schema(description = "With properties=true: the keys that are in a layer under config/.")
+          List<KeyInLayer> inLayers) {}
+
+  /** Where a key belongs. */
+  @Schema(requiredProperties = {"key", "prefix", "application"})
+  public record KeyInLayer(
+      String key,
+      String prefix,
+      String application,
+      String profile,
+      @Schema(description = "The property that it sets. Absent for a document.") String property) {}
 
   /** An entry of a document. */
   @Schema(requiredProperties = {"key", "name", "line"})
@@ -112,14 +127,19 @@ public class SearchResource {
               exchange.page().keep(bytes);
               return entries(values)
                   .thenApply(
-                      entries ->
-                          new Found(
-                              paging.prefix(),
-                              range.revision(),
-                              scanned,
-                              results(entries, values),
-                              more ? range.cursor() : null,
-                              properties ? entries : null));
+                      entries -> {
+                        List<Candidate> found = results(entries);
+                        return new Found(
+                            paging.prefix(),
+                            range.revision(),
+                            scanned,
+                            found.stream().map(one -> entryOf(one.pair(), values)).toList(),
+                            more ? range.cursor() : null,
+                            properties ? entries : null,
+                            properties
+                                ? found.stream().flatMap(one -> placeOf(one).stream()).toList()
+                                : null);
+                      });
             });
   }
 
@@ -175,17 +195,36 @@ public class SearchResource {
                 .toList());
   }
 
-  private List<Entry> results(List<FoundProperty> entries, boolean values) {
+  private List<Candidate> results(List<FoundProperty> entries) {
     Set<String> documents = entries.stream().map(FoundProperty::key).collect(Collectors.toSet());
     return candidates.stream()
         .filter(one -> one.matches() || documents.contains(one.pair().getKey().toStringUtf8()))
-        .map(Candidate::pair)
-        .map(
-            pair ->
-                values
-                    ? Entry.of(pair).withTypedValue(pair.getValue(), Optional.empty())
-                    : Entry.of(pair))
         .toList();
+  }
+
+  private static Entry entryOf(KeyValue pair, boolean values) {
+    return values
+        ? Entry.of(pair).withTypedValue(pair.getValue(), Optional.empty())
+        : Entry.of(pair);
+  }
+
+  private static Optional<KeyInLayer> placeOf(Candidate found) {
+    String key = found.pair().getKey().toStringUtf8();
+    return Layer.of(key)
+        .filter(layer -> !key.startsWith(RecordKeys.FOLDER))
+        .map(
+            layer -> {
+              String path = key.substring(layer.prefix().length());
+              Optional<String> property =
+                  PropertyName.of(path)
+                      .filter(name -> StoredDocument.of(path, found.contentType()).isEmpty());
+              return new KeyInLayer(
+                  key,
+                  layer.root(),
+                  layer.application(),
+                  layer.profile().orElse(null),
+                  property.orElse(null));
+            });
   }
 
   private static boolean contains(ByteString bytes, String text) {

@@ -1,6 +1,7 @@
 package io.holdfast.server.service.overview;
 
 import io.holdfast.server.auth.Permission;
+import io.holdfast.server.auth.Privilege;
 import java.util.List;
 
 /**
@@ -9,4 +10,5 @@ import java.util.List;
  * @param root whether they may do everything, as everybody may while users are off
  * @param permissions of all their roles, of those that these include, and of guests
  */
-public record CallerRights(boolean root, List<Permission> permissions) {}
+public record CallerRights(
+    boolean root, List<Permission> permissions, List<Privilege> privileges) {}

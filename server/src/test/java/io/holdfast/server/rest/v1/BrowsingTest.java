@@ -152,6 +152,19 @@ class BrowsingTest {
   }
 
   @Test
+  void aFoundKeyNamesItsApplicationAndProperty() throws Exception {
+    http.put("/api/v1/keys/config/zoo,prod/pool/size", "5");
+    assertEquals(
+        new JsonArray(
+            """
+            [{"key": "config/zoo,prod/pool/size", "prefix": "config/", "application": "zoo",
+              "profile": "prod", "property": "pool.size"}]
+            """),
+        http.json("/api/v1/search?text=POOL_SIZE&properties=true").getJsonArray("inLayers"));
+    http.send("DELETE", "/api/v1/keys/config/zoo,prod/pool/size", "");
+  }
+
+  @Test
   void keysAreCountedWithoutTheirContentTypes() throws Exception {
     for (String key : List.of("a", "b/1", "b/2/3", "c/1")) {
       http.put("/api/v1/keys/config/zoo/count/" + key, "{}", "Content-Type", "application/json");

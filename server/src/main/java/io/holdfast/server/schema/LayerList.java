@@ -1,0 +1,191 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoTable;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+
+/**
+ * The layers that one caller can see, with their last changes. Used once, in {@code ClientWork}.
+ */
+public final class LayerList {
+  private static final long ITEM_BYTES = 500;
+
+  /** One page. */
+  public record LayerPage(
+      long revision,
+      List<ListedLayer> layers,
+      @Schema(description = "The cursor for the next page.") String after) {}
+
+  /** A layer that has keys or a history. */
+  public record ListedLayer(
+      @Schema(description = "What its keys start with.") String layer,
+      String prefix,
+      String application,
+      String profile,
+      @Schema(description = "Whether all its keys are deleted.") boolean empty,
+      @Schema(
+              description =
+                  "Whether new values are encrypted at rest: in all layers of the application, in"
+                      + " at least some keys of this layer, or in none of them.",
+              enumeration = {"application", "partial", "none"})
+          String encryption,
+      @Schema(
+              description =
+                  "The last change, newest first; with application, also those that wrote its"
+                      + " present keys. Requires read permission on the whole layer.")
+          List<LayerChange> changes) {}
+
+  /** One revision. */
+  public record LayerChange(
+      long revision,
+      @Schema(description = "Requires the history and authentication.") String by,
+      @Schema(description = "Requires the history.", format = "date-time") String at) {}
+
+  /** What the feature registers. */
+  public interface Source {
+    LayerList open(StoreView store, Caller caller);
+  }
+
+  private final MemberContext member;
+  private final StoreView store;
+  private final Viewer viewer;
+  private final UndoTable history;
+
+  LayerList(MemberContext member, StoreView store, Caller caller) {
+    this.member = member;
+    this.store = store;
+    this.viewer = new Viewer(member.applier().auth(), caller);
+    this.history = member.applier().undo().table();
+  }
+
+  /**
+   * Lists layers in the order of their names.
+   *
+   * @param root what they start with; empty for the usual places
+   * @param application selects its own layers and the shared ones
+   */
+  public LayerPage page(
+      Optional<String> root, Optional<String> application, String after, int limit) {
+    NavigableMap<String, Layer> found = new TreeMap<>();
+    Set<String> withKeys = new TreeSet<>();
+    KnownApplications known = new KnownApplications(store, viewer);
+    for (String one : root.map(ProfileLayers::asFolder).map(List::of).orElseGet(this::usualRoots)) {
+      List<String> stored = known.layers(one);
+      withKeys.addAll(stored);
+      Stream.concat(stored.stream(), recordedLayers(one))
+          .flatMap(
+              name -> Layer.of(name, one).filter(layer -> layer.prefix().equals(name)).stream())
+          .filter(
+              layer ->
+                  layer.isShared() || application.map(layer.application()::equals).orElse(true))
+          .forEach(layer -> found.put(layer.prefix(), layer));
+    }
+    List<ListedLayer> layers = new ArrayList<>();
+    for (Map.Entry<String, Layer> one : found.tailMap(after, false).entrySet()) {
+      if (layers.size() == limit) {
+        return new LayerPage(store.revision(), layers, layers.get(limit - 1).layer());
+      }
+      Layer layer = one.getValue();
+      List<LayerChange> changes = changesOf(one.getKey(), application.isPresent());
+      WorkMeter.hold(ITEM_BYTES * (1L + changes.size()));
+      layers.add(
+          new ListedLayer(
+              one.getKey(),
+              layer.root(),
+              layer.application(),
+              layer.profile().orElse(null),
+              !withKeys.contains(one.getKey()),
+              encryptionOf(layer),
+              changes));
+    }
+    return new LayerPage(store.revision(), layers, null);
+  }
+
+  /** The folders {@code config/} of the store, tenants and readable ranges, and recorded roots. */
+  private List<String> usualRoots() {
+    Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));
+    member.applier().undo().layers().roots().forEach(root -> roots.add(root.toString()));
+    for (Tenant tenant : member.applier().auth().tenants().byName().values()) {
+      String folder = ProfileLayers.asFolder(tenant.prefix().toString());
+      roots.add(rootIn(folder).orElse(folder + Layer.DEFAULT_ROOT));
+    }
+    for (KeyRange range : viewer.readableParts(KeyRange.all())) {
+      rootIn(new String(range.start(), StandardCharsets.UTF_8)).ifPresent(roots::add);
+    }
+    return List.copyOf(roots);
+  }
+
+  private static Optional<String> rootIn(String prefix) {
+    return Layer.of(prefix + "any/").map(Layer::root);
+  }
+
+  private Stream<String> recordedLayers(String root) {
+    return history.layersUnder(Key.of(root)).stream()
+        .filter(layer -> viewer.mayRead(KeyRange.prefix(layer.bytes())))
+        .filter(layer -> history.newestEntry(layer).isPresent())
+        .map(Key::toString);
+  }
+
+  private List<LayerChange> changesOf(String layer, boolean ofPresentKeys) {
+    if (!viewer.mayRead(KeyRange.prefix(layer))) {
+      return List.of();
+    }
+    NavigableMap<Long, LayerChange> changes = new TreeMap<>();
+    history
+        .newestEntry(Key.of(layer))
+        .ifPresent(entry -> changes.put(entry.lastRevision(), change(entry.lastRevision(), entry)));
+    if (ofPresentKeys || changes.isEmpty()) {
+      NavigableSet<Long> written = new TreeSet<>();
+      store.forEach(KeyRange.prefix(layer), false, pair -> written.add(pair.modRevision()));
+      history.forEachEntry(
+          Key.of(layer),
+          entry ->
+              written
+                  .subSet(entry.firstRevision(), true, entry.lastRevision(), true)
+                  .forEach(revision -> changes.put(revision, change(revision, entry))));
+      if (changes.isEmpty() && !written.isEmpty()) {
+        return List.of(new LayerChange(written.last(), null, null));
+      }
+    }
+    return List.copyOf(changes.descendingMap().values());
+  }
+
+  private static LayerChange change(long revision, UndoEntry entry) {
+    long millis = entry.annotation().timeMillis();
+    return new LayerChange(
+        revision,
+        entry.user().isEmpty() ? null : entry.user(),
+        millis == 0 ? null : Instant.ofEpochMilli(millis).toString());
+  }
+
+  private String encryptionOf(Layer layer) {
+    List<KeyRange> ranges = member.config().encryption().rules().ranges();
+    if (layer.owner().ownPrefixes().stream()
+        .map(KeyRange::prefix)
+        .allMatch(own -> ranges.stream().anyMatch(range -> range.containsAll(own)))) {
+      return "application";
+    }
+    return ranges.stream().anyMatch(KeyRange.prefix(layer.prefix())::overlaps) ? "partial" : "none";
+  }
+}
