@@ -500,3 +500,18 @@ tests:
               summary: 'A configuration change in holdfast was rolled back'
               runbook: docs/alerts/HoldfastRolloutRolledBack.md
       - {eval_time: 50m, alertname: HoldfastRolloutRolledBack}
+  - name: two members report the same two drafts, which are approved after ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_drafts_awaiting_approval{job="holdfast", instance="n1", prefix="config/shop,prod/", role="shop-approvers"}', values: '2x10 stale'}
+      - {series: 'holdfast_drafts_awaiting_approval{job="holdfast", instance="n2", prefix="config/shop,prod/", role="shop-approvers"}', values: '2x10 stale'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: HoldfastApprovalPending}
+      - eval_time: 5m
+        alertname: HoldfastApprovalPending
+        exp_alerts:
+          - exp_labels: {job: holdfast, prefix: 'config/shop,prod/', role: shop-approvers, severity: info}
+            exp_annotations:
+              summary: 'Drafts that wait for approval under config/shop,prod/: 2'
+              runbook: docs/alerts/HoldfastApprovalPending.md
+      - {eval_time: 12m, alertname: HoldfastApprovalPending}

@@ -202,3 +202,11 @@ groups:
         annotations:
           summary: "A configuration change in {{ $labels.job }} was rolled back"
           runbook: docs/alerts/HoldfastRolloutRolledBack.md
+      # Every member reports the same drafts. Route by the label role or prefix to reach the approvers.
+      - alert: HoldfastApprovalPending
+        expr: max by (job, namespace, prefix, role) (holdfast_drafts_awaiting_approval) > 0
+        for: 2m
+        labels: {severity: info}
+        annotations:
+          summary: "Drafts that wait for approval under {{ $labels.prefix }}: {{ $value }}"
+          runbook: docs/alerts/HoldfastApprovalPending.md

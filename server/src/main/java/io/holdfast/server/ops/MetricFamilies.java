@@ -73,6 +73,12 @@ public final class MetricFamilies {
     return new Rows<>(items, List.of(label), item -> List.of(labelValue.apply(item)));
   }
 
+  /** The same under several labels. */
+  public <T> Rows<T> by(
+      List<String> labels, Collection<T> items, Function<T, List<String>> labelValues) {
+    return new Rows<>(items, labels, labelValues);
+  }
+
   /** Adds metrics with one sample for each item. */
   public final class Rows<T> {
     private final Collection<T> items;

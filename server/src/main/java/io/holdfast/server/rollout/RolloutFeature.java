@@ -49,6 +49,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(ApplicationRecords.class, rollouts.records());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
     context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
+    context.add(MetricSource.class, rollouts.waiting()::addTo);
     context.add(BindableService.class, WriteHeaders.around(new RolloutsGrpcService(rollouts)));
   }
 

@@ -244,6 +244,16 @@ class HistoryCommandsTest {
         .exits(ExitCodes.REFUSED)
         .says("holdfast draft approve " + draft);
     assertEquals("3", read("prod").get("threads"));
+    String reader = user("onlooker");
+    admin
+        .roles()
+        .grantPermission("onlooker", Permission.read(KeyRange.prefix(prefix + "orders,prod/")));
+    run(new DraftCommand(), "approve", draft, reader)
+        .exits(ExitCodes.REFUSED)
+        .says("permission on " + prefix + "orders,prod/");
+    run(new RolloutCommand(), "start", draft, reader)
+        .exits(ExitCodes.REFUSED)
+        .says("--prefix readwrite " + prefix + "orders,prod/");
     run(new DraftCommand(), "approve", draft, bob).exits(0);
     run(new RolloutCommand(), "start", draft, ROOT).exits(0);
     assertEquals("2", read("prod").get("threads"));

@@ -200,7 +200,7 @@ public final class TestCluster implements AutoCloseable {
         .sum();
   }
 
-  static void awaitTrue(String what, BooleanSupplier condition) throws Exception {
+  public static void awaitTrue(String what, BooleanSupplier condition) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {

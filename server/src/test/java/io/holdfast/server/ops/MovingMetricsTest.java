@@ -108,6 +108,9 @@ class MovingMetricsTest {
           Map.entry("etcd_server_learner_promote_successes", PROMOTION),
           Map.entry("etcd_server_learner_promote_failures", PROMOTION),
           Map.entry("holdfast_drafts", ROLLOUT),
+          Map.entry(
+              "holdfast_drafts_awaiting_approval",
+              new Shown(TESTS + "rollout/ApproversTest.java", "draftsAreCountedWhileTheyWait")),
           Map.entry("holdfast_rollouts_running", ROLLOUT),
           Map.entry("holdfast_rollouts_paused", ROLLOUT),
           Map.entry("holdfast_rollout_last_rollback_timestamp_seconds", ROLLOUT),

@@ -14,6 +14,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.service.Extensions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +56,10 @@ final class Teams implements AutoCloseable {
 
   Connection as(String user) {
     return connections.computeIfAbsent(user, name -> store.connect(name, ""));
+  }
+
+  Extensions extensions() {
+    return store.member().served().useCases().extensions();
   }
 
   String endpoint() {

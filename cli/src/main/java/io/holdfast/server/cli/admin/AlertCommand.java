@@ -63,7 +63,7 @@ public final class AlertCommand extends Group {
     return store
         .access()
         .use(
-            new Action("clear", "the alerts of " + layer, "--prefix readwrite LAYER"),
+            new Action("clear", "the alerts of " + layer, "--prefix readwrite " + layer),
             connection -> {
               List<Alert> cleared =
                   Administration.of(connection).alerts().clear(layer, name == null ? "" : name);

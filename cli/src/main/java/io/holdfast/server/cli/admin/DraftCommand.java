@@ -89,15 +89,16 @@ public final class DraftCommand extends Group {
       String name,
       Function<Rollouts, Rollout> work,
       boolean reveal) {
-    return store
-        .access()
-        .use(
-            RolloutCommand.action(verb, name),
-            connection -> {
-              Rollout draft = work.apply(Administration.of(connection).rollouts());
-              store.print(review(store, connection, draft, reveal));
-              return 0;
-            });
+    return RolloutCommand.onDraft(
+        store.access(),
+        new OverrideOption(),
+        verb,
+        name,
+        connection -> {
+          Rollout draft = work.apply(Administration.of(connection).rollouts());
+          store.print(review(store, connection, draft, reveal));
+          return 0;
+        });
   }
 
   /** Prints the plan, and returns the changes of the keys. */

@@ -1,12 +1,14 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Parameters;
 public final class RolloutCommand extends Group {
   private static final String NAME =
       "The name of the draft or rollout; if several have it, NAME@APPLICATION[,PROFILE].";
+  private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
   private static final String WAIT =
       "Print progress until it ends. The exit code is 7 if it is rolled back.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -349,22 +352,53 @@ public final class RolloutCommand extends Group {
         });
   }
 
-  static Action action(String verb, String name) {
-    return new Action(
-        verb, name, "--prefix " + (verb.equals("read") ? "read" : "readwrite") + " LAYER");
-  }
-
   private static int use(
       StoreOptions store,
       OverrideOption override,
       String verb,
       String name,
       ToIntFunction<Rollouts> work) {
-    return store
-        .access()
-        .use(
-            action(verb, name),
-            override,
-            connection -> work.applyAsInt(Administration.of(connection).rollouts()));
+    return onDraft(
+        store.access(),
+        override,
+        verb,
+        name,
+        connection -> work.applyAsInt(Administration.of(connection).rollouts()));
+  }
+
+  /** Runs work on a draft or rollout. If permission is denied, the remedy names its layers. */
+  static int onDraft(
+      Access access,
+      OverrideOption override,
+      String verb,
+      String name,
+      ToIntFunction<Connection> work) {
+    String grant = verb.equals("read") ? "--prefix read " : "--prefix readwrite ";
+    return access.use(
+        new Action(verb, name, grant + UNKNOWN_LAYER),
+        override,
+        connection -> {
+          try {
+            return work.applyAsInt(connection);
+          } catch (HoldfastException failure) {
+            if (failure.errorState() != ErrorState.PERMISSION_DENIED) {
+              throw failure;
+            }
+            String layers = String.join(", and the same on ", layersOf(connection, name));
+            throw access.explain(new Action(verb, name, grant + layers), failure);
+          }
+        });
+  }
+
+  private static List<String> layersOf(Connection store, String name) {
+    try {
+      return Administration.of(store)
+          .rollouts()
+          .get(name)
+          .map(one -> one.draft().layers().stream().map(TerminalText::line).toList())
+          .orElse(List.of(UNKNOWN_LAYER));
+    } catch (HoldfastException notVisible) {
+      return List.of(UNKNOWN_LAYER);
+    }
   }
 }

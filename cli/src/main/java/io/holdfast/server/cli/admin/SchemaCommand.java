@@ -458,7 +458,12 @@ public final class SchemaCommand extends Group {
     Access access = store.access();
     Schemas.Version version = deployment.of(read(file));
     return access.use(
-        new Action("check", "the layers of " + target, "--prefix read LAYER"),
+        new Action(
+            "check",
+            "the layers of " + target,
+            "--prefix read "
+                + target
+                + ", and the same on the layers of its profiles and the shared ones"),
         connection -> {
           Schemas.Verdict verdict = Administration.of(connection).schemas().check(target, version);
           store.print(outcome(store, version, verdict));

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -127,6 +131,32 @@ class AlertDrillsIT {
     shell.put("NEW_CERTIFICATE", renewed.certificate().toString());
     shell.put("NEW_KEY", renewed.key().toString());
     runbook.mitigate(shell);
+  }
+
+  @Drill("HoldfastApprovalPending")
+  void aDraftWaitsForApproval() throws IOException {
+    // Setting a rule requires authentication, which the other drills do without.
+    Administration open = Administration.of(site.store());
+    open.users().add("root", "root".toCharArray());
+    open.roles().add("root");
+    open.users().grantRole("root", "root");
+    open.users().enableAuthentication();
+    try (Connection root = Drivers.connect("etcd://root:root@" + site.first().endpoint())) {
+      Administration.of(root)
+          .rollouts()
+          .requireApproval(new ApprovalRule("config/till/", Optional.empty()));
+      Administration.of(root).users().disableAuthentication();
+    }
+    open.rollouts()
+        .create(Draft.of("larger-pool", "config/till/", "", KeyChange.put("config/till/a", "1")));
+    fires("HoldfastApprovalPending", site.first(), "larger-pool");
+    site.await(
+        () ->
+            site.prometheus()
+                .finds("count(holdfast_drafts_awaiting_approval{prefix='config/till/'} == 1) == 3"),
+        "each member counts the draft once");
+    open.rollouts().delete("larger-pool");
+    open.rollouts().removeApproval("config/till/");
   }
 
   @Tag("soak")

@@ -3,33 +3,47 @@ package io.holdfast.server.rollout.usecase;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.Coverage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * What the rules require of one draft.
  *
- * @param rulesRevision a write that relies on this must find no later rule
+ * @param rules those that cover its changes
  */
-record Approval(List<ApprovalRule> rules, long rulesRevision) {
+record Approval(
+    List<ApprovalRule> rules, List<Change> changes, ApprovalRules all, RolloutReader reader) {
   /** Reads only the draft's own values, so it is the same for everyone who may read them. */
   static Approval of(
       ApprovalRules all, RolloutReader reader, List<Change> changes, Predicate<Key> readable) {
     Set<Key> known = changes.stream().map(Change::key).filter(readable).collect(Collectors.toSet());
     return new Approval(
         new Coverage(all, Optional.of(reader), known::contains).addAll(changes).rules(),
-        all.revision());
+        changes,
+        all,
+        reader);
+  }
+
+  /** A write that relies on this must find no later rule. */
+  long rulesRevision() {
+    return all.revision();
   }
 
   List<String> roles() {
@@ -46,13 +60,39 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
         .findFirst();
   }
 
-  /** Why a user who may change its keys cannot approve or reject a draft. */
-  Optional<String> objection(Permissions reviewer, Draft draft) {
+  /**
+   * The layers with a change that a rule covers and that the reviewer may not make. The author
+   * could write the other changes directly, so they need no review. Without a rule, all changes
+   * count.
+   */
+  private List<String> missingLayers(Permissions reviewer, Rollout rollout) {
+    Map<String, List<Change>> byLayer = new TreeMap<>();
+    for (Change change : changes) {
+      if (!reviewer.mayChange(List.of(change))) {
+        String layer = rollout.place().layerOf(change.key().toString()).orElse(rollout.target());
+        byLayer.computeIfAbsent(layer, first -> new ArrayList<>()).add(change);
+      }
+    }
+    if (!rules.isEmpty()) {
+      byLayer.values().removeIf(some -> of(all, reader, some, key -> true).rules().isEmpty());
+    }
+    return List.copyOf(byLayer.keySet());
+  }
+
+  /** Why a user cannot approve or reject a draft. */
+  Optional<String> objection(Permissions reviewer, Rollout rollout) {
+    Draft draft = rollout.draft();
     if (reviewer.user().isEmpty() || draft.author().isEmpty()) {
       return Optional.of("the author and the approver must both be authenticated users");
     }
     if (draft.writtenBy().couldBe(reviewer.caller())) {
       return Optional.of("the author cannot approve their own draft, or reject it");
+    }
+    List<String> layers = missingLayers(reviewer, rollout);
+    if (!layers.isEmpty()) {
+      return Optional.of(
+          "the approver needs read and write permission on "
+              + layers.stream().map(Texts::shortened).collect(Collectors.joining(" and ")));
     }
     return missingRole(reviewer.auth(), reviewer.caller())
         .map(role -> "the approver needs the role " + Texts.shortened(role));
@@ -65,7 +105,8 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
   }
 
   /** Until the start, an approval counts only while its approver could give it again. */
-  boolean isMissing(AuthState auth, Draft draft, List<Change> changes) {
+  boolean isMissing(AuthState auth, Rollout rollout) {
+    Draft draft = rollout.draft();
     return wasNeverGiven(draft)
         || (!rules.isEmpty()
             && draft
@@ -73,12 +114,29 @@ record Approval(List<ApprovalRule> rules, long rulesRevision) {
                 .caller(auth, draft.approver())
                 .filter(approver -> !draft.writtenBy().couldBe(approver))
                 .filter(approver -> missingRole(auth, approver).isEmpty())
-                .filter(approver -> new Permissions(auth, approver).mayChange(changes))
+                .filter(
+                    approver -> missingLayers(new Permissions(auth, approver), rollout).isEmpty())
                 .isEmpty());
   }
 
-  /** Whether a rule was set while the rollout was in progress. */
-  boolean isMissingSinceStart(Rollout active) {
-    return !active.start().emergency() && wasNeverGiven(active.draft());
+  /**
+   * Whether a rule was set while the rollout was in progress. It may cover changes that the
+   * approver has not seen.
+   */
+  boolean isMissingSinceStart(AuthState auth, Rollout active) {
+    return !active.start().emergency()
+        && (wasNeverGiven(active.draft())
+            || (hasRuleNewerThan(active.draft()) && isMissing(auth, active)));
+  }
+
+  private boolean hasRuleNewerThan(Draft draft) {
+    long created = creationOf(RolloutKeys.parts(draft.id()));
+    return rules.stream()
+        .anyMatch(
+            rule -> creationOf(KeyRange.single(RolloutKeys.approval(rule.prefix()))) > created);
+  }
+
+  private long creationOf(KeyRange keys) {
+    return reader.keys(keys).stream().mapToLong(KeyValue::createRevision).min().orElse(0);
   }
 }

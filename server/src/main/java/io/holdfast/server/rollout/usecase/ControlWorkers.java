@@ -34,7 +34,7 @@ final class ControlWorkers {
   /** The leader's steps. */
   final Worker leader;
 
-  /** The leader's steps that read all changes of a large draft. */
+  /** The leader's steps that read all changes of a large draft, and {@link WaitingDrafts}. */
   final Worker largeDrafts;
 
   /** Aborts and pauses. */

@@ -66,7 +66,7 @@ record Controls(StepRunner steps) {
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
-    boolean emergency = approval.isMissing(permissions.auth(), draft.draft(), changes);
+    boolean emergency = approval.isMissing(permissions.auth(), draft);
     if (emergency) {
       permissions = withoutApproval(who, draft, approval);
     }
@@ -237,7 +237,7 @@ record Controls(StepRunner steps) {
     List<Change> changes = reader.changes(rollout.draft());
     permissions.checkChanges(changes);
     Approval approval = steps.approval(reader, changes);
-    if (approval.isMissingSinceStart(rollout)) {
+    if (approval.isMissingSinceStart(permissions.auth(), rollout)) {
       permissions = withoutApproval(who, rollout, approval);
     }
     boolean override =

@@ -394,9 +394,11 @@ record Drafts(StepRunner steps) {
       throw StepRunner.wrongState(rollout, "only a draft can be approved or rejected");
     }
     List<Change> changes = reader.changes(rollout.draft());
-    permissions.checkChanges(changes);
+    if (permissions.user().isEmpty()) {
+      permissions.checkChanges(changes);
+    }
     Approval approval = steps.approval(reader, changes);
-    Optional<String> objection = approval.objection(permissions, rollout.draft());
+    Optional<String> objection = approval.objection(permissions, rollout);
     if (objection.isPresent()) {
       throw new StoreException(EtcdError.APPROVAL_DENIED, objection.get());
     }

@@ -150,7 +150,7 @@ final class PreviewRun {
       }
       reader.conflicts(readable).forEach(key -> preview.add(Drafts.conflict(key)));
       Approval approval = Approval.of(steps.gate().rules(), reader, all, permissions::mayRead);
-      if (approval.isMissing(permissions.auth(), rollout.draft(), all)) {
+      if (approval.isMissing(permissions.auth(), rollout)) {
         steps.gate().report(who, approval.rules(), true, preview);
       }
     }

@@ -12,7 +12,6 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -83,14 +82,15 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
 
   /** {@code changes} is empty unless it can start. */
   private Status review(Rollout rollout, List<Change> changes) {
-    Draft draft = rollout.draft();
-    Approval approval = Approval.of(steps.gate().rules(), reader, changes, permissions::mayRead);
+    // A possible reviewer gets the same verdict as when they approve.
+    boolean reviewer = changes.stream().anyMatch(one -> permissions.mayChange(List.of(one)));
+    Approval approval =
+        Approval.of(
+            steps.gate().rules(), reader, changes, key -> reviewer || permissions.mayRead(key));
     return new Status(
         permissions.shown(rollout),
-        draft.isRejected() || approval.isMissing(permissions.auth(), draft, changes),
-        rollout.canStart()
-            && permissions.mayChange(changes)
-            && approval.objection(permissions, draft).isEmpty());
+        rollout.draft().isRejected() || approval.isMissing(permissions.auth(), rollout),
+        reviewer && approval.objection(permissions, rollout).isEmpty());
   }
 
   private boolean mayReadReport(Instance instance) {

@@ -341,7 +341,7 @@ final class RolloutDriver {
       return attemptOf(reader, stored, last);
     }
     Approval approval = steps.approval(reader, changes);
-    if (approval.isMissingSinceStart(rollout)) {
+    if (approval.isMissingSinceStart(member.applier().auth(), rollout)) {
       return attemptOf(
           reader, stored, new Step.RollBack("its keys now require an approval, which it lacks"));
     }

@@ -96,6 +96,7 @@ public final class RolloutUseCases {
   private final ControlWorkers workers;
   private final Joins joins;
   private final RolloutDriver driver;
+  private final WaitingDrafts waiting;
   private final OtherMembers others;
   private final Extensions extensions;
 
@@ -123,11 +124,17 @@ public final class RolloutUseCases {
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
     this.driver = new RolloutDriver(steps.urgent(), workers, signals);
+    this.waiting = new WaitingDrafts(steps, workers.largeDrafts);
   }
 
   /** Takes the steps that are due, if this member leads. Several times a second. */
   public void tick(long nowNanos) {
     driver.tick(nowNanos);
+    waiting.tick(nowNanos);
+  }
+
+  public WaitingDrafts waiting() {
+    return waiting;
   }
 
   public AlertUseCases alerts() {

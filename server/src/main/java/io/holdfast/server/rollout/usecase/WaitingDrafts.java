@@ -1,0 +1,136 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.ops.MetricFamilies;
+import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Summary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Counts the drafts that wait for approval, by rule. That takes their changes, so it is done in the
+ * background, and a draft is read again only when it, a rule or a permission has changed.
+ */
+public final class WaitingDrafts {
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A pass ends after this much, because the steps of large rollouts share its thread. */
+  private static final long PASS_BYTES = 4 << 20;
+
+  /** The revisions of what a result depends on. */
+  private record Inputs(long records, long rules, long auth) {}
+
+  /** The rules are empty unless the draft waits. */
+  private record Result(Inputs inputs, List<ApprovalRule> rules) {}
+
+  private final StepRunner steps;
+  private final Worker worker;
+
+  /** By the name of the record. Replaced as a whole. */
+  private volatile Map<String, Result> results = Map.of();
+
+  private Inputs counted = new Inputs(0, 0, 0);
+  private boolean counting;
+  private long notBeforeNanos;
+
+  WaitingDrafts(StepRunner steps, Worker worker) {
+    this.steps = steps;
+    this.worker = worker;
+    this.notBeforeNanos = steps.member().nanoTime();
+  }
+
+  /** Has only the rules under which a draft waits. */
+  public Map<ApprovalRule, Long> byRule() {
+    return results.values().stream()
+        .flatMap(one -> one.rules().stream())
+        .collect(Collectors.groupingBy(rule -> rule, Collectors.counting()));
+  }
+
+  /** Only root creates rules, so no other user can add a series. */
+  public void addTo(MetricFamilies families) {
+    Map<ApprovalRule, Long> counts = byRule();
+    families
+        .by(
+            List.of("prefix", "role"),
+            counts.keySet(),
+            rule -> List.of(rule.prefix(), rule.approverRole()))
+        .gauge(
+            "holdfast_drafts_awaiting_approval",
+            "Number of drafts that wait for approval, by approval rule.",
+            rule -> counts.get(rule).doubleValue());
+  }
+
+  synchronized void tick(long nowNanos) {
+    long changes = steps.index().changes();
+    if (changes == 0 || counting || nowNanos - notBeforeNanos < 0) {
+      return;
+    }
+    Inputs inputs = inputsAt(changes);
+    if (steps.gate().rules().all().isEmpty()) {
+      results = Map.of();
+    } else if (!inputs.equals(counted)) {
+      counting = true;
+      steps
+          .read(worker, this::pass)
+          .whenComplete((done, failure) -> passed(inputs, done != null && done.body()));
+    }
+  }
+
+  /** A pass that has failed, as without a leader, is repeated like an incomplete one. */
+  private synchronized void passed(Inputs inputs, boolean complete) {
+    counting = false;
+    counted = complete ? inputs : counted;
+    notBeforeNanos = steps.member().nanoTime() + PAUSE_NANOS;
+  }
+
+  private Inputs inputsAt(long records) {
+    return new Inputs(records, steps.gate().rules().revision(), auth().revision());
+  }
+
+  private AuthState auth() {
+    return steps.member().applier().auth();
+  }
+
+  /** Returns whether all results are current. */
+  private boolean pass(RolloutReader reader) {
+    Map<String, Result> next = new HashMap<>();
+    long bytes = 0;
+    for (Summary draft : steps.index().under(reader, "").filter(this::mayWait).toList()) {
+      Inputs inputs = inputsAt(draft.modRevision());
+      Result result = results.get(draft.name());
+      if ((result == null || !result.inputs().equals(inputs)) && bytes < PASS_BYTES) {
+        bytes += draft.bytes();
+        result = new Result(inputs, WorkMeter.part(() -> awaited(reader, draft.name())));
+      }
+      if (result != null) {
+        next.put(draft.name(), result);
+      }
+    }
+    results = next;
+    return bytes < PASS_BYTES;
+  }
+
+  private boolean mayWait(Summary record) {
+    return record.state() == Rollout.State.DRAFT
+        && ApplicationKeys.of(record.target()).ownPrefixes().stream()
+            .map(KeyRange::prefix)
+            .anyMatch(steps.gate().rules()::concerns);
+  }
+
+  private List<ApprovalRule> awaited(RolloutReader reader, String name) {
+    Rollout draft = reader.find(name).map(RolloutReader.Stored::rollout).orElse(null);
+    if (draft == null || draft.draft().isRejected()) {
+      return List.of();
+    }
+    Approval approval = steps.approval(reader, reader.changes(draft.draft()));
+    return approval.isMissing(auth(), draft) ? approval.rules() : List.of();
+  }
+}
