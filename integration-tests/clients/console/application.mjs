@@ -76,7 +76,7 @@ await play({
     await see('501 properties');
     assert.equal(await page.getByLabel('Profile').inputValue(), 'prod');
     assert.match((await row('db.pool.size').innerText()).replace(/\s+/g, ' '),
-      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 rev. ${revision} by root .* 2 rejected it 48 have it`));
+      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 \\d\\S+, \\S+ by root 2 rejected it 48 have it`));
     await see('3 need a restart', row('db.url'));
     await see('in application.yaml', row('mail.host'));
     await see('PT30M', cell('basket.lifetime', 'Default'));
@@ -133,9 +133,9 @@ await play({
     await size.fill('45');
     await button('Review changes').click();
     await confirm('Save');
-    await see(`rev. ${revision + 52}`, row('db.pool.size'));
+    await row('db.pool.size').getByTitle(`Revision ${revision + 52}`).waitFor();
     await filter('');
-    await see(`rev. ${revision + 52}`, row('basket.currency'));
+    await row('basket.currency').getByTitle(`Revision ${revision + 52}`).waitFor();
     await see('50 unconfirmed', row('basket.currency'));
     assert.deepEqual(await stored('config/orders/basket.'), {currency: 'CHF', express: 'false', 'items-max': '50'});
     assert.deepEqual(await stored('config/orders,prod/db.p'), {assword: 'hunter4', 'ool.size': '45'});

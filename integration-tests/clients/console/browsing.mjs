@@ -43,7 +43,7 @@ await play({
     await button('Reveal config/till/db-password').click();
     await see('hunter1');
     for (const [address, text] of [['history/config/till/', 'host: post'], ['export/config/till/', 'db-password'],
-      ['search/unter', /^\d+ found in \d+ keys/], ['key/config/till/db-password', 'added'], ['key/config/till/application.yaml', 'added']]) {
+      ['search/password', /^\d+ found in \d+ keys/], ['key/config/till/db-password', 'added'], ['key/config/till/application.yaml', 'added']]) {
       await open(address);
       await see(text, main);
       await button(/^Reveal/).first().waitFor();
@@ -83,6 +83,34 @@ await play({
     await see('line 3', main.getByRole('listitem').filter({hasText: 'config/till/application.yaml'}));
     await assertMasked();
     await look('search-property');
+    await link('till › spring.datasource.url').click();
+    await see(/^1 of \d+ properties/);
+  },
+
+  async 'the value of a secret is not found'() {
+    await open('search/unter');
+    await see(/^0 found in \d+ keys/);
+  },
+
+  async 'many applications are paged, filtered and found'() {
+    const crowd = Array.from({length: 60}, (unused, at) => `crowd-${String(at).padStart(2, '0')}`);
+    await call('kv/txn', {success: crowd.map(name => ({request_put: {key: btoa(`config/${name},prod/size`), value: btoa('1')}}))});
+    await link('Applications').click();
+    await page.getByLabel('Filter applications').fill('crowd');
+    await see('1–25 of 60 applications');
+    await button('Next').click();
+    await see('by root', main.getByRole('row', {name: 'crowd-25'}));
+    await open('search/crowd-59');
+    await page.getByRole('list', {name: 'Applications'}).getByRole('link', {name: 'crowd-59'}).click();
+    await link('Setup').click();
+    await page.getByLabel('Framework').selectOption('Spring Boot');
+    await see('spring.application.name=crowd-59');
+    await button('Encrypt').click();
+    await see('holdfast encryption rewrite --application crowd-59', dialog);
+    await confirm('Encrypt');
+    await see('encrypted', main.locator('.title'));
+    await call('holdfast/encryption/change', {unmarked: ['/', ','].map(end => btoa(`config/crowd-59${end}`))});
+    await call('kv/deleterange', {key: btoa('config/crowd-'), range_end: btoa('config/crowd.')});
   },
 
   async 'whitespace, counts and sorting'() {
@@ -167,7 +195,8 @@ await play({
     await button('Sign out root').click();
     await signIn('onlooker');
     await button('Sign out onlooker').waitFor();
-    await link('Backups').click();
+    assert.equal(await link('Backups').or(link('Audit log')).count(), 0);
+    await open('backups');
     await see('requires the snapshot privilege');
   },
 });

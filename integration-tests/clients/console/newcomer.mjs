@@ -43,7 +43,7 @@ await play({
     await open('folder/');
     await signIn('root');
     await link('config/').waitFor();
-    await page.getByLabel('Search keys and values').fill('WELCOME');
+    await page.getByLabel('Search applications, properties and keys').fill('WELCOME');
     await press('Enter');
     await see('1 found in 4 keys');
     await look('1-find');

@@ -162,7 +162,7 @@ await play({
   },
 
   async 'the keys that hold drafts do not show their secrets'() {
-    await open('search/unter3');
+    await open('search/holdfast/rollouts/data/');
     await see('holdfast/rollouts/data/', main);
     assert.doesNotMatch(await page.content(), /hunter/);
     // Later visits search the whole store.

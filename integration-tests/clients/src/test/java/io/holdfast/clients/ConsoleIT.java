@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,11 +62,13 @@ class ConsoleIT {
       }
     }
     run("npm", "--prefix", visitor, "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+    Path key = directory.resolve("key");
+    Files.writeString(key, Base64.getEncoder().encodeToString(new byte[32]) + "\n");
     proxyPort = Ports.free(1).get(0);
     cluster =
         new Cluster.Plan(Flavor.HOLDFAST, 3, directory)
             .ownFlags(ConsoleIT::flagsOf)
-            .flags("--public-urls=" + proxyUrl())
+            .flags("--public-urls=" + proxyUrl(), "--encryption-key-file=" + key)
             .start();
     cluster.awaitLeader(PATIENCE);
   }

@@ -2,14 +2,23 @@
 import {ask, button, element, field, fill, input, note, problem, say} from './dom.js';
 import * as sso from './sso.js';
 
-/** What the member answered instead of what was asked for; `status` is HTTP's. */
+/** The JSON gateway follows etcd's protocol, in which these fixed texts identify the errors. The REST API has a `type` instead. */
+const GATEWAY_ERRORS = new Map([
+  ['etcdserver: revision of auth store is old', 'auth-revision-old'],
+  ['etcdserver: user name is empty', 'user-name-is-empty'],
+  ['etcdserver: permission denied', 'permission-denied'],
+  ['etcdserver: mvcc: required revision has been compacted', 'compacted'],
+]);
+
+/** What the member answered instead of what was asked for; `status` is HTTP's, and `type` names the problem, such as compacted. */
 class Refusal extends Error {
   constructor(status, body) {
     const parts = new Set([body.title ?? body.message, body.detail].filter(Boolean));
     super([...parts].join(': ').replace(/^etcdserver: (mvcc: )?/, '') || `The request failed with HTTP status ${status}.`);
     this.status = status;
     this.problem = body;
-    this.isPassing = status === 429 || status >= 500 || this.message.includes('auth store is old');
+    this.type = body.type?.split(':').at(-1) ?? GATEWAY_ERRORS.get(body.message);
+    this.isPassing = status === 429 || status >= 500 || this.type === 'auth-revision-old';
   }
 }
 
@@ -118,9 +127,9 @@ export const isSignedIn = () => currentToken() !== null;
 /** Resolves with undefined if the member wants another token. */
 const attempt = (path, options, token) => send(path, options, token).catch(refusal => {
   // A signed token from before a change of the password is "old".
-  const isOld = path.endsWith('/rights') && refusal.message.includes('auth store is old');
+  const isOld = path.endsWith('/rights') && refusal.type === 'auth-revision-old';
   // The JSON gateway takes no client certificate, and answers a missing token with 400.
-  if (refusal.status !== 401 && !isOld && !refusal.message.includes('user name is empty')) {
+  if (refusal.status !== 401 && !isOld && refusal.type !== 'user-name-is-empty') {
     throw refusal;
   }
 });

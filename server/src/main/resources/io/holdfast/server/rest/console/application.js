@@ -1,24 +1,25 @@
 // The frame around the pages of one application. Each of its tabs is a page of the console.
+import {encryptionBadge, encryptionOf, isReadable, readLayers} from './catalog.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
-import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportsNote, withStates} from './instances.js';
+import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote, withStates} from './instances.js';
 import {livePart} from './live.js';
-import {SHARED, addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas, storedPlaces} from './places.js';
+import {addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas} from './places.js';
 import {profilesTab} from './profiles.js';
 import {propertiesTab} from './properties.js';
-import {mayCreateIn} from './rights.js';
+import {mayCreateIn, mayRead} from './rights.js';
 import {rolloutBanner, rolloutsTab} from './rollouts.js';
 import {setupTab} from './setup.js';
 import {shownName} from './text.js';
 import {historyTab} from './timeline.js';
 import {importTab} from './transfer.js';
 
-/** By page. `render(place, signal, profiles)` gives a tab's content. */
+/** By page. `render(place, signal, profiles, filter)` gives a tab's content. A tab that could only refuse the user is not offered. */
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
   compare: {title: 'Profiles', render: profilesTab},
-  'history-of': {title: 'History', render: historyTab},
+  'history-of': {title: 'History', render: historyTab, isOffered: place => mayRead({prefix: layerOf(place)})},
   'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},
-  instances: {title: 'Instances', render: instancesTab},
+  instances: {title: 'Instances', render: instancesTab, isOffered: place => reportScopes(place.application).length > 0},
   'rollouts-of': {title: 'Rollouts', render: rolloutsTab},
   setup: {title: 'Setup', render: setupTab},
 };
@@ -29,22 +30,18 @@ const ANOTHER = ',';
 export const APPLICATION_PAGES = Object.fromEntries(Object.entries(TABS).map(([page, {title, render}]) => [page, {
   title,
   section: 'applications',
-  async render(name, signal) {
+  async render(name, signal, filter) {
     const place = placeOf(name);
-    const profiles = await profilesOf(place);
-    return [heading(page, place, profiles), render !== rolloutsTab && rolloutBanner(place, signal), await render(place, signal, profiles)];
+    const [layers, schemas, read] = await Promise.all([readLayers(place), readSchemas(), readReports(place.application)]);
+    const others = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place));
+    const known = [...layers.filter(({empty}) => !empty), ...others.filter(isReadable)];
+    const profiles = [...new Set(['', ...[place, ...known].map(({profile}) => profile)])].sort();
+    const encryption = encryptionOf(layers.filter(({application}) => application === place.application));
+    return [heading(page, place, profiles, encryption), render !== rolloutsTab && rolloutBanner(place, signal), await render(place, signal, profiles, filter)];
   },
 }]));
 
-/** Those of its layers, schemas and instances, after the empty one. */
-async function profilesOf(place) {
-  const [own, shared, schemas, read] = await Promise.all([storedPlaces(`${place.prefix}${place.application},`),
-    storedPlaces(`${place.prefix}${SHARED},`), readSchemas(), readReports(place.application)]);
-  const known = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place));
-  return [...new Set(['', ...[place, ...own, ...shared, ...known].map(({profile}) => profile)])].sort();
-}
-
-function heading(current, place, profiles) {
+function heading(current, place, profiles, encryption) {
   const open = profile => { location.hash = addressOf(current, {...place, profile}); };
   const choice = element('select', {
     onchange: async () => {
@@ -57,8 +54,9 @@ function heading(current, place, profiles) {
     },
   }, profiles.map(value => element('option', {value, selected: value === place.profile}, value || '(none)')), element('option', {value: ANOTHER}, 'Other …'));
   return [
-    element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: '#/applications'}, 'All applications')),
-    element('div', {class: 'bar title inline'}, element('h1', {}, shownName(place.application)), field('Profile', choice), element('span', {class: 'grow'}),
+    element('nav', {class: 'trail wide-only', 'aria-label': 'Breadcrumb'}, element('a', {href: '#/applications'}, 'All applications')),
+    element('div', {class: 'bar title inline'}, element('h1', {}, shownName(place.application)), field('Profile', choice),
+      encryption !== 'none' && encryptionBadge(encryption), element('span', {class: 'grow'}),
       element('a', {class: 'button', href: address('folder', folderOf(place))}, 'Browse keys')),
     element('nav', {class: 'tabs', 'aria-label': 'Application'}, Object.entries(TABS).map(([page, {title, isOffered = () => true}]) =>
       isOffered(place) && element('a', {href: addressOf(page, place), 'aria-current': page === current && 'page'}, title))),

@@ -1,17 +1,21 @@
 // All applications: those with keys, with a schema, or with instances that report.
-import {address, badge, bar, button, count, element, note, table} from './dom.js';
+import {encryptionBadge, encryptionOf, isReadable, readLayers, shownChange} from './catalog.js';
+import {address, badge, bar, button, count, element, input, note} from './dom.js';
 import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportsNote, withStates} from './instances.js';
-import {livePart} from './live.js';
-import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, storedPlaces, usualPrefixOf} from './places.js';
-import {mayChange, mayCreateIn, mayRead, nameOf, rights} from './rights.js';
+import {livePart, onChange} from './live.js';
+import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
+import {mayChange, mayCreateIn, nameOf, rights} from './rights.js';
 import {createApplication} from './setup.js';
+import {Sorting} from './sorting.js';
 import {readTenants} from './tenants.js';
-import {shownName} from './text.js';
+import {relaxed, shownName} from './text.js';
 
+const HEADS = ['Application', 'Profiles', 'Schema', 'Instances', 'Last change'];
+const PAGE_SIZE = 25;
 const INSTANCES_SHOWN = 5;
-const PREFIXES_MAX = 30;
+const SCHEMAS = 'holdfast/schemas/';
 
-/** Where applications are looked for: under config/, also that of each tenant and of each range that the user may read. */
+/** Where an application can be created: under config/, also that of each tenant and of each range that the user may read. */
 async function usualPrefixes() {
   // Without the JSON gateway there is no list of tenants.
   const tenants = await readTenants().catch(refusal => (refusal.status === 404 ? [] : Promise.reject(refusal)));
@@ -19,61 +23,115 @@ async function usualPrefixes() {
     ...tenants.map(({prefix}) => usualPrefixOf(prefix) ?? prefix.replace(/\/?$/, '/') + DEFAULT_PREFIX)])];
 }
 
+/** In the order of their names. Each is {folder, places, layers, schemas, reports, change}. */
+export function applicationsOf(layers, schemas, reports) {
+  const byFolder = items => Map.groupBy(items, ({place}) => folderOf(place));
+  const kinds = [reports.map(report => ({...report, place: placeOfReport(report)})), schemas, layers.map(layer => ({...layer, place: layer}))];
+  const [reportsOf, schemasOf, layersOf] = kinds.map(byFolder);
+  const existing = kinds.flat().filter(({empty, place}) => !empty && place.application && place.application !== SHARED);
+  return [...byFolder(existing)].sort(([one], [other]) => one.localeCompare(other)).map(([folder, own]) => ({
+    folder,
+    places: own.map(({place}) => place),
+    layers: layersOf.get(folder) ?? [],
+    schemas: schemasOf.get(folder) ?? [],
+    reports: reportsOf.get(folder) ?? [],
+    change: layersOf.get(folder)?.flatMap(({changes}) => changes).sort((one, other) => other.revision - one.revision)[0],
+  }));
+}
+
+/** A prefix counts only where the list shows it. */
+export const hasInName = ({places: [{prefix, application}]}, text) =>
+  relaxed(prefix === DEFAULT_PREFIX ? application : prefix + application).includes(relaxed(text));
+
 const firstStep = create => element('div', {class: 'card welcome'}, element('h2', {}, 'No applications yet'),
   element('p', {}, 'An application is a set of properties, with a layer for each profile such as dev or prod. Its instances follow changes without a restart.'),
   create ? element('ol', {}, ['Create the application.', 'Paste a dependency and its settings into your project.', 'Import its configuration file.']
     .map(step => element('li', {}, step))) : note('You may not read or create any. Ask a user with the root role for access.'),
   bar(create && button('Create your first application', create, {class: 'main'}), element('a', {class: 'button', href: address('folder')}, 'Browse keys')));
 
-export function applicationsPage(name, signal) {
-  let watched = [];
-  let prefixes = [];
-  const create = () => createApplication(prefixes.filter(mayCreateIn));
-  const creation = button('Create application', create, {class: 'main', hidden: true});
-  const sorting = instanceSorting(() => part.refresh());
-  const part = livePart(signal, key => [REPORTS, 'holdfast/schemas/', ...prefixes, ...watched].some(prefix => key.startsWith(prefix)), async () => {
-    const [read, schemas, known] = await Promise.all([readReports(), readSchemas(), usualPrefixes()]);
-    const all = name ? [name] : known;
-    prefixes = all.slice(0, PREFIXES_MAX);
-    const stored = (await Promise.all(prefixes.map(storedPlaces))).flat();
-    const instances = (await withStates(read?.reports ?? [])).map(instance => ({...instance, place: placeOfReport(instance)}));
-    watched = [...new Set(instances.flatMap(instance => instance.prefixes))];
-    const places = [...instances, ...schemas].map(({place}) => place).concat(stored).filter(({application}) => application && application !== SHARED);
-    const applications = [...Map.groupBy(places, folderOf)].sort(([one], [other]) => one.localeCompare(other)).map(([folder, own]) => {
-      const isOwn = ({place}) => folderOf(place) === folder;
-      return {places: own, schemas: schemas.filter(isOwn), instances: instances.filter(isOwn)};
-    });
-    const mayCreate = prefixes.some(mayCreateIn);
-    creation.hidden = !prefixes.some(prefix => mayChange({prefix})) || applications.length === 0;
-    return [
-      applications.length === 0 ? firstStep(mayCreate && create)
-        : table('Applications', ['Application', 'Profiles', 'Schema', 'Instances'], applications.map(row)),
-      applications.filter(one => one.instances.length > 0).map(one => section(one, sorting)),
-      read?.invalid > 0 && note(`Skipped ${count(read.invalid, 'invalid report')} under ${REPORTS}.`),
-      all.length > PREFIXES_MAX && element('details', {}, element('summary', {}, 'Applications of further tenants'),
-        bar(all.slice(PREFIXES_MAX).map(prefix => element('a', {href: address('applications', prefix), class: 'key line'}, shownName(prefix))))),
-      applications.length > 0 && reportsNote(read !== undefined),
-    ];
-  });
-  return [element('div', {class: 'bar title'}, element('h1', {class: 'grow'}, 'Applications'), creation), part];
+/** Keeps a result until a key changes that concerns it, or reading fails. */
+function cached(signal, concerns, read) {
+  let result;
+  onChange(key => {
+    if (key === undefined || concerns(key)) {
+      result = undefined;
+    }
+  }, signal);
+  return () => (result ??= read().catch(failure => {
+    result = undefined;
+    throw failure;
+  }));
 }
 
-const isReadable = place => place.profile.split(',').every(one => mayRead({prefix: `${place.prefix}${place.application}${one && ','}${one}/`}));
+export function applicationsPage(name, signal) {
+  let prefixes = [];
+  let roots = new Set([name]);
+  // The browser's Back button returns to the same rows.
+  let page = history.state?.page ?? 0;
+  const turnTo = wanted => {
+    page = wanted;
+    history.replaceState({page, filter: filter.value}, '');
+    part.refresh();
+  };
+  const filter = input('filter', {type: 'search', class: 'filter', value: history.state?.filter, hidden: true,
+    'aria-label': 'Filter applications', placeholder: 'Filter by name …', oninput: () => turnTo(0)});
+  const create = () => createApplication(prefixes.filter(mayCreateIn));
+  const creation = button('Create application', create, {class: 'main', hidden: true});
+  const sorting = new Sorting({Application: one => one.folder, 'Last change': one => one.change?.revision}, () => turnTo(0));
+  const ofInstances = instanceSorting(() => part.refresh());
+  const isInLayer = key => !key.startsWith('holdfast/') && (usualPrefixOf(key) !== undefined || [...roots].some(root => root && key.startsWith(root)));
+  const sources = [
+    cached(signal, isInLayer, () => readLayers({prefix: name || undefined})), cached(signal, key => key.startsWith(SCHEMAS), readSchemas),
+    cached(signal, key => key.startsWith(REPORTS), readReports), cached(signal, () => false, async () => (name ? [name] : usualPrefixes())),
+  ];
+  const part = livePart(signal, key => key.startsWith(REPORTS) || key.startsWith(SCHEMAS) || isInLayer(key), async () => {
+    const [layers, schemas, read, usable] = await Promise.all(sources.map(source => source()));
+    const all = applicationsOf(layers, schemas, read?.reports ?? []);
+    prefixes = usable;
+    roots = new Set([name, ...all.map(({places}) => places[0].prefix)]);
+    creation.hidden = !prefixes.some(prefix => mayChange({prefix})) || all.length === 0;
+    filter.hidden = all.length === 0;
+    const matching = sorting.sorted(all.filter(one => hasInName(one, filter.value.trim())));
+    page = Math.min(page, Math.max(0, Math.ceil(matching.length / PAGE_SIZE) - 1));
+    const shown = await Promise.all(matching.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE)
+      .map(async one => ({...one, instances: await withStates(one.reports, layers)})));
+    return [
+      all.length === 0 ? firstStep(prefixes.some(mayCreateIn) && create) : [
+        pager(page, matching.length, turnTo),
+        shown.length > 0 && element('div', {class: 'applications'}, sorting.table('Applications', HEADS, shown, row))],
+      shown.filter(one => one.instances.length > 0).map(one => section(one, ofInstances)),
+      read?.invalid > 0 && note(`Skipped ${count(read.invalid, 'invalid report')} under ${REPORTS}.`),
+      shown.length > 0 && read !== undefined && reportsNote(true),
+    ];
+  });
+  return [element('div', {class: 'bar title'}, element('h1', {class: 'grow'}, 'Applications'), filter, creation), part];
+}
+
+function pager(page, total, turnTo) {
+  const end = Math.min(total, (page + 1) * PAGE_SIZE);
+  const isPaged = total > PAGE_SIZE;
+  return bar(element('span', {class: 'quiet grow', role: 'status'}, isPaged && `${page * PAGE_SIZE + 1}–${end} of `, count(total, 'application')),
+    isPaged && [button('Previous', () => turnTo(page - 1), {disabled: page === 0}), button('Next', () => turnTo(page + 1), {disabled: end === total})]);
+}
 
 /** The profile that most instances run, among those that the user may read. */
 const usual = places => [...Map.groupBy(places, place => place.profile).values()]
   .sort((one, other) => isReadable(other[0]) - isReadable(one[0]) || other.length - one.length)[0][0];
 
-function row({places, schemas, instances}) {
-  const place = usual(places);
-  const profiles = [...new Set(places.map(({profile}) => profile))].filter(Boolean).sort();
+export const applicationLink = ({places}, content = shownName(places[0].application)) =>
+  element('a', {href: addressOf('properties', usual(places)), class: 'line'}, element('strong', {}, content));
+
+function row({folder, places, layers, schemas, instances, change}) {
+  const [place] = places;
+  const profiles = [...new Set(places.filter(isReadable).map(({profile}) => profile))].filter(Boolean).sort();
+  const encryption = encryptionOf(layers);
   return [
-    [element('a', {href: addressOf('properties', place), class: 'line'}, element('strong', {}, shownName(place.application))),
-      place.prefix !== DEFAULT_PREFIX && note(folderOf(place))],
+    [applicationLink({places}), encryption !== 'none' && [' ', encryptionBadge(encryption)], place.prefix !== DEFAULT_PREFIX && note(folder)],
     profiles.length > 0 && bar(profiles.map(profile => element('a', {href: addressOf('properties', {...place, profile}), class: 'key'}, profile))),
-    schemas.length === 0 ? element('span', {class: 'quiet'}, 'none')
-      : [[...new Set(schemas.map(({version, id}) => (version ? `version ${version}` : id)))].join(', '), ' ', badge(schemas[0].mode, schemas[0].mode === 'enforce' ? 'good' : 'warn')],
+    schemas.length > 0
+      && [[...new Set(schemas.map(({version, id}) => (version ? `version ${version}` : id)))].join(', '), ' ', badge(schemas[0].mode, schemas[0].mode === 'enforce' ? 'good' : 'warn')],
     instances.length > 0 && currentBadge(instances),
+    change && shownChange(change),
   ];
 }
 

@@ -27,7 +27,7 @@ const CHECK_MILLIS = 10_000;
 const THEME = 'holdfast-theme';
 const NO_ROLE = 'You are signed in, but none of your groups has a role.';
 
-/** `render(name, signal)` gives a page's content; the signal says when the page is left. */
+/** `render(name, signal, filter)` gives a page's content; the signal says when the page is left. The filter follows a question mark. */
 const PAGES = new Map(Object.entries({
   folder: {render: folderPage, title: 'Keys', inTree: 'folder'},
   history: {render: folderHistoryPage, title: 'History', inTree: 'folder'},
@@ -38,7 +38,7 @@ const PAGES = new Map(Object.entries({
   key: {render: entryPage, title: 'Key', inTree: 'key'},
   edit: {render: editPage, title: 'Edit', inTree: 'key'},
   search: {render: searchPage, title: 'Search'},
-  applications: {render: applicationsPage, title: 'Applications', section: 'applications'},
+  applications: {render: applicationsPage, title: 'Applications', section: 'applications', hasValues: false},
   ...APPLICATION_PAGES,
   inbox: {render: inboxPage, title: 'Inbox', section: 'inbox'},
   rollouts: {render: rolloutsPage, title: 'Rollouts', section: 'rollouts'},
@@ -46,7 +46,7 @@ const PAGES = new Map(Object.entries({
   leases: {render: leasesPage, title: 'Leases', section: 'leases'},
   audit: {render: auditPage, title: 'Audit log', section: 'audit'},
   backups: {render: backupsPage, title: 'Backups', section: 'backups'},
-  members: {render: membersPage, title: 'Members', section: 'members'},
+  members: {render: membersPage, title: 'Members', section: 'members', hasValues: false},
   tenants: {render: tenantsPage, title: 'Tenants', section: 'tenants'},
   users: {render: usersPage, title: 'Access', section: 'users'},
 }));
@@ -55,28 +55,36 @@ const byId = id => document.getElementById(id);
 const main = byId('page');
 const tree = new Tree(byId('tree'));
 let showing;
+/** Settles when the declared secrets are known. That takes a request for each schema, so it waits for a page with values. */
+let secrets;
 
 async function show() {
   showing?.abort();
   showing = new AbortController();
   const {signal} = showing;
-  const [, kind = 'applications', ...path] = location.hash.split('/');
-  const {render, title, inTree, section = 'keys'} = PAGES.get(kind) ?? PAGES.get('folder');
+  const [route, filter = ''] = location.hash.split('?');
+  const [, kind = 'applications', ...path] = route.split('/');
+  const {render, title, inTree, section = 'keys', hasValues = true} = PAGES.get(kind) ?? PAGES.get('folder');
   byId('keys').hidden = section !== 'keys';
   for (const link of byId('sections').children) {
     link.ariaCurrent = link.dataset.section === section ? 'true' : null;
   }
+  byId('sections').querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'});
   let content;
   try {
     const name = decodeURIComponent(path.join('/'));
     document.title = [name, title, 'Holdfast'].filter(Boolean).join(' – ');
+    if (hasValues) {
+      await (secrets ??= loadSecrets());
+    }
     tree.reveal(inTree, inTree ? name : '');
-    content = await render(name, signal);
+    content = await render(name, signal, decodeURIComponent(filter));
   } catch (failure) {
     content = [element('h1', {}, title), problem(failure.message)];
   }
   if (!signal.aborted) {
     fill(main, content);
+    main.querySelector('.tabs [aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'});
   }
 }
 
@@ -92,19 +100,19 @@ async function navigate() {
 
 /** A failure must not keep a page from opening. Secrets are then recognized by their names, and the next check tries again. */
 const loadSecrets = () => loadDeclaredSecrets().catch(failure => failure.isPassing || say(`Cannot read the schemas: ${failure.message}`));
-const reloadSecrets = throttled(loadSecrets);
+const reloadSecrets = throttled(() => secrets && loadSecrets());
 
 /** Rights and the cluster's health are no keys, so no watch tells of them. */
 const check = throttled(async () => {
   try {
     const hasNewRights = await loadRights();
-    // The page of members shows no values, and opens without a leader.
-    if ((hasNewRights || !showing) && location.hash !== '#/members') {
-      await loadSecrets();
+    if (hasNewRights && secrets) {
+      await (secrets = loadSecrets());
     } else {
       reloadSecrets();
     }
     if (hasNewRights || !showing) {
+      showAccount();
       watch(rights.roots);
       changed();
       if (!main.querySelector('form')) {
@@ -116,7 +124,7 @@ const check = throttled(async () => {
     showSections();
   } catch (failure) {
     showAccount();
-    const hasNoRole = sso.token() && failure.status === 403 && failure.message.includes('permission denied');
+    const hasNoRole = sso.token() && failure.type === 'permission-denied';
     showTrouble(hasNoRole ? NO_ROLE : failure.message);
     if (hasNoRole && !showing) {
       fill(main, element('h1', {}, 'No permissions'), note('Ask an administrator to check --oidc-group-roles. The server log lists your groups.'));
@@ -129,6 +137,7 @@ const showSections = throttled(() => Promise.allSettled([readInbox(), readTenant
 
 function showAccount() {
   byId('inbox').hidden = !rights.usersOn || rights.user === undefined;
+  byId('sections').querySelectorAll('[data-privilege]').forEach(link => { link.hidden = !rights.privileges.includes(link.dataset.privilege); });
   byId('account').hidden = !rights.usersOn;
   const signIn = rights.byCertificate ? `Sign in (now ${rights.user}, by certificate)` : 'Sign in';
   fill(byId('account'), api.isSignedIn() ? `Sign out ${rights.user ?? ''}` : signIn);

@@ -9,10 +9,15 @@ import {shownName} from './text.js';
 export const REPORTS = 'holdfast/instances/';
 const MOODS = {rejected: 'bad', 'restart required': 'warn', behind: 'warn', unknown: '', current: 'good'};
 
+/** Where the user may read the reports of one application, or of all. */
+export function reportScopes(application) {
+  const prefix = application === undefined ? REPORTS : `${REPORTS}${application}/`;
+  return mayRead({prefix}) ? [{prefix}] : rights.roots.filter(root => root.prefix?.startsWith(prefix));
+}
+
 /** The reports of one application or of all, and the number of invalid ones; undefined without permission. */
 export async function readReports(application) {
-  const prefix = application === undefined ? REPORTS : `${REPORTS}${application}/`;
-  const scopes = mayRead({prefix}) ? [{prefix}] : rights.roots.filter(root => root.prefix?.startsWith(prefix));
+  const scopes = reportScopes(application);
   if (scopes.length === 0) {
     return undefined;
   }
@@ -25,23 +30,36 @@ export const reportsNote = isPermitted => (isPermitted
   ? note('An instance is listed while it runs with ', element('code', {}, 'holdfast.config.report=true'), '.')
   : note('Listing instances requires read permission on ', element('code', {}, REPORTS), ', or an application’s folder in it.'));
 
-/** Adds each one's `state`; those that need attention come first. */
-export async function withStates(reports) {
+/**
+ * Adds each one's `state`; those that need attention come first.
+ *
+ * @param layers from the catalog; the member is asked only about those that have no history there
+ */
+export async function withStates(reports, layers = []) {
   const asked = new Map();
+  const ask = (prefix, {revision, storedAt}) => {
+    const question = `${revision} ${prefix}`;
+    if (!asked.has(question)) {
+      // A report can name a revision that this store has not reached.
+      const listed = revision <= storedAt ? listedState(layers, prefix, revision) : undefined;
+      asked.set(question, mayRead({prefix}) ? listed ?? stateOfPrefix(prefix, revision) : 'unknown');
+    }
+    return asked.get(question);
+  };
   const rank = ({state}) => Object.keys(MOODS).indexOf(state);
-  return (await Promise.all(reports.map(async report => ({...report, state: await stateOf(report, asked)}))))
+  return (await Promise.all(reports.map(async report => ({...report, state: await stateOf(report, ask)}))))
     .sort((one, other) => rank(one) - rank(other) || one.instance.localeCompare(other.instance, 'en', {numeric: true}));
 }
 
 /** Undefined for a value that is no report: any program may write there. */
-function reportIn({key, value}) {
+function reportIn({key, value, modRevision}) {
   try {
     const {format, instance, revision, since, prefixes, rejected = [], restartRequired = []} = JSON.parse(value);
     const isWhole = format === 1 && Number.isSafeInteger(revision) && revision >= 0
       && [instance, since, ...prefixes, ...restartRequired, ...rejected.flatMap(one => [one.target, one.reason])].every(text => text.isWellFormed())
       && [prefixes, restartRequired].every(Array.isArray) && fitsProfiles(key, prefixes);
     const application = key.slice(REPORTS.length).split('/')[0];
-    return isWhole ? {application, instance, revision, since, prefixes, rejected, restartRequired} : undefined;
+    return isWhole ? {application, instance, revision, storedAt: modRevision, since, prefixes, rejected, restartRequired} : undefined;
   } catch {
     return undefined;
   }
@@ -53,22 +71,26 @@ function fitsProfiles(key, prefixes) {
   return !profiles || prefixes.map(prefix => prefix.match(/,([^/,]+)\/$/)?.[1]).every(profile => !profile || profiles.includes(profile));
 }
 
-/** @param {Map} asked answers so far, since most instances of an application run the same revision */
-async function stateOf({prefixes, revision, rejected, restartRequired}, asked) {
+async function stateOf(report, ask) {
+  const {prefixes, rejected, restartRequired} = report;
   if (rejected.length > 0) {
     return 'rejected';
   }
   if (restartRequired.length > 0) {
     return 'restart required';
   }
-  const states = await Promise.all(prefixes.map(prefix => {
-    const question = `${revision} ${prefix}`;
-    if (!asked.has(question)) {
-      asked.set(question, mayRead({prefix}) ? stateOfPrefix(prefix, revision) : 'unknown');
-    }
-    return asked.get(question);
-  }));
+  const states = await Promise.all(prefixes.map(prefix => ask(prefix, report)));
   return ['behind', 'unknown'].find(state => states.includes(state)) ?? 'current';
+}
+
+/** Undefined if the list does not decide it. A layer that is missing under a prefix with a history has had no key. */
+function listedState(layers, name, revision) {
+  const listed = layers.find(({layer}) => layer === name);
+  if (!listed) {
+    return layers.some(({prefix, changes}) => changes[0]?.at && prefix === name.replace(/[^/]+\/$/, '')) ? 'current' : undefined;
+  }
+  const [last] = listed.changes;
+  return last?.at && (last.revision > revision ? 'behind' : 'current');
 }
 
 /** Behind if a key is newer than the revision, or if there are fewer keys than then. */
@@ -85,7 +107,7 @@ async function stateOfPrefix(prefix, revision) {
     return (await api.call('kv/range', {...range, revision, count_only: true})).count === now.count ? 'current' : 'behind';
   } catch (refusal) {
     // Configuration that has not changed for long is older than the history.
-    if (refusal.message.includes('compacted')) {
+    if (refusal.type === 'compacted') {
       return 'current';
     }
     throw refusal;

@@ -1,7 +1,8 @@
 // One table of the properties that an application gets under a profile, to be read and edited in place.
 import * as api from './api.js';
 import {prefixRange, toWire} from './bytes.js';
-import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow, time} from './dom.js';
+import {readLayers, shownChange} from './catalog.js';
+import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow} from './dom.js';
 import {changedEdits, changesOf, editsOf, isLiteralNow, plainKeysIn, sourcesOf, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
@@ -33,16 +34,20 @@ const VIEWS = {
   edited: ['Being edited', (property, edits) => edits.has(property.name)],
 };
 
-export const propertiesTab = (place, signal) => new PropertyTable(place, signal).content;
+export const propertiesTab = (place, signal, profiles, filter) => new PropertyTable(place, signal, filter).content;
 
-/** The users and times of the revisions that set these properties, as far as the audit log has them. */
-async function authorsOf(layers, properties) {
-  const found = await Promise.all(layers.map(layer => {
-    const revisions = properties.filter(({source}) => source?.layer === layer).map(({source}) => source.modRevision).sort((one, other) => one - other);
-    return revisions.length === 0 ? {} : api.call('holdfast/audit/authors', {...toWire(prefixRange(layer)), from_revision: revisions[0], to_revision: revisions.at(-1)})
-      .catch(refusal => (refusal.isPassing && refusal.status !== 501 ? Promise.reject(refusal) : {}));
+/** Who wrote these properties and when, by revision: from the history, or else from the audit log. */
+async function authorsOf(place, properties) {
+  const authors = new Map((await readLayers(place)).flatMap(({changes}) => changes).filter(({at}) => at).map(change => [change.revision, change]));
+  const others = Map.groupBy(properties.map(({source}) => source).filter(source => source && !authors.has(source.modRevision)), ({layer}) => layer);
+  await Promise.all([...others].map(async ([layer, sources]) => {
+    const revisions = sources.map(({modRevision}) => modRevision).sort((one, other) => one - other);
+    const {users = {}, times_millis: times = {}} =
+      await api.call('holdfast/audit/authors', {...toWire(prefixRange(layer)), from_revision: revisions[0], to_revision: revisions.at(-1)})
+        .catch(refusal => (refusal.isPassing && refusal.status !== 501 ? Promise.reject(refusal) : {}));
+    revisions.forEach(revision => authors.set(revision, {revision, by: users[revision], at: times[revision] && new Date(Number(times[revision])).toISOString()}));
   }));
-  return {users: Object.assign({}, ...found.map(one => one.users)), times: Object.assign({}, ...found.map(one => one.times_millis))};
+  return authors;
 }
 
 /** An instance names a single value by its property, a mapping only in the reason, and a document by its key. */
@@ -109,7 +114,8 @@ class PropertyTable {
     this.#render();
   });
 
-  constructor(place, signal) {
+  constructor(place, signal, filter = '') {
+    this.#filter.value = filter;
     this.#place = place;
     this.#edits = editsOf(addressOf('properties', place));
     this.#view.ariaLabel = 'Show';
@@ -148,7 +154,7 @@ class PropertyTable {
 
   async #readStored() {
     const stored = await readProperties(this.#place);
-    return {...stored, ...await authorsOf(stored.layers, stored.properties)};
+    return {...stored, authors: await authorsOf(this.#place, stored.properties)};
   }
 
   #update(stored, read) {
@@ -182,7 +188,8 @@ class PropertyTable {
       badge(seesReports ? count(reports.length, 'instance') : 'no permission to see instances')),
     reports.length === 0 && elsewhere.size > 0 && note('Running with other profiles: ', [...elsewhere].map(([profile, places], at) =>
       [at > 0 && ', ', element('a', {href: addressOf('properties', places[0])}, profile || '(none)'), ` (${count(places.length, 'instance')})`])),
-    versions.length === 0 && note('For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
+    versions.length === 0 && element('p', {class: 'quiet wide-only'},
+      'For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
     unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
       element('summary', {}, 'Checks that are off'), element('ul', {}, unchecked.map(reason => element('li', {}, reason)))),
     unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The application may get other values from there.`));
@@ -231,7 +238,7 @@ class PropertyTable {
     const {row, signatures} = this.#rows.get(name);
     const edit = this.#edits.get(name);
     const writable = writableLayers(edit?.property ?? property, this.#state.layers);
-    const author = source && [this.#state.users[source.modRevision], this.#state.times[source.modRevision]];
+    const author = source && this.#state.authors.get(source.modRevision);
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
       [edit ? [edit.isRemoved, edit.isFreeText, edit.layer] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable],
@@ -239,7 +246,7 @@ class PropertyTable {
       [[sourcesOf(property), edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
       [property.declared, ({declared} = property) => declared?.default !== undefined && shownProperty(property, declared.default, `the default of ${name}`)],
-      [[source, author], () => source && changeCell(source, ...author)],
+      [author, () => author && shownChange(author)],
       [Object.entries(instances).map(([state, reports]) => [state, reports.length]), () => this.#instancesCell(property)],
     ].forEach(([content, render], column) => {
       const signature = JSON.stringify(content ?? null);
@@ -407,8 +414,4 @@ function tieNotice({key, layer, inDocument}, {prefix}) {
 const nameCell = ({name, unknown, suggestion}) => [
   element('span', {class: 'key'}, shownName(name)),
   unknown && [' ', badge('unknown', 'warn'), suggestion && note('Did you mean ', element('span', {class: 'key'}, shownName(suggestion)), '?')],
-];
-
-const changeCell = ({modRevision}, user, millis) => [
-  element('span', {class: 'whole'}, `rev. ${modRevision}`), user && [' ', quiet('by '), user], millis && note(time(new Date(Number(millis)).toISOString(), true)),
 ];

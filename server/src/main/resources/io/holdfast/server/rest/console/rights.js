@@ -5,7 +5,7 @@ import {OPEN_END, bytesIn, rangeOf, scopeOf, textOf, toWire} from './bytes.js';
 const ROOTS_PER_RANGE_MAX = 200;
 
 /** `roots` are the largest scopes that may be read whole: where the tree, searches and watches begin. */
-export const rights = {usersOn: true, root: false, user: undefined, read: [], write: [], roots: []};
+export const rights = {usersOn: true, root: false, user: undefined, privileges: [], read: [], write: [], roots: []};
 
 function covers(ranges, scope) {
   const {from, to} = rangeOf(scope);

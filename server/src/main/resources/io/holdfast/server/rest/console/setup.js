@@ -1,9 +1,11 @@
 // Creates an application, and shows what a project needs to read it.
 import * as api from './api.js';
+import {encryptionBadge, encryptionOf, readLayers} from './catalog.js';
 import {address, ask, badge, bar, button, checkbox, element, field, fill, input, note, say, select, table} from './dom.js';
+import {prefixRange, toWire} from './bytes.js';
 import {changed, livePart, throttled} from './live.js';
-import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, layerOf, profileTitle} from './places.js';
-import {mayChange, rights} from './rights.js';
+import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, layerOf, profileTitle, readProperties} from './places.js';
+import {mayChange, mayCreateIn, rights} from './rights.js';
 import version from './version.js';
 
 const NAME = /^\w[\w.-]{0,99}$/;
@@ -116,9 +118,11 @@ function snippet(title, text) {
   ];
 }
 
-const DEPENDENCY = `<dependency>
+const FRAMEWORKS = {smallrye: 'Quarkus or MicroProfile', spring: 'Spring Boot'};
+
+const dependency = framework => `<dependency>
   <groupId>io.holdfast</groupId>
-  <artifactId>holdfast-config-source</artifactId>
+  <artifactId>holdfast-${framework === 'spring' ? 'spring-boot-starter' : 'config-source'}</artifactId>
   <version>${version}</version>
 </dependency>`;
 
@@ -130,32 +134,76 @@ function connection(members) {
   return {isSecure, hosts: hosts.sort().join(',') || 'HOST:PORT'};
 }
 
-function settings(place, places, {isSecure, hosts}) {
-  const url = user => `holdfast.config.url=etcd://${user && `${encodeURIComponent(user)}@`}${hosts}${isSecure ? '?tls=verify-full' : ''}`;
-  return [
+function settings(framework, place, places, {isSecure, hosts}) {
+  const url = one => `etcd://${rights.usersOn && one ? `${encodeURIComponent(nameFor(one))}@` : ''}${hosts}${isSecure ? '?tls=verify-full' : ''}`;
+  const common = [place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`, 'holdfast.config.report=true', 'holdfast.config.publish-schema=true'];
+  // Each profile's instances have a user of their own.
+  const byProfile = rights.usersOn ? places.filter(({profile}) => profile) : [];
+  const lines = framework === 'spring' ? [
+    `spring.application.name=${place.application}`, `spring.config.import=holdfast:${url(byProfile.length === 0 && places[0])}`, common,
+    byProfile.map(one => ['#---', `spring.config.activate.on-profile=${one.profile}`, `holdfast.config.url=${url(one)}`]),
+  ] : [
     `holdfast.config.application=${place.application}`,
-    place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`,
-    rights.usersOn ? places.map(one => `${one.profile && `%${one.profile}.`}${url(nameFor(one))}`) : url(''),
-    'holdfast.config.report=true',
-    'holdfast.config.publish-schema=true',
-  ].flat().filter(Boolean).join('\n');
+    byProfile.length === 0 ? `holdfast.config.url=${url(places[0])}` : byProfile.map(one => `%${one.profile}.holdfast.config.url=${url(one)}`), common,
+  ];
+  return lines.flat(2).filter(Boolean).join('\n');
 }
 
-export function setupTab(place, signal, profiles) {
+export async function setupTab(place, signal, profiles) {
   const places = instancePlaces(place, profiles.filter(profile => !profile.includes(',')));
+  const framework = select('framework', FRAMEWORKS);
+  framework.value = (await readProperties(place)).dialect ?? 'smallrye';
+  framework.addEventListener('change', () => part.refresh());
   const part = livePart(signal, () => false, async () => {
-    const cluster = connection((await api.get('members')).members);
+    const [{members}, layers] = await Promise.all([api.get('members'), readLayers(place)]);
+    const cluster = connection(members);
     return [
-      note('Add these lines to your project. Then ', element('a', {href: addressOf('import-into', place), class: 'inline'}, 'import its configuration file'), '.'),
-      snippet('Dependency, in pom.xml', DEPENDENCY),
-      snippet('Settings, in application.properties', settings(place, places, cluster)),
+      note('Add these lines to your project.',
+        mayCreateIn(layerOf(place)) && [' Then ', element('a', {href: addressOf('import-into', place), class: 'inline'}, 'import its configuration file'), '.']),
+      snippet('Dependency, in pom.xml', dependency(framework.value)),
+      snippet('Settings, in application.properties', settings(framework.value, place, places, cluster)),
       rights.usersOn && note('Pass the user’s password in the environment variable ', code('HOLDFAST_CONFIG_DRIVER_PASSWORD'), '.'),
       cluster.isSecure && note('For a private CA, add ', code('&rootcert=ca.pem'), ' to the URL. If the members require a client certificate, also add ',
         code('&cert=client.pem&key=client.key'), '.'),
       rights.usersOn && rights.root ? await access(place, places, profiles, part.refresh) : adminNote(),
+      encryptionSection(place, encryptionOf(layers.filter(({application}) => application === place.application))),
     ];
   });
-  return part;
+  return [element('div', {class: 'bar inline'}, field('Framework', framework)), part];
+}
+
+const quoted = word => (/^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** The command line rewrites values in an order that changes no property, so the page leaves that step to it. */
+const remainingSteps = ({prefix, application}) => [
+  note('Values that were written before encryption was enabled stay unencrypted until root rewrites them, and erases the earlier copies:'),
+  element('pre', {role: 'region', tabindex: '0', 'aria-label': 'Commands that encrypt the existing values'},
+    `holdfast encryption rewrite --application ${quoted(application)}${prefix === DEFAULT_PREFIX ? '' : ` --prefix ${quoted(prefix)}`}\nholdfast defrag --erase`),
+];
+
+const ENCRYPTION_TEXTS = {
+  application: 'New values of all profiles, present and future, are encrypted on the members’ disks.',
+  partial: 'Only some of the application’s new values are encrypted on the members’ disks.',
+  none: 'The application’s values are stored unencrypted on the members’ disks.',
+};
+
+const encryptionSection = (place, state) => [
+  bar(element('h2', {}, 'Encryption at rest'), encryptionBadge(state), element('span', {class: 'grow'}),
+    state !== 'application' && rights.root && button('Encrypt', () => encrypt(place))),
+  note(ENCRYPTION_TEXTS[state], state !== 'application' && !rights.root && ' A user with the root role can encrypt all of them.'),
+  state === 'application' && remainingSteps(place),
+];
+
+async function encrypt(place) {
+  const isDone = await ask(`Encrypt ${place.application}`, 'Encrypt', async () => {
+    // This fails on members that would leave the application's drafts and schemas unencrypted.
+    await api.call('holdfast/encryption/rewrite-schemas', {target: folderOf(place)});
+    const marked = [folderOf(place), `${place.prefix}${place.application},`].map(prefix => toWire(prefixRange(prefix)).key);
+    await api.call('holdfast/encryption/change', {marked});
+  }, note('New values of all profiles and the history will be encrypted. Every member needs ', code('--encryption-key-file'), '.'), remainingSteps(place));
+  if (isDone) {
+    window.dispatchEvent(new Event('hashchange'));
+  }
 }
 
 async function access(place, places, profiles, refresh) {

@@ -5,7 +5,7 @@ import {address, ask, bar, button, checkbox, count, element, field, input, note,
 import {Overrides} from './overrides.js';
 import {addressOf, placeOf} from './places.js';
 import {revise} from './revise.js';
-import {mayCreateIn, rights} from './rights.js';
+import {mayCreateIn, mayRead, rights} from './rights.js';
 import {draftsChanged, isActive, referenceOf} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
@@ -16,27 +16,38 @@ const postReviewed = (rollout, action, message, headers) => post(rollout, action
 
 /** @param {function()} refresh is called after each action, whatever came of it */
 export function actionsFor(rollout, refresh) {
-  const {state, needsApproval, mayApprove, rejection, author, layers, conflicts} = rollout;
+  const {state, needsApproval, mayApprove, rejection, layers, conflicts} = rollout;
   if (!layers.some(mayCreateIn)) {
     return [];
   }
+  // An approver needs only the protected layers, but every other action needs all.
+  const hasAllLayers = layers.every(mayCreateIn);
   const action = (text, run, kind) => button(text, () => run(rollout).finally(refresh).finally(draftsChanged), {class: kind});
   const canStart = (state === 'draft' || state === 'rolled-back') && conflicts.length === 0;
   return [
     canStart && needsApproval && mayApprove && action('Approve', approve, 'main'),
     mayApprove && !rejection && action('Reject', reject, 'danger'),
+    hasAllLayers && ownActions(rollout, action, canStart),
+    isActive(rollout) && action('Abort', abort, 'danger'),
+  ];
+}
+
+function ownActions(rollout, action, canStart) {
+  const {state, needsApproval, rejection, author} = rollout;
+  return [
     state === 'draft' && author === rights.user && action('Revise', () => revise(rollout, pathOf(rollout)), rejection && 'main'),
     canStart && !rejection && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
     state === 'running' && action('Pause', () => postReviewed(rollout, 'pause')),
     state === 'paused' && action('Resume', () => postReviewed(rollout, 'resume'), 'main'),
-    isActive(rollout) && [action('Promote', promote), action('Abort', abort, 'danger')],
+    isActive(rollout) && action('Promote', promote),
     state === 'completed' && action('Revert', revert),
     !isActive(rollout) && action('Delete', remove, 'danger'),
   ];
 }
 
 const approve = rollout => ask(`Approve ${rollout.name}`, 'Approve', () => postReviewed(rollout, 'approve'),
-  note(`You approve the changes to ${count(rollout.keys, 'key')}. Anyone who may write them can then start the rollout.`));
+  note(`You approve the changes to ${count(rollout.keys, 'key')}. Anyone who may write them can then start the rollout.`),
+  !rollout.layers.every(prefix => mayRead({prefix})) && note('Its changes to keys that you may not read need no approval.'));
 
 const reject = rollout => ask(`Reject ${rollout.name}`, 'Reject', data => postReviewed(rollout, 'reject', {message: data.get('message').trim()}),
   note('Its author sees your comment, and can revise or delete the draft.'), field('Comment', input('message', {required: true, maxlength: 1000, spellcheck: 'true'})));

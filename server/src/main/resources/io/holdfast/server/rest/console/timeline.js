@@ -66,11 +66,16 @@ async function readRollback(parameters) {
   return {changes, notes};
 }
 
+/** For a profile that cannot be restored as a whole. The member's notes name the keys of the base layer that stay as they are. */
+async function readLayerRollback(parameters) {
+  const {changes, notes} = await readRollback({...parameters, layerOnly: true});
+  return {changes, notes: [`only the layer of ${parameters.profile} is rolled back`, ...notes]};
+}
+
 async function rollBack(place, revision) {
   const parameters = {...parametersOf(place), revision};
   const {changes, notes} = await readRollback(parameters).catch(refusal =>
-    // The notes then name the keys of the base layer that stay as they are.
-    (refusal.message.includes('--layer-only') ? readRollback({...parameters, layerOnly: true}) : Promise.reject(refusal)));
+    (refusal.type === 'history-unavailable' && parameters.profile ? readLayerRollback(parameters) : Promise.reject(refusal)));
   const title = `Roll back to revision ${revision}`;
   await review(title, 'Roll back', changes, {notes, prefix: place.prefix, message: title});
 }
