@@ -18,6 +18,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
 import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.schema.rule.Finding.Topic;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -205,7 +206,13 @@ public record ApplicationRule(
         if (isNew || !problem.isUnchecked()) {
           String message = problem + (isNew ? "" : " (as before)");
           findings.add(
-              new Finding(key, problem.name(), message, isNew && !problem.isUnchecked()), origin);
+              new Finding(
+                  key,
+                  problem.name(),
+                  message,
+                  isNew && !problem.isUnchecked(),
+                  problem.advisory() ? Topic.ADVISORY : Topic.OTHER),
+              origin);
         }
       }
       for (String name : now.names()) {
@@ -249,7 +256,9 @@ public record ApplicationRule(
       String name = claim.name();
       String key = claim.property().key();
       if (version.isFixedAtBuildTime(name)) {
-        return Optional.of(new Finding(key, name, name + Finding.FIXED_AT_BUILD_TIME, false));
+        return Optional.of(
+            new Finding(
+                key, name, name + Finding.FIXED_AT_BUILD_TIME, false, Topic.WITHOUT_EFFECT));
       }
       if (!isUnknown(name, dependencies)) {
         String value = claim.property().value().trim().toLowerCase(Locale.ROOT);
@@ -272,9 +281,14 @@ public record ApplicationRule(
       String message =
           name
               + " is not a known property"
-              + meant.map(one -> Finding.SUGGESTION + one + "?").orElse("");
+              + meant.map(one -> "; did you mean " + one + "?").orElse("");
       return Optional.of(
-          new Finding(key, name, message, mayRefuse && meant.isPresent() && !allowed.test(name)));
+          new Finding(
+              key,
+              name,
+              message,
+              mayRefuse && meant.isPresent() && !allowed.test(name),
+              meant.isPresent() ? Topic.SUGGESTION : Topic.OTHER));
     }
   }
 }

@@ -23,7 +23,11 @@ public final class Findings {
       byText.put(
           text,
           new Finding(
-              finding.key(), finding.property(), finding.message() + origin, finding.violation()));
+              finding.key(),
+              finding.property(),
+              finding.message() + origin,
+              finding.violation(),
+              finding.topic()));
     }
   }
 

@@ -22,20 +22,25 @@ final class PropertyProblems {
    *
    * @param rule what follows the name in a message
    * @param value tells one invalid value from another; never shown
+   * @param advisory whether the application may not read the property
    */
-  record Problem(String name, String rule, String value) {
+  record Problem(String name, String rule, String value, boolean advisory) {
     Problem {
       WorkMeter.hold(PROBLEM_BYTES + name.length() + rule.length());
     }
 
+    Problem(String name, String rule, String value) {
+      this(name, rule, value, false);
+    }
+
     /** Whether it is not known if the application would reject the property. */
     boolean isUnchecked() {
-      return rule.equals(UNCHECKED) || rule.endsWith(Finding.IF_READ);
+      return rule.equals(UNCHECKED) || advisory;
     }
 
     @Override
     public String toString() {
-      return name + " " + rule;
+      return name + " " + rule + (advisory ? Finding.IF_READ : "");
     }
   }
 

@@ -11,7 +11,6 @@ import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
-import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -344,7 +343,7 @@ final class SpringProblems {
     PropertySchema property = rule.property();
     Expansion.Result result = (property.is(Trait.PLACEHOLDER) ? strict : lenient).expand(raw);
     String expanded = " after ${...} is expanded";
-    String doubt = property.is(Trait.ADVISORY) ? Finding.IF_READ : "";
+    boolean advisory = property.is(Trait.ADVISORY);
     if (result instanceof Expansion.Text text) {
       String value = text.value();
       Optional<String> broken = whole ? check(rule, value, true) : rule.checkElement(value, false);
@@ -355,19 +354,19 @@ final class SpringProblems {
       broken.ifPresent(
           one ->
               problems.add(
-                  new Problem(name, one + (value.equals(raw) ? "" : expanded) + doubt, value)));
+                  new Problem(name, one + (value.equals(raw) ? "" : expanded), value, advisory)));
       return broken.isPresent()
           || !value.isBlank()
           || property.type() == ValueType.GROUP
           || rule.checkType(value, false).isEmpty();
     } else if (result instanceof Expansion.Sample sample) {
       (whole ? check(rule, sample.value(), false) : rule.checkType(sample.value(), false))
-          .ifPresent(one -> problems.add(new Problem(name, one + expanded + doubt, raw)));
+          .ifPresent(one -> problems.add(new Problem(name, one + expanded, raw, advisory)));
     } else if (result instanceof Expansion.Unread) {
       problems.add(new Problem(name, PropertyProblems.UNCHECKED, raw));
     } else if (result instanceof Expansion.Circular && property.type() != ValueType.UNCHECKED) {
-      problems.add(new Problem(name, PropertyProblems.CIRCULAR + doubt, raw));
-    } else if (result instanceof Expansion.Undefined undefined && doubt.isEmpty()) {
+      problems.add(new Problem(name, PropertyProblems.CIRCULAR, raw, advisory));
+    } else if (result instanceof Expansion.Undefined undefined && !advisory) {
       problems.add(PropertyProblems.undefined(config, name, raw, rule, undefined));
     }
     return true;

@@ -9,7 +9,18 @@ import java.util.regex.Pattern;
  * @param property empty if it concerns the key as a whole
  * @param violation false for a warning, which refuses nothing
  */
-public record Finding(String key, String property, String message, boolean violation) {
+public record Finding(String key, String property, String message, boolean violation, Topic topic) {
+  /** The findings that a write reports in a way of their own. */
+  public enum Topic {
+    /** A value that has no effect. A write returns this warning. */
+    WITHOUT_EFFECT,
+    /** A value that is invalid if it is read. A write returns this warning. */
+    ADVISORY,
+    /** It names what was probably meant. A refusal includes this warning. */
+    SUGGESTION,
+    OTHER
+  }
+
   /** The most that one check reports. */
   public static final int COUNT_MAX = 1_000;
 
@@ -20,15 +31,16 @@ public record Finding(String key, String property, String message, boolean viola
   /** Ends the warning about an invalid value of a setting that the application may not use. */
   public static final String IF_READ = ", if the application reads it";
 
-  /** Precedes the known name that an unknown one is probably a misspelling of. */
-  public static final String SUGGESTION = "; did you mean ";
-
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final long OVERHEAD_BYTES = 200;
   private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
   public Finding {
     message = shortened(message, MESSAGE_CHARS_MAX);
+  }
+
+  public Finding(String key, String property, String message, boolean violation) {
+    this(key, property, message, violation, Topic.OTHER);
   }
 
   public static Finding violation(String key, String property, String message) {
@@ -40,23 +52,20 @@ public record Finding(String key, String property, String message, boolean viola
     return OVERHEAD_BYTES + key.length() + property.length() + message.length();
   }
 
-  /** Whether it is about a value that has no effect. A write returns this warning. */
   public boolean isWithoutEffect() {
-    return message.contains(FIXED_AT_BUILD_TIME);
+    return topic == Topic.WITHOUT_EFFECT;
   }
 
-  /** Whether it is about a value that is invalid if it is read. A write returns this warning. */
   public boolean isAdvisory() {
-    return message.contains(IF_READ);
+    return topic == Topic.ADVISORY;
   }
 
-  /** Whether it names what was probably meant. A refusal includes this warning. */
   public boolean suggestsName() {
-    return message.contains(SUGGESTION);
+    return topic == Topic.SUGGESTION;
   }
 
   public Finding asWarning() {
-    return new Finding(key, property, message, false);
+    return new Finding(key, property, message, false, topic);
   }
 
   /** Cuts a text that users control, and puts it on one line. */
