@@ -529,6 +529,13 @@ class PreviewTest {
                 put("shop/was", "none"),
                 put("shop/plain.yaml", "color: red"),
                 put("application/pin", "3"))));
+    List<List<KeyChange>> versions =
+        List.of(
+            List.of(put("shop/once.yaml", "pin: 1"), put("shop/never.yaml", "a: 1")),
+            List.of(put("shop/once.yaml", "b: 1"), put("shop/never.yaml", "a: 2")));
+    assertEquals(
+        List.of("shop/once.yaml", "shop/once.yaml"),
+        secrets(preview("ann", Options.DEFAULT, versions)));
     Options onlyCart =
         Options.DEFAULT.withPlan(Plan.Options.DEFAULT.withApplications(List.of("cart")));
     assertEquals(

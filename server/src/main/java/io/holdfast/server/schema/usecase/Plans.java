@@ -1,7 +1,9 @@
 package io.holdfast.server.schema.usecase;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
@@ -21,12 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Gives other features the plans of this one. Thread-safe. */
 public record Plans(MemberContext member, SchemaCache cache) implements PlanService {
   private static final int ROOTS_MAX = 8;
-  private static final long ROOT_STEPS_MAX = 150_000_000;
+  private static final long SEARCH_STEPS_MAX = 500_000_000;
 
   @Override
   public Plan ofChanges(
@@ -36,21 +40,48 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
       Options options) {
     Planner planner = planner(caller, revision, options);
     Plan plan = planner.ofChanges(steps);
-    List<Map<Octets, Optional<StoredValue>>> outside =
-        steps.stream()
-            .<Map<Octets, Optional<StoredValue>>>map(
-                step -> Map.copyOf(Maps.filterKeys(step, key -> planner.layerOf(key).isEmpty())))
-            .toList();
-    Set<String> secret = new HashSet<>(plan.secrets().keys());
-    try {
-      for (String root : commonFolders(outside)) {
-        secret.addAll(
-            WorkMeter.part(ROOT_STEPS_MAX, () -> secretsUnder(root, caller, revision, outside)));
-      }
-    } catch (WorkMeter.Exceeded tooLarge) {
-      outside.forEach(step -> step.keySet().forEach(key -> secret.add(key.toString())));
+    if (!options.after().isEmpty()) {
+      return plan;
     }
+    Set<String> secret = new HashSet<>(plan.secrets().keys());
+    // The plan sees only the last value of each key.
+    Set<Octets> later = new HashSet<>();
+    List<Map<Octets, Optional<StoredValue>>> replaced = new ArrayList<>();
+    List<Map<Octets, Optional<StoredValue>>> outside = new ArrayList<>();
+    for (Map<Octets, Optional<StoredValue>> step : Lists.reverse(steps)) {
+      replaced.add(Map.copyOf(Maps.filterKeys(step, later::contains)));
+      outside.add(0, Map.copyOf(Maps.filterKeys(step, key -> planner.layerOf(key).isEmpty())));
+      later.addAll(step.keySet());
+    }
+    replaced.removeIf(Map::isEmpty);
+    secret.addAll(
+        orAll(
+            replaced,
+            () ->
+                replaced.stream()
+                    .map(
+                        step ->
+                            WorkMeter.part(
+                                () -> ofChanges(caller, revision, List.of(step), options)))
+                    .map(Plan::secrets)
+                    .flatMap(found -> Sets.union(found.keys(), found.unexamined()).stream())));
+    secret.addAll(
+        orAll(
+            outside,
+            () ->
+                commonFolders(outside).stream()
+                    .flatMap(root -> secretsUnder(root, caller, revision, outside).stream())));
     return plan.with(new Plan.SecretKeys(secret, plan.secrets().unexamined()));
+  }
+
+  /** The result of a search for secrets, or all keys if it takes too long. */
+  private static List<String> orAll(
+      List<Map<Octets, Optional<StoredValue>>> steps, Supplier<Stream<String>> search) {
+    try {
+      return WorkMeter.part(SEARCH_STEPS_MAX, () -> search.get().distinct().toList());
+    } catch (WorkMeter.Exceeded tooLarge) {
+      return steps.stream().flatMap(step -> step.keySet().stream()).map(Octets::toString).toList();
+    }
   }
 
   /** Includes the keys that no page of the plan examines. */
