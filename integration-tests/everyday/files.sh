@@ -143,20 +143,19 @@ many_keys_change() {
   ends 0 hold import many many.yaml
   expect '^changed 200 keys at revision 2$' "$said"
   expect '^changed 100 keys at revision 3$' "$(EDITOR='sed -i 1,100s/old/new/' hold edit many)"
-  EDITOR="sed -i 's/: .*/: all/'" ends 1 hold edit many
-  expect 'do not fit in one transaction.*nothing was changed' "$said"
-  expect '^200$' "$(grep -c ': all$' "$(sed -n 's/.*saved in \(.*\)\.$/\1/p' <<<"$said")")"
-  expect '"revision":3,' "$(ctl --user root:rootpw get many -w json)"
+  expect '^changed 200 keys at revision 4$' "$(EDITOR="sed -i 's/: .*/: all/'" hold edit many)"
   ctl --user root:rootpw role grant-permission config --prefix=true read half/
   ctl --user root:rootpw role grant-permission config --prefix=true readwrite half/k0
   ends 5 hold import half many.yaml --user ann:geheim
   expect '^$' "$(ctl --user root:rootpw get --prefix half/)"
   seq -f 'k%03g: old' 10001 >more.yaml
   ends 5 hold import half more.yaml --user ann:geheim
+  expect 'refused: half/k100: you may not write' "$said"
+  expect '^$' "$(ctl --user root:rootpw get --prefix half/)"
+  ends 0 hold import half more.yaml
   expect '10001 keys change in 157 transactions' "$said"
-  expect 'The first 64 of 10001 keys were changed, up to half/k064 at revision 4; the others were not' "$said"
 }
-row 'an edit or import is one revision, and a larger import says how far it has come' many_keys_change
+row 'an edit or import is one revision, and a larger import is checked whole before its first step' many_keys_change
 
 folders_are_compared() {
   start_member h
@@ -265,7 +264,7 @@ rollouts_with_other_features() {
   expect 'approval required' "$said"
   echo pool.size=1 >small.properties
   ends 0 hold import config/shop,prod small.properties --dry-run
-  expect 'warning: config/shop/ requires approval' "$said"
+  expect 'refused: config/shop/ changes only through an approved draft' "$said"
   ends 0 hold draft create first --application shop --set pool.size=20 --set db.password=canary --unset old --user ann:geheim
   expect '^\+ \*\*\*$' "$said"
   expect '^config/shop/pool/size$' "$said"
@@ -312,7 +311,7 @@ whole_store_is_mirrored() {
   hold schema set config/shop/size schema.json
   hold approval require config/shop/mail/
   echo mail.host=x >mail.properties
-  expect 'requires approval' "$(hold import config/shop,prod mail.properties --dry-run 2>&1)"
+  expect 'only through an approved draft' "$(hold import config/shop,prod mail.properties --dry-run 2>&1)"
   instance_reports
   hold draft create first --application shop --set mail.host=a --user ann:geheim
   hold draft approve first

@@ -21,6 +21,8 @@ public enum ErrorReason {
   TENANT_QUOTA,
   /** A transaction has more operations or comparisons than the server's {@code --max-txn-ops}. */
   TOO_MANY_OPERATIONS,
+  /** Parsing and checking the request takes more memory or time than the server allows. */
+  TOO_LARGE_TO_CHECK,
   /** The request needs a feature that some member does not support yet. */
   UPGRADE_REQUIRED,
   /** A member is disconnected, so the cluster refuses to change its membership. */

@@ -117,7 +117,8 @@ public final class DiffCommand implements Callable<Integer> {
         .setExpandAtFiles(false)
         .setErr(spec.commandLine().getErr())
         .parseArgs(words.toArray(String[]::new));
+    command.undertaking().compareOnly();
     int code = command.call();
-    return exitCode && command.foundDifferences() ? ExitCodes.DRIFT : code;
+    return exitCode && command.undertaking().differs() ? ExitCodes.DRIFT : code;
   }
 }

@@ -267,6 +267,13 @@ enum Failure {
       "the server's --max-txn-ops is the limit, 128 if it is not set; inTransaction needs one for"
           + " each key and each range that it reads",
       Code.INVALID_ARGUMENT),
+  TOO_LARGE_TO_CHECK(
+      "holdfast: parsing and checking this configuration takes more",
+      ErrorState.INVALID_ARGUMENT,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.INVALID_ARGUMENT),
   EMPTY_RANGE(
       "mvcc: watcher range is empty",
       ErrorState.INVALID_ARGUMENT,
@@ -489,6 +496,7 @@ enum Failure {
       case RESERVED_KEY -> ErrorReason.RESERVED_KEY;
       case TENANT_HAS_ENOUGH -> ErrorReason.TENANT_QUOTA;
       case TOO_MANY_OPERATIONS -> ErrorReason.TOO_MANY_OPERATIONS;
+      case TOO_LARGE_TO_CHECK -> ErrorReason.TOO_LARGE_TO_CHECK;
       case UPGRADE_REQUIRED -> ErrorReason.UPGRADE_REQUIRED;
       case UNHEALTHY -> ErrorReason.UNHEALTHY_CLUSTER;
       case NO_SUCH_ROLLOUT -> ErrorReason.DRAFT_NOT_FOUND;

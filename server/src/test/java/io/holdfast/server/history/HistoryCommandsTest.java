@@ -362,7 +362,9 @@ class HistoryCommandsTest {
     config("history", "orders").says("problem: " + prefix + "orders/broken.yaml: invalid YAML");
     config("rollback", "orders", "" + first, "--dry-run").exits(0).omits("approval");
     admin.rollouts().requireApproval(new ApprovalRule(prefix + "orders,prod/", Optional.empty()));
-    config("rollback", "orders", "" + first, "--dry-run").exits(0).says("requires approval");
+    config("rollback", "orders", "" + first, "--dry-run")
+        .exits(0)
+        .says("approved draft", "becomes a draft");
     config("rollback", "orders", "999999").says("does not exist yet").omits("--rev");
   }
 

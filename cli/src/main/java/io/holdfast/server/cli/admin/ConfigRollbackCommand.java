@@ -6,30 +6,26 @@ import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
-import io.holdfast.server.cli.content.Change;
-import io.holdfast.server.cli.content.DryRunCheck;
-import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.holdfast.server.cli.plan.Previewer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
-import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -60,7 +56,9 @@ final class ConfigRollbackCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "REVISION", description = "The revision to roll back to.")
   private long revision;
 
-  @Option(names = "--dry-run", description = "Show the changes without applying them.")
+  @Option(
+      names = "--dry-run",
+      description = "Show the changes and why they would be refused, without applying them.")
   private boolean dryRun;
 
   @Option(
@@ -103,9 +101,15 @@ final class ConfigRollbackCommand implements Callable<Integer> {
               "one revision cannot restore the properties: " + rollback.conflicts().orElse("")),
           "Use --in-steps to write " + steps.size() + " revisions; readers may see each of them.");
     }
+    if (dryRun) {
+      print(rollback, null, null);
+      check(connection, steps);
+      return 0;
+    }
+    check(connection, steps);
     Rollouts rollouts = administration.rollouts();
     Long written = null;
-    for (int step = 0; step < steps.size() && !dryRun; step++) {
+    for (int step = 0; step < steps.size(); step++) {
       try {
         written = apply(rollouts, steps.get(step));
       } catch (HoldfastException refused) {
@@ -119,36 +123,24 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       }
     }
     print(rollback, written, null);
-    if (dryRun && !override.isEmergency()) {
-      warnOfApproval(connection, rollback);
-    }
     return 0;
   }
 
-  /** A rule also covers the entries of a document, so the present values count. */
-  private void warnOfApproval(Connection connection, History.Rollback rollback) {
-    Map<String, SortedMap<Bytes, KeyContent>> layers = new HashMap<>();
-    List<Change> changes = new ArrayList<>();
-    for (KeyChange one : rollback.steps().stream().flatMap(List::stream).toList()) {
-      String layer = Layer.of(one.key().asUtf8(), options.scope().prefix()).orElseThrow().prefix();
-      KeyContent before =
-          layers
-              .computeIfAbsent(layer, first -> Folder.of(layer).read(connection, 0))
-              .get(one.key().dropFirst(Bytes.utf8(layer).length()));
-      changes.add(
-          new Change(
-              one.key(),
-              Optional.ofNullable(before),
-              one.value()
-                  .map(held -> KeyContent.of(held.bytes()).withContentType(held.contentType()))));
-    }
-    for (DryRunCheck check : ServiceLoader.load(DryRunCheck.class)) {
-      for (String warning : check.warnings(connection, changes)) {
-        store.complain(
-            TerminalText.line(
-                warning.replace("use holdfast draft create", "the rollback then becomes a draft")));
-      }
-    }
+  /** Previews all steps. An approval rule does not stop the rollback, but makes it a draft. */
+  private void check(Connection connection, List<List<KeyChange>> steps) {
+    History.Scope scope = options.scope();
+    Preview.Options direct =
+        Preview.Options.DEFAULT
+            .withPlan(Plan.Options.DEFAULT.withPrefix(scope.prefix()))
+            .withSchemaOverride(override.isGiven());
+    List<Preview.Finding> findings =
+        Previewer.of(connection, steps, direct).findings().stream()
+            .filter(one -> dryRun || one.kind() != Kind.APPROVAL)
+            .toList();
+    new Findings(
+            Optional.of(scope.prefix()),
+            Map.of(Kind.APPROVAL, "The rollback then becomes a draft."))
+        .report(findings, dryRun, note -> store.complain(TerminalText.line(note)));
   }
 
   private static long apply(Rollouts rollouts, List<KeyChange> changes) {

@@ -3,22 +3,27 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.DraftSource;
+import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
-import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.SecretKeys;
-import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,18 +74,45 @@ public final class DraftCommand extends Group {
           boolean force) {
     String target = application.requiredTarget();
     Access access = store.access();
-    Function<Connection, List<KeyChange>> changes = source.read(target, access, override.isGiven());
+    Function<Connection, List<KeyChange>> changes = source.read(target, access);
     return access.use(
         source.creation(name, target),
         override,
         connection -> {
-          Rollouts rollouts = Administration.of(connection).rollouts();
-          Rollout created =
-              rollouts.create(
-                  new Draft(name, target, override.message(), changes.apply(connection), force));
-          store.print(review(store, connection, created, false));
+          Draft draft =
+              new Draft(name, target, override.message(), changes.apply(connection), force);
+          check(store, connection, draft, override);
+          Rollout created = Administration.of(connection).rollouts().create(draft);
+          store.print(review(store, connection, created, false, false));
           return 0;
         });
+  }
+
+  private static void check(
+      StoreOptions store, Connection connection, Draft draft, OverrideOption override) {
+    String root = ApplicationKeys.of(draft.target()).root();
+    Preview preview =
+        Previewer.of(
+            connection,
+            List.of(draft.changes()),
+            Preview.Options.DEFAULT
+                .withPlan(Plan.Options.DEFAULT.withPrefix(root))
+                .withSchemaOverride(override.isGiven())
+                .withDraft(
+                    new Preview.Draft(
+                        draft.name(), draft.target(), draft.message(), draft.replace())));
+    Map<Kind, String> remedies =
+        Map.of(Kind.DRAFT_NAME, "Choose another name, or replace a draft with --force.");
+    new Findings(Optional.of(root), remedies)
+        .report(except(preview.findings(), Kind.APPROVAL), false, notes(store));
+  }
+
+  private static List<Preview.Finding> except(List<Preview.Finding> findings, Kind... kinds) {
+    return findings.stream().filter(one -> !List.of(kinds).contains(one.kind())).toList();
+  }
+
+  private static Consumer<String> notes(StoreOptions store) {
+    return note -> store.complain(TerminalText.line(note));
   }
 
   private static int review(
@@ -96,32 +128,29 @@ public final class DraftCommand extends Group {
         name,
         connection -> {
           Rollout draft = work.apply(Administration.of(connection).rollouts());
-          store.print(review(store, connection, draft, reveal));
+          store.print(review(store, connection, draft, reveal, true));
           return 0;
         });
   }
 
-  /** Prints the plan, and returns the changes of the keys. */
+  /** Prints the plan and what would stop a rollout, and returns the changes of the keys. */
   private static CommandOutput review(
-      StoreOptions store, Connection connection, Rollout draft, boolean reveal) {
+      StoreOptions store, Connection connection, Rollout draft, boolean reveal, boolean findings) {
     Rollouts rollouts = Administration.of(connection).rollouts();
     String reference = RolloutCommand.reference(rollouts, draft);
     List<KeyDiff> keys = rollouts.diff(reference, reveal);
-    Optional<Plan> plan =
-        Plans.ifAvailable(() -> rollouts.plan(reference, Plan.Options.DEFAULT.withReveal(reveal)));
+    String root = ApplicationKeys.of(draft.draft().target()).root();
+    Preview preview =
+        Previewer.ofDraft(
+            connection, reference, keys, Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal));
+    Optional<Plan> plan = Optional.of(preview).filter(Previewer::hasPlan).map(Preview::plan);
     plan.ifPresent(one -> store.explain(PlanText.of(one) + "\n"));
-    String target = draft.draft().target();
-    String root = target.substring(0, target.lastIndexOf('/', target.length() - 2) + 1);
-    List<Shown> shown =
-        keys.stream()
-            .filter(key -> !key.masked())
-            .map(key -> new Shown(key.key(), key.before(), key.after()))
-            .toList();
-    Set<String> secrets =
-        reveal
-            ? Set.of()
-            : SecretKeys.among(connection, shown, Optional.of(root), plan, store::complain);
-    return RolloutAnswers.diff(draft, keys, plan, secrets);
+    if (findings) {
+      // The output has the approval and the conflicts, and a reviewer need not be able to publish.
+      Findings.print(
+          except(preview.findings(), Kind.APPROVAL, Kind.CONFLICT, Kind.PERMISSION), notes(store));
+    }
+    return RolloutAnswers.diff(draft, keys, plan, reveal ? Set.of() : SecretKeys.in(preview));
   }
 
   @Command(

@@ -1,17 +1,17 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.formats.keys.Dialect;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.plan.Findings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.ServiceLoader;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Mixin;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** How a command goes about its changes: it shows them, and makes them unless told otherwise. */
-final class ApplyOptions {
+public final class ApplyOptions {
   private static final int CLIENT_MESSAGE_BYTES = 4 << 20;
   private static final int EVENT_OVERHEAD_BYTES = 64;
 
@@ -29,7 +29,7 @@ final class ApplyOptions {
 
   @Option(
       names = "--dry-run",
-      description = "Show the changes and check them against the schemas, without applying them.")
+      description = "Show the changes and why they would be refused, without applying them.")
   private boolean dryRun;
 
   @Mixin private PreviewOptions preview;
@@ -38,26 +38,23 @@ final class ApplyOptions {
   /** Whether the last comparison found anything to change. */
   private boolean differs;
 
-  boolean differs() {
+  private boolean comparesOnly;
+
+  public boolean differs() {
     return differs;
+  }
+
+  /** Leaves out the findings that concern the write and not the values. */
+  public void compareOnly() {
+    comparesOnly = true;
   }
 
   Optional<String> root() {
     return preview.root();
   }
 
-  /** Sets the dialect in which the plan shows applications that the store does not know. */
-  void assume(Dialect dialect) {
-    preview.assume(dialect);
-  }
-
-  /** Masks the values that are secrets under the keys that they are copied from. */
-  void copyFrom(Folder source, Folder target) {
-    preview.copyFrom(
-        key ->
-            Optional.of(key)
-                .filter(name -> name.startsWith(target.path()))
-                .map(name -> source.path() + name.substring(target.path().length())));
+  PreviewOptions preview() {
+    return preview;
   }
 
   Layers layers() {
@@ -70,7 +67,7 @@ final class ApplyOptions {
 
   /** For changes that somebody has made by hand, one by one: all or none. */
   void runAtOnce(Connection store, Changes changes) {
-    showAndCheck(store, changes, false);
+    show(store, changes, whole(store, changes), false);
     run(changes, () -> changes.makeAtOnce(store));
   }
 
@@ -82,30 +79,45 @@ final class ApplyOptions {
         override,
         store -> {
           Changes changes = comparison.apply(store).sparingLeases();
-          boolean enforced = showAndCheck(store, changes, inSteps.isGiven()) && !override.isGiven();
-          if (!inSteps.isGiven()) {
+          if (inSteps.isGiven() || !changes.fitsOneRevision()) {
+            ValidSteps steps = steps(store, changes);
+            show(store, changes, steps.preview(), inSteps.isGiven());
+            run(changes, () -> make(store, changes, steps, access, action));
+          } else {
+            show(store, changes, whole(store, changes), false);
             warnOfLargeRevision(changes);
+            run(changes, () -> make(store, changes, access, action));
           }
-          run(
-              changes,
-              () -> {
-                OptionalLong whole =
-                    changes.steps().size() > 1 && !inSteps.isGiven()
-                        ? changes.makeInOneRevision(store)
-                        : OptionalLong.empty();
-                if (whole.isPresent()) {
-                  return whole.getAsLong();
-                }
-                List<List<Change>> steps =
-                    enforced && changes.steps().size() > 1
-                        ? ValidSteps.of(store, changes)
-                        : changes.steps();
-                warnOfSteps(changes, steps.size());
-                return changes.makeInSteps(
-                    store, steps, failure -> access.explain(action, failure));
-              });
           return 0;
         });
+  }
+
+  private Preview whole(Connection store, Changes changes) {
+    return preview.ask(store, override, List.of(), changes.order().revisions(changes.all()));
+  }
+
+  private ValidSteps steps(Connection store, Changes changes) {
+    return ValidSteps.of(changes, (earlier, next) -> preview.ask(store, override, earlier, next));
+  }
+
+  private long make(Connection store, Changes changes, Access access, Action action) {
+    if (changes.steps().size() == 1) {
+      return changes.makeAtOnce(store);
+    }
+    return changes
+        .makeInOneRevision(store)
+        .orElseGet(
+            () -> {
+              ValidSteps steps = steps(store, changes);
+              report(steps.preview().refusals());
+              return make(store, changes, steps, access, action);
+            });
+  }
+
+  private long make(
+      Connection store, Changes changes, ValidSteps steps, Access access, Action action) {
+    warnOfSteps(changes, steps.all().size());
+    return changes.makeInSteps(store, steps.all(), failure -> access.explain(action, failure));
   }
 
   /** Counts the previous values too, which a watch can ask for. */
@@ -117,7 +129,7 @@ final class ApplyOptions {
               + one.size()
               + one.before().map(held -> one.key().length() + held.value().length()).orElse(0);
     }
-    if (bytes > CLIENT_MESSAGE_BYTES && changes.fitsOneRevision()) {
+    if (bytes > CLIENT_MESSAGE_BYTES) {
       Notes.print(
           spec,
           "warning: the events of this revision can exceed gRPC's default message limit of 4 MiB."
@@ -146,26 +158,26 @@ final class ApplyOptions {
     }
   }
 
-  /** Returns whether any schema applies. */
-  private boolean showAndCheck(Connection store, Changes changes, boolean inSteps) {
+  private void show(Connection store, Changes changes, Preview answer, boolean inSteps) {
     differs = !changes.isEmpty();
-    preview.show(store, changes);
-    Consumer<String> notes = note -> Notes.print(spec, note);
+    preview.show(store, changes, answer);
     if (!inSteps && dryRun) {
       changes
           .order()
           .conflict()
-          .ifPresent(conflict -> notes.accept("warning: this needs --in-steps: " + conflict));
+          .ifPresent(conflict -> Notes.print(spec, "warning: this needs --in-steps: " + conflict));
     } else if (!inSteps) {
       changes.order().requireOneRevision();
     }
-    SchemaPreview schemas = SchemaPreview.of(store, changes, notes);
-    if (dryRun && !override.isEmergency()) {
-      ServiceLoader.load(DryRunCheck.class)
-          .forEach(check -> check.warnings(store, changes.all()).forEach(notes));
-    }
-    schemas.report(override.isGiven(), notes);
-    return schemas.checked();
+    report(answer.findings());
+  }
+
+  private void report(List<Preview.Finding> findings) {
+    new Findings(root(), Map.of())
+        .report(
+            findings.stream().filter(one -> !comparesOnly || one.kind() == Kind.SCHEMA).toList(),
+            dryRun,
+            note -> Notes.print(spec, note));
   }
 
   private void run(Changes changes, LongSupplier making) {

@@ -8,12 +8,13 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
-import io.holdfast.server.cli.plan.SecretKeys.Shown;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.cli.plan.SecretKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One key that is to hold something else, or nothing.
@@ -37,10 +38,18 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
         OptionalLong.of(before.map(KeyContent::modRevision).orElse(0L)));
   }
 
-  /** What a preview prints of it. */
-  public Shown shown() {
-    Function<KeyContent, Value> value = held -> new Value(held.value(), held.contentType());
-    return new Shown(key, before.map(value), after.map(value));
+  /** By its name or by the form of a value, which is all that is known with etcd. */
+  public boolean looksSecret(Layers layers) {
+    return SecretKeys.looksSecret(
+        layers, key, Stream.concat(before.stream(), after.stream()).map(KeyContent::value));
+  }
+
+  /** A put of its new value, or else of its old one, under any key. */
+  KeyChange putAt(Bytes name) {
+    return new KeyChange(
+        name,
+        after.or(() -> before).map(held -> new Value(held.value(), held.contentType())),
+        OptionalLong.empty());
   }
 
   public List<Operation> operations() {

@@ -133,6 +133,11 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
     return make(store, all, "Nothing was changed");
   }
 
+  static boolean exceedsTransaction(HoldfastException failed) {
+    return failed.reason() == ErrorReason.TOO_MANY_OPERATIONS
+        || (failed.errorState() == ErrorState.MESSAGE_TOO_LARGE && !failed.outcomeUnknown());
+  }
+
   /**
    * The same for more than one transaction takes.
    *
@@ -140,9 +145,10 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
    */
   public OptionalLong makeInOneRevision(Connection store) {
     order.requireOneRevision();
-    if (!fitsOneRevision()) {
-      return OptionalLong.empty();
-    }
+    return fitsOneRevision() ? makeLarge(store, all, "Nothing was changed") : OptionalLong.empty();
+  }
+
+  private static OptionalLong makeLarge(Connection store, List<Change> all, String progress) {
     Rollouts.Applied applied;
     try {
       applied =
@@ -157,7 +163,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
     if (!applied.conflicts().isEmpty()) {
       throw conflict(
           applied.conflicts().stream().map(key -> TerminalText.line(key.asUtf8())).toList(),
-          "Nothing was changed");
+          progress);
     }
     return OptionalLong.of(applied.revision());
   }
@@ -217,7 +223,16 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
                 changes.stream(),
                 order.rivals().stream().limit(Math.max(0, 2 * AT_ONCE_MAX - changes.size())))
             .toList();
-    TxnResult result = store.txn(request(changes, guarded));
+    TxnResult result;
+    try {
+      result = store.txn(request(changes, guarded));
+    } catch (HoldfastException failed) {
+      if (!exceedsTransaction(failed)) {
+        throw failed;
+      }
+      // The member's limits for a transaction do not apply to this, nor did they to the preview.
+      return makeLarge(store, changes, progress).orElseThrow(() -> failed);
+    }
     if (!result.succeeded()) {
       throw conflict(guarded, result, progress);
     }

@@ -4,6 +4,5 @@ import java.util.concurrent.Callable;
 
 /** A command that compares keys with a source, and whose dry run {@code diff} uses. */
 public interface Comparison extends Callable<Integer> {
-  /** After the call: whether any key has to change. */
-  boolean foundDifferences();
+  ApplyOptions undertaking();
 }

@@ -47,15 +47,15 @@ public final class CopyCommand implements Comparison {
   private boolean replace;
 
   @Override
-  public boolean foundDifferences() {
-    return undertaking.differs();
+  public ApplyOptions undertaking() {
+    return undertaking;
   }
 
   @Override
   public Integer call() {
     Folder source = Folder.of(from);
     Folder target = Folder.of(to);
-    undertaking.copyFrom(source, target);
+    undertaking.preview().copyFrom(source, target);
     return undertaking.runInSteps(
         inSteps,
         connection.access(),

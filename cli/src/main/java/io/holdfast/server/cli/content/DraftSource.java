@@ -63,11 +63,9 @@ public final class DraftSource {
    * Reads the file and checks the options.
    *
    * @param target the application's prefix
-   * @param override whether schema violations are only reported
-   * @return compares them with the store, and prints what the schemas find
+   * @return compares them with the store
    */
-  public Function<Connection, List<KeyChange>> read(
-      String target, Access access, boolean override) {
+  public Function<Connection, List<KeyChange>> read(String target, Access access) {
     if (file == null && (prune || (set.isEmpty() && unset.isEmpty()))) {
       throw CommandFailure.usage(
           prune ? "--prune needs --file" : "no changes given", "Specify --set, --unset or --file.");
@@ -111,7 +109,6 @@ public final class DraftSource {
       deletions(layer, stored, dialect).forEach(one -> byKey.put(one.key(), one));
       Changes changes = new Changes(List.copyOf(byKey.values()), List.of()).sparingLeases();
       changes.spared().forEach(one -> note(one.key().asUtf8() + " has a lease and is left alone"));
-      SchemaPreview.of(store, changes, this::note).report(override, this::note);
       return changes.all().stream().map(Change::conditional).toList();
     };
   }

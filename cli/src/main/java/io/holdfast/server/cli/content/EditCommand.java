@@ -2,8 +2,6 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.api.internal.PlatformFiles;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorReason;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
@@ -41,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  EDITOR='code --wait' holdfast edit config/shop",
       "",
       "The file has one key per line; deleting a line deletes the key. The changes"
-          + " are applied in one transaction, which fails if another client has modified"
+          + " are applied in one revision, which fails if another client has modified"
           + " one of the changed keys."
     })
 public final class EditCommand implements Callable<Integer> {
@@ -82,7 +80,7 @@ public final class EditCommand implements Callable<Integer> {
       try {
         apply(store, folder, now, file);
       } catch (HoldfastException failed) {
-        throw kept(file, isTooMuch(failed) ? tooMuch() : explain.apply(failed));
+        throw kept(file, Changes.exceedsTransaction(failed) ? tooMuch() : explain.apply(failed));
       } catch (CommandFailure failed) {
         throw kept(file, failed);
       }
@@ -104,11 +102,6 @@ public final class EditCommand implements Callable<Integer> {
             .withRoot(undertaking.root().orElse(null));
     undertaking.runAtOnce(
         store, now.changes(ImportedFile.read(file.toString(), folder, asWritten)));
-  }
-
-  private static boolean isTooMuch(HoldfastException failure) {
-    return failure.errorState() == ErrorState.MESSAGE_TOO_LARGE
-        || failure.reason() == ErrorReason.TOO_MANY_OPERATIONS;
   }
 
   private static CommandFailure tooMuch() {

@@ -2,7 +2,7 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.rollout.Value;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.server.cli.plan.SecretKeys;
@@ -25,10 +25,8 @@ public final class ExpandedSecrets {
         || StoredDocument.of(key, Optional.empty()).isPresent()) {
       return;
     }
-    SecretKeys.Shown written =
-        new SecretKeys.Shown(Bytes.utf8(key), List.of(new Value(value, Optional.empty())));
-    if (SecretKeys.among(store, List.of(written), Optional.empty(), Optional.empty(), notes)
-        .contains(key)) {
+    List<KeyChange> written = List.of(KeyChange.put(key, value.asUtf8()));
+    if (SecretKeys.among(store, List.of(written), Optional.empty(), notes).contains(key)) {
       notes.accept(
           "warning: "
               + key

@@ -2,8 +2,10 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
@@ -13,7 +15,6 @@ import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberHttpClient;
 import io.holdfast.server.cli.plan.SecretKeys;
-import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -100,16 +102,25 @@ public final class HistoryCommand implements Callable<Integer> {
         });
   }
 
-  /** Asks without the values that look like secrets: those mask only their own versions. */
+  /**
+   * Asks without the values that look like secrets: those mask only their own versions. Otherwise
+   * only the versions of a document differ, by their entries.
+   */
   private boolean isSecret(Connection store, List<JsonObject> versions) {
-    List<Value> values =
+    Stream<Value> documents =
         versions.stream()
             .flatMap(version -> typed(version).stream())
             .filter(one -> !Secrets.isIn(one.bytes().asUtf8()))
+            .filter(
+                one -> StoredDocument.of(key, one.contentType().map(Bytes::asUtf8)).isPresent());
+    List<List<KeyChange>> revisions =
+        Stream.concat(Stream.of(new Value(Bytes.EMPTY, Optional.empty())), documents)
+            .distinct()
+            .map(
+                one ->
+                    List.of(new KeyChange(Bytes.utf8(key), Optional.of(one), OptionalLong.empty())))
             .toList();
-    List<Shown> shown = List.of(new Shown(Bytes.utf8(key), values));
-    return SecretKeys.among(
-            store, shown, Optional.empty(), Optional.empty(), note -> Notes.print(spec, note))
+    return SecretKeys.among(store, revisions, Optional.empty(), note -> Notes.print(spec, note))
         .contains(key);
   }
 

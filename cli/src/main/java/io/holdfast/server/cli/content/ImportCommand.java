@@ -70,8 +70,8 @@ public final class ImportCommand implements Comparison {
   private boolean replaceProfiles;
 
   @Override
-  public boolean foundDifferences() {
-    return undertaking.differs();
+  public ApplyOptions undertaking() {
+    return undertaking;
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class ImportCommand implements Comparison {
         writing(targets),
         store -> {
           Changes changes = changes(plan, access, store);
-          undertaking.assume(plan.dialect());
+          undertaking.preview().assume(plan.dialect());
           plan.notes().forEach(note -> Notes.print(spec, ImportedFile.label(file) + ": " + note));
           return changes;
         });

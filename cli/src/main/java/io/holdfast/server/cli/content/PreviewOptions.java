@@ -2,24 +2,23 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.plan.PlanText;
-import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.SecretKeys;
-import io.holdfast.server.cli.plan.SecretKeys.Shown;
 import java.io.PrintWriter;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -41,13 +40,16 @@ public final class PreviewOptions {
 
   private Dialect dialect = Dialect.SMALLRYE;
 
-  /** For a copy: the key from which a key gets its value. */
-  private Function<String, Optional<String>> origins = key -> Optional.empty();
+  /** The key from which a key gets its value; null except in a copy. */
+  private UnaryOperator<Bytes> origin;
 
-  void copyFrom(Function<String, Optional<String>> sources) {
-    origins = sources;
+  /** Masks the values that are secrets under the keys that they are copied from. */
+  void copyFrom(Folder source, Folder target) {
+    Bytes prefix = Bytes.utf8(target.path());
+    origin = key -> key.startsWith(prefix) ? source.key(key.dropFirst(prefix.length())) : key;
   }
 
+  /** Sets the dialect in which the plan shows applications that the store does not know. */
   void assume(Dialect assumed) {
     dialect = assumed;
   }
@@ -56,102 +58,92 @@ public final class PreviewOptions {
     return Optional.ofNullable(root);
   }
 
-  void show(Connection store, Changes changes) {
-    Optional<Plan> plan = changes.isEmpty() ? Optional.empty() : plan(store, changes);
+  /** Asks the store about some revisions that follow others. */
+  Preview ask(
+      Connection store,
+      OverrideOption override,
+      List<List<Change>> earlier,
+      List<List<Change>> revisions) {
+    Plan.Options plan = Plan.Options.DEFAULT.withReveal(reveal).withDialect(dialect.toString());
+    return Previewer.of(
+        store,
+        conditional(revisions),
+        Preview.Options.DEFAULT
+            .withSchemaOverride(override.isGiven())
+            .withAssumed(conditional(earlier))
+            .withPlan(root().map(plan::withPrefix).orElse(plan)));
+  }
+
+  private static List<List<KeyChange>> conditional(List<List<Change>> revisions) {
+    return revisions.stream().map(all -> all.stream().map(Change::conditional).toList()).toList();
+  }
+
+  void show(Connection store, Changes changes, Preview preview) {
+    List<Change> shown = Stream.concat(changes.all().stream(), changes.spared().stream()).toList();
+    Predicate<Bytes> encrypted = origin == null ? key -> false : SecretKeys.encrypted(store);
     Set<String> secrets = new HashSet<>();
+    Plan plan = preview.plan();
     if (!reveal) {
-      List<Shown> shown =
-          Stream.concat(changes.all().stream(), changes.spared().stream())
-              .map(Change::shown)
-              .toList();
-      secrets.addAll(secrets(store, shown, plan));
-      Set<String> copied = copiedSecrets(store, shown, secrets);
+      secrets.addAll(SecretKeys.in(preview));
+      secrets.addAll(secrets(store, changes.spared(), key -> key));
+      Set<String> copied =
+          origin == null ? Set.of() : copiedSecrets(store, shown, secrets, encrypted);
       secrets.addAll(copied);
-      plan = plan.map(one -> copied.isEmpty() ? one : SecretKeys.masking(one, copied));
+      plan = copied.isEmpty() ? plan : SecretKeys.masking(plan, copied);
     }
-    changes.show(one -> secrets.contains(one.key().asUtf8()));
-    warnOfLostEncryption(store, changes);
+    Layers layers = Layers.of(root());
+    changes.show(
+        one -> secrets.contains(one.key().asUtf8()) || (!reveal && one.looksSecret(layers)));
+    if (origin != null) {
+      warnOfLostEncryption(changes, encrypted);
+    }
     changes.order().notes().forEach(note -> Notes.print(spec, note));
-    if (plan.filter(
-            one -> !one.applications().isEmpty() || !one.notes().isEmpty() || touchesLayer(changes))
-        .isPresent()) {
+    boolean touchesLayer =
+        changes.all().stream().anyMatch(one -> layers.prefixOf(one.key().asUtf8()).isPresent());
+    if (Previewer.hasPlan(preview)
+        && (touchesLayer || !plan.applications().isEmpty() || !plan.notes().isEmpty())) {
       PrintWriter err = spec.commandLine().getErr();
-      err.print(PlanText.of(plan.orElseThrow()));
+      err.print(PlanText.of(plan));
       err.flush();
     }
   }
 
-  private void warnOfLostEncryption(Connection store, Changes changes) {
-    Map<Bytes, Bytes> sources = new HashMap<>();
-    changes.all().stream()
-        .filter(one -> one.after().isPresent())
-        .forEach(
-            one ->
-                origins
-                    .apply(one.key().asUtf8())
-                    .ifPresent(from -> sources.put(one.key(), Bytes.utf8(from))));
-    if (sources.isEmpty()) {
-      return;
-    }
-    Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
-    sources
-        .entrySet()
-        .removeIf(one -> encrypted.test(one.getKey()) || !encrypted.test(one.getValue()));
-    if (!sources.isEmpty()) {
+  private void warnOfLostEncryption(Changes changes, Predicate<Bytes> encrypted) {
+    long exposed =
+        changes.all().stream()
+            .filter(one -> one.after().isPresent())
+            .filter(one -> !encrypted.test(one.key()) && encrypted.test(origin.apply(one.key())))
+            .count();
+    if (exposed > 0) {
       Notes.print(
           spec,
           "warning: the target is not encrypted, so "
-              + sources.size()
+              + exposed
               + " encrypted value(s) would be stored there in plaintext; run `holdfast encryption add`"
               + " for the target, and `holdfast defrag --erase` if they are copied already");
     }
   }
 
-  private Set<String> secrets(Connection store, List<Shown> keys, Optional<Plan> plan) {
-    return SecretKeys.among(store, keys, root(), plan, note -> Notes.print(spec, note));
+  /** The keys under which the values of some changes would be secrets. */
+  private Set<String> secrets(Connection store, List<Change> changes, UnaryOperator<Bytes> place) {
+    List<KeyChange> puts = changes.stream().map(one -> one.putAt(place.apply(one.key()))).toList();
+    return puts.isEmpty()
+        ? Set.of()
+        : SecretKeys.among(store, List.of(puts), root(), note -> Notes.print(spec, note));
   }
 
   /** The keys whose values are a secret where they come from, which their plan cannot know. */
-  private Set<String> copiedSecrets(Connection store, List<Shown> keys, Set<String> known) {
-    Map<String, Shown> sources = new HashMap<>();
-    for (Shown one : keys) {
-      origins
-          .apply(one.key().asUtf8())
-          .ifPresent(
-              from -> sources.put(one.key().asUtf8(), new Shown(Bytes.utf8(from), one.values())));
-    }
-    if (sources.isEmpty()) {
-      return Set.of();
-    }
-    Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
-    Set<String> secrets = secrets(store, List.copyOf(sources.values()), Optional.empty());
-    sources
-        .entrySet()
-        .removeIf(
-            one ->
-                !encrypted.test(one.getValue().key())
-                    && (known.contains(one.getKey())
-                        || !secrets.contains(one.getValue().key().asUtf8())));
-    return sources.keySet();
-  }
-
-  private boolean touchesLayer(Changes changes) {
-    return changes.all().stream()
-        .anyMatch(one -> Layers.of(root()).prefixOf(one.key().asUtf8()).isPresent());
-  }
-
-  /** The plan only informs, so its failure does not stop the write. */
-  private Optional<Plan> plan(Connection store, Changes changes) {
-    List<List<KeyChange>> steps =
-        changes.order().revisions(changes.all()).stream()
-            .map(step -> step.stream().map(Change::conditional).toList())
-            .toList();
-    Plan.Options options = Plan.Options.DEFAULT.withReveal(reveal).withDialect(dialect.toString());
-    try {
-      return Plans.ofSteps(store, steps, root().map(options::withPrefix).orElse(options));
-    } catch (HoldfastException failed) {
-      Notes.print(spec, "cannot show which properties change: " + failed.getMessage());
-      return Optional.empty();
-    }
+  private Set<String> copiedSecrets(
+      Connection store, List<Change> changes, Set<String> known, Predicate<Bytes> encrypted) {
+    Set<String> sources = secrets(store, changes, origin);
+    return changes.stream()
+        .map(Change::key)
+        .filter(
+            key ->
+                encrypted.test(origin.apply(key))
+                    || (!known.contains(key.asUtf8())
+                        && sources.contains(origin.apply(key).asUtf8())))
+        .map(Bytes::asUtf8)
+        .collect(Collectors.toSet());
   }
 }

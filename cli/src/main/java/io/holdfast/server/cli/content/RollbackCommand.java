@@ -55,8 +55,8 @@ public final class RollbackCommand implements Comparison {
   private long revision;
 
   @Override
-  public boolean foundDifferences() {
-    return undertaking.differs();
+  public ApplyOptions undertaking() {
+    return undertaking;
   }
 
   @Override

@@ -1,65 +1,65 @@
 package io.holdfast.server.cli.content;
 
-import io.holdfast.driver.Connection;
-import io.holdfast.driver.admin.SchemaFinding;
-import io.holdfast.server.cli.TerminalText;
-import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.driver.admin.Preview;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Splits changes that are valid as a whole into transactions that are each valid, since a schema
- * checks every one: a group stays together, and a value comes before the references to it.
+ * Transactions for changes that are not written in one revision. A schema checks every one, so a
+ * group must stay together, and a value must come before the references to it.
+ *
+ * @param preview has refusals if no such transactions were found
  */
-final class ValidSteps {
+public record ValidSteps(List<List<Change>> all, Preview preview) {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]++)");
 
-  private ValidSteps() {}
+  /** Previews some revisions that follow others. */
+  public interface Store {
+    Preview preview(List<List<Change>> earlier, List<List<Change>> revisions);
+  }
 
-  /** Throws a {@link CommandFailure} if it finds no such transactions. */
-  static List<List<Change>> of(Connection store, Changes changes) {
-    Changes all = changes.arranged(inDependencyOrder(changes.all()));
-    List<Change> ordered = all.all();
-    // The transactions before one are checked with it, as far as one request holds them.
-    int checkable =
-        Math.min(
-            SchemaPreview.partsOf(new Changes(ordered, List.of())).get(0).size(),
-            ordered.size() - 1);
-    List<List<Change>> steps = new ArrayList<>();
-    int start = 0;
-    while (start < ordered.size()) {
-      int end = start + all.stepAt(start).size();
-      while (end <= checkable) {
-        Optional<SchemaFinding> violation =
-            SchemaPreview.check(store, ordered.subList(0, end)).findings().stream()
-                .filter(SchemaFinding::violation)
-                .findFirst();
-        if (violation.isEmpty()) {
-          break;
-        }
-        if (--end == start) {
-          throw unsplittable(violation.get());
-        }
+  public static ValidSteps of(Changes changes, Store store) {
+    List<List<Change>> steps = changes.steps();
+    Preview preview = store.preview(List.of(), steps);
+    if (steps.size() < 2 || !violatesSchema(preview)) {
+      return new ValidSteps(steps, preview);
+    }
+    if (changes.fitsOneRevision()) {
+      Preview whole = store.preview(List.of(), changes.order().revisions(changes.all()));
+      if (violatesSchema(whole)) {
+        return new ValidSteps(steps, whole);
       }
-      steps.add(ordered.subList(start, end));
-      start = end;
+    }
+    steps = split(changes.arranged(inDependencyOrder(changes.all())), store);
+    return new ValidSteps(steps, store.preview(List.of(), steps));
+  }
+
+  /** Shortens each step until the store accepts it, and gives up at the first that it does not. */
+  private static List<List<Change>> split(Changes changes, Store store) {
+    List<List<Change>> steps = new ArrayList<>();
+    boolean valid = true;
+    int start = 0;
+    while (start < changes.all().size()) {
+      List<Change> longest = changes.stepAt(start);
+      int length = longest.size();
+      while (valid
+          && length > 0
+          && violatesSchema(store.preview(steps, List.of(longest.subList(0, length))))) {
+        length--;
+      }
+      valid &= length > 0;
+      steps.add(valid ? longest.subList(0, length) : longest);
+      start += steps.get(steps.size() - 1).size();
     }
     return steps;
   }
 
-  private static CommandFailure unsplittable(SchemaFinding violation) {
-    return new CommandFailure(
-        ExitCodes.FAILED,
-        "the changes are valid as a whole, but too many depend on each other for one transaction;"
-            + " in between, "
-            + TerminalText.line(violation.message()),
-        "Nothing was changed. Store the file as one document, or use --override-schema.");
+  private static boolean violatesSchema(Preview preview) {
+    return preview.refusals().stream().anyMatch(one -> one.kind() == Preview.Kind.SCHEMA);
   }
 
   /** What an expression refers to comes first, and deletions come last. */

@@ -187,7 +187,7 @@ final class PlanReport {
     Layers layers = Layers.of(options.prefix());
     return TerminalText.line(key)
         + "\n"
-        + (!options.reveal() && change.shown().looksSecret(layers)
+        + (!options.reveal() && change.looksSecret(layers)
             ? LineDifference.masked(before, after)
             : LineDifference.of(before, after));
   }

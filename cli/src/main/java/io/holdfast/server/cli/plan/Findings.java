@@ -6,6 +6,7 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,9 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
   /** One line, which is not escaped. */
   public static String line(Finding finding) {
     String level = isError(finding) ? "error: " : finding.refusal() ? "refused: " : "warning: ";
-    return level + (finding.key().isEmpty() ? "" : finding.key() + ": ") + finding.message();
+    // The message of an approval rule names its prefix.
+    boolean withKey = !finding.key().isEmpty() && finding.kind() != Kind.APPROVAL;
+    return level + (withKey ? finding.key() + ": " : "") + finding.message();
   }
 
   /** Prints the first warnings, and then all refusals. */
@@ -116,7 +119,10 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
   /** The remedy for the first refusal of each kind; not escaped. */
   public String remedy(List<Finding> refusals) {
     Map<Kind, String> byKind = new LinkedHashMap<>();
-    refusals.forEach(one -> byKind.computeIfAbsent(one.kind(), first -> remedy(one)));
+    // That for a permission ends with a command to copy, so it comes last.
+    refusals.stream()
+        .sorted(Comparator.comparing(one -> one.kind() == Kind.PERMISSION))
+        .forEach(one -> byKind.computeIfAbsent(one.kind(), first -> remedy(one)));
     return byKind.values().stream().filter(one -> !one.isEmpty()).collect(Collectors.joining(" "));
   }
 

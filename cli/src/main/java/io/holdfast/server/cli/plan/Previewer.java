@@ -3,6 +3,7 @@ package io.holdfast.server.cli.plan;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -14,6 +15,8 @@ import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.KeyDiff;
+import io.holdfast.driver.rollout.Value;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.reserved.CompanionKey;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,8 +52,38 @@ public final class Previewer {
   /** Returns the preview of some revisions, in this order. */
   public static Preview of(
       Connection store, List<List<KeyChange>> revisions, Preview.Options options) {
-    return Plans.ifAvailable(() -> Administration.of(store).previews().preview(revisions, options))
-        .orElseGet(() -> new Previewer(store, revisions, options).fallback());
+    Previewer previewer = new Previewer(store, revisions, options);
+    try {
+      return Plans.ifAvailable(
+              () -> Administration.of(store).previews().preview(revisions, options))
+          .orElseGet(previewer::fallback);
+    } catch (HoldfastException failed) {
+      if (!isTooLarge(failed)) {
+        throw failed;
+      }
+      return revisions.size() > 1 ? previewer.inHalves() : previewer.fallback();
+    }
+  }
+
+  /**
+   * Returns the preview of publishing a stored draft.
+   *
+   * @param keys its changes, for a member without previews
+   */
+  public static Preview ofDraft(
+      Connection store, String name, List<KeyDiff> keys, Plan.Options options) {
+    Administration administration = Administration.of(store);
+    List<KeyChange> changes =
+        keys.stream()
+            .map(one -> new KeyChange(one.key(), one.after(), OptionalLong.empty()))
+            .toList();
+    return Plans.ifAvailable(() -> administration.previews().ofDraft(name, options))
+        .orElseGet(
+            () ->
+                new Previewer(store, List.of(changes), Preview.Options.DEFAULT.withPlan(options))
+                    .of(
+                        Plans.ifAvailable(() -> administration.rollouts().plan(name, options)),
+                        List.of()));
   }
 
   /** Whether the store has computed the properties; etcd does not. */
@@ -57,11 +91,53 @@ public final class Previewer {
     return preview.plan().revision() > 0 || !preview.plan().notes().isEmpty();
   }
 
+  private static boolean isTooLarge(HoldfastException failed) {
+    return failed.errorState() == ErrorState.MESSAGE_TOO_LARGE
+        || failed.reason() == ErrorReason.TOO_LARGE_TO_CHECK;
+  }
+
+  private Preview inHalves() {
+    int middle = revisions.size() / 2;
+    Preview first = of(store, revisions.subList(0, middle), options);
+    Preview second = of(store, revisions.subList(middle, revisions.size()), options.after(first));
+    Stream<Preview.Write> writes =
+        second.writes().stream()
+            .map(
+                one ->
+                    new Preview.Write(
+                        middle + one.revision(), one.key(), one.action(), one.secret()));
+    Stream<Preview.Finding> findings =
+        second.findings().stream()
+            .map(
+                one ->
+                    new Preview.Finding(
+                        one.kind(),
+                        one.refusal(),
+                        middle + one.revision(),
+                        one.key(),
+                        one.property(),
+                        one.message()));
+    notes.add("the changes are previewed in parts, each without the effect of the others");
+    notes.addAll(first.plan().notes());
+    notes.addAll(second.plan().notes());
+    return new Preview(
+        first.revision(),
+        Stream.concat(first.writes().stream(), writes).toList(),
+        new Plan(
+            first.plan().revision(),
+            Stream.of(first, second).flatMap(one -> one.plan().applications().stream()).toList(),
+            notes.stream().distinct().toList()),
+        Stream.concat(first.findings().stream(), findings).toList(),
+        second.usage());
+  }
+
   private Preview fallback() {
     List<List<KeyChange>> all =
         Stream.concat(options.assumed().stream(), revisions.stream()).toList();
-    Optional<Plan> plan = plan(all);
-    List<Preview.Finding> findings = findings(all);
+    return of(plan(all), revisions.isEmpty() ? List.of() : findings(all));
+  }
+
+  private Preview of(Optional<Plan> plan, List<Preview.Finding> findings) {
     return new Preview(
         plan.map(Plan::revision).orElse(0L),
         writes(plan),
@@ -78,7 +154,7 @@ public final class Previewer {
     try {
       return Plans.ifAvailable(() -> schemas.planSteps(all, options.plan()));
     } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.MESSAGE_TOO_LARGE) {
+      if (!isTooLarge(failed)) {
         throw failed;
       }
       return Optional.of(
@@ -120,7 +196,7 @@ public final class Previewer {
       return Optional.of(
           schemas.check(last.values().stream().flatMap(Previewer::operations).toList()));
     } catch (HoldfastException failed) {
-      if (failed.errorState() == ErrorState.MESSAGE_TOO_LARGE) {
+      if (isTooLarge(failed)) {
         notes.add("the changes are too large for this member to check them against schemas");
       } else if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
         throw failed;
@@ -161,8 +237,8 @@ public final class Previewer {
             unknown
                 || secret.contains(key)
                 || encrypted.test(change.key())
-                || new SecretKeys.Shown(change.key(), change.value().stream().toList())
-                    .looksSecret(layers);
+                || SecretKeys.looksSecret(
+                    layers, change.key(), change.value().stream().map(Value::bytes));
         writes.add(new Preview.Write(revision, change.key(), Preview.Action.UNKNOWN, masked));
       }
     }

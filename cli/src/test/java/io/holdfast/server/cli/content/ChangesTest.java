@@ -1,14 +1,23 @@
 package io.holdfast.server.cli.content;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.TxnResult;
+import io.holdfast.server.cli.access.CommandFailure;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +69,40 @@ class ChangesTest {
             .sparingLeases();
     assertEquals(List.of("shop/changed", "shop/plain"), keys(changes.all()));
     assertEquals(List.of("shop/former", "shop/holder"), keys(changes.spared()));
+  }
+
+  @Test
+  void aStepThatFailsReportsHowFarTheOthersHaveCome() {
+    Changes changes =
+        new Changes(
+            IntStream.range(100, 200)
+                .mapToObj(
+                    one ->
+                        new Change(
+                            Bytes.utf8("k" + one), Optional.empty(), Optional.of(held("1", 0))))
+                .toList(),
+            List.of());
+    AtomicInteger transactions = new AtomicInteger();
+    Connection store =
+        (Connection)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Connection.class},
+                (proxy, method, arguments) -> {
+                  if (transactions.incrementAndGet() > 1) {
+                    throw new HoldfastException(ErrorState.PERMISSION_DENIED, "denied");
+                  }
+                  return new TxnResult(4, true, List.of());
+                });
+    CommandFailure failure =
+        assertThrows(
+            CommandFailure.class,
+            () ->
+                changes.makeInSteps(
+                    store, changes.steps(), any -> new CommandFailure(5, "denied", "Ask.")));
+    assertEquals(
+        "The first 64 of 100 keys were changed, up to k163 at revision 4; the others were not. Ask.",
+        failure.remedy());
   }
 
   private static List<String> keys(List<Change> changes) {
