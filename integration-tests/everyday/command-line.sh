@@ -385,6 +385,30 @@ a_mirror_follows() {
 }
 row 'a mirror follows, and waits for a store that is away' a_mirror_follows
 
+etcd_gets_large_revisions_in_parts() {
+  local P
+  H=http://127.0.0.1:$(free_port) P=http://127.0.0.1:$(free_port)
+  etcd --data-dir other --listen-client-urls "$H" --advertise-client-urls "$H" --listen-peer-urls "$P" \
+    --initial-advertise-peer-urls "$P" --initial-cluster "default=$P" >etcd.log 2>&1 &
+  pid=$! log=etcd.log
+  echo "$pid" >>"$work/pids"
+  await 30 serves
+  local other=$H
+  start_member h
+  use_store
+  { seq -f 'k%03g=v' 201; echo password=canary; } >many.properties
+  hold import config/shop many.properties
+  "$root/holdfast" make-mirror "$other" --rev 2 >mirror.log 2>&1 &
+  echo $! >>"$work/pids"
+  H=$other
+  await 60 eval '[ "$(ctl get --prefix config/ --keys-only | grep -c .)" = 202 ]'
+  expect 'revision 2 is written in several parts' "$(cat mirror.log)"
+  ends 0 hold copy config/shop config/bank --endpoints "$other"
+  expect '202 keys change in 4 transactions' "$said"
+  expect '^\+ \*\*\*$' "$said"
+}
+row 'a mirror and a copy write a large revision to etcd in parts' etcd_gets_large_revisions_in_parts
+
 a_mirror_signs_in() {
   start_member_with_users
   local guarded=$H
