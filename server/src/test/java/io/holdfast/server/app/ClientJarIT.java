@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientJarIT {
   /** jdeps does not follow annotations to subcommands, nor service files. */
   private static final Pattern ROOTS =
-      Pattern.compile(".*\\.(app\\.Main|EtcdDriver|ApprovalPreview|server\\.cli\\..*)");
+      Pattern.compile(".*\\.(app\\.Main|EtcdDriver|server\\.cli\\..*)");
 
   /** The commands that the launcher's client.sh gives the server's class path. */
   private static final Pattern WITH_SERVER_JARS =

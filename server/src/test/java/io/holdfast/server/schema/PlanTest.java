@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.Previewer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +59,9 @@ class PlanTest {
   }
 
   private static Plan plan(Plan.Options options, List<KeyChange> changes) {
-    return Plans.of(store.connection(), changes, options).orElseThrow();
+    return Previewer.of(
+            store.connection(), List.of(changes), Preview.Options.DEFAULT.withPlan(options))
+        .plan();
   }
 
   private String text(KeyChange... changes) {
@@ -82,8 +86,7 @@ class PlanTest {
         List.of(
             List.of(set("shop/application.yaml", "threads: 8")),
             List.of(set("shop/base.yaml", "threads: 4\nname: a")));
-    assertTrue(
-        Plans.ofSteps(store.connection(), steps, Plan.Options.DEFAULT).orElseThrow().hasChanges());
+    assertTrue(store.schemas().planSteps(steps, Plan.Options.DEFAULT).hasChanges());
     assertEquals("No property changes.\n", text(steps.get(0).get(0), steps.get(1).get(0)));
   }
 
@@ -244,9 +247,9 @@ class PlanTest {
       changes.add(set("growing/a" + level, "${a%1$d:x}${a%1$d:x}".formatted(level + 1)));
     }
     Plan plan = plan(Plan.Options.DEFAULT, changes);
-    assertEquals(4, plan.applications().size());
+    assertEquals(5, plan.applications().size());
     assertEquals(
-        List.of(root + "growing/ is left out", root + "huge is left out"),
+        List.of(root + "growing/ is left out"),
         plan.notes().stream().map(note -> note.substring(0, note.indexOf(':'))).toList());
   }
 }

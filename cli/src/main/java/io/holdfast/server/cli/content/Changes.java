@@ -103,24 +103,27 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
 
   /** Each has as many as any store takes in one transaction. */
   public List<List<Change>> steps() {
-    return arranged(all).parts(AT_ONCE_MAX, 0);
-  }
-
-  /** The longest step that begins at a position. */
-  List<Change> stepAt(int start) {
-    return atOnce(start, AT_ONCE_MAX, 0);
-  }
-
-  /** Each fits in one request. */
-  List<List<Change>> parts(int countMax, int overheadBytes) {
+    Changes arranged = arranged(all);
     List<List<Change>> steps = new ArrayList<>();
     int start = 0;
     while (start < all.size()) {
-      List<Change> step = atOnce(start, countMax, overheadBytes);
+      List<Change> step = arranged.stepAt(start);
       steps.add(step);
       start += step.size();
     }
     return steps;
+  }
+
+  /** The longest step that begins at a position. */
+  List<Change> stepAt(int start) {
+    int end = start;
+    int bytes = 0;
+    do {
+      bytes += all.get(end++).size();
+    } while (end < all.size()
+        && end - start < AT_ONCE_MAX
+        && bytes + all.get(end).size() <= BYTES_MAX);
+    return order.firstRevision(all.subList(start, end));
   }
 
   /**
@@ -237,18 +240,6 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
       throw conflict(guarded, result, progress);
     }
     return result.revision();
-  }
-
-  private List<Change> atOnce(int start, int countMax, int overheadBytes) {
-    int end = start;
-    int bytes = 0;
-    do {
-      bytes += all.get(end).size() + overheadBytes;
-      end++;
-    } while (end < all.size()
-        && end - start < countMax
-        && bytes + all.get(end).size() <= BYTES_MAX);
-    return order.firstRevision(all.subList(start, end));
   }
 
   private static TxnRequest request(List<Change> changes, List<Change> guarded) {

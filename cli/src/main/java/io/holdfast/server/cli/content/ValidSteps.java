@@ -14,15 +14,15 @@ import java.util.regex.Pattern;
  *
  * @param preview has refusals if no such transactions were found
  */
-public record ValidSteps(List<List<Change>> all, Preview preview) {
+record ValidSteps(List<List<Change>> all, Preview preview) {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]++)");
 
   /** Previews some revisions that follow others. */
-  public interface Store {
+  interface Store {
     Preview preview(List<List<Change>> earlier, List<List<Change>> revisions);
   }
 
-  public static ValidSteps of(Changes changes, Store store) {
+  static ValidSteps of(Changes changes, Store store) {
     List<List<Change>> steps = changes.steps();
     Preview preview = store.preview(List.of(), steps);
     if (steps.size() < 2 || !violatesSchema(preview)) {
@@ -63,7 +63,7 @@ public record ValidSteps(List<List<Change>> all, Preview preview) {
   }
 
   /** What an expression refers to comes first, and deletions come last. */
-  static List<Change> inDependencyOrder(List<Change> changes) {
+  private static List<Change> inDependencyOrder(List<Change> changes) {
     Set<String> referenced = new HashSet<>();
     for (Change change : changes) {
       REFERENCE.matcher(textOf(change)).results().forEach(one -> referenced.add(one.group(1)));
