@@ -8,7 +8,8 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import java.util.HashMap;
@@ -108,7 +109,7 @@ class SpringDialectTest {
             Octets.utf8("b.yml"), new StoredValue(Octets.utf8("maxSize: 2"), Optional.empty(), 2));
     assertEquals(
         "[[a.yml], [b.yml]]",
-        LayerUpdate.replacing(Map.of(), source).steps().stream()
+        KeyUpdate.replacing(Map.of(), source, Layers.ONE).steps().stream()
             .map(Map::keySet)
             .toList()
             .toString());

@@ -6,7 +6,7 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Remedy.Option;
@@ -53,7 +53,7 @@ final class FolderKeys {
     ordered = file.isOrdered();
     wanted.forEach((key, value) -> keys.put(key, typed(key, value)));
     listRemainders =
-        file.hasWholeLists() ? LayerUpdate.listRemainders(present, keys, dialect) : Set.of();
+        file.hasWholeLists() ? KeyUpdate.listRemainders(present, keys, dialect) : Set.of();
     if (file.kind() == Kind.PROPERTIES) {
       wanted.forEach((key, value) -> updateUnquotedKey(key, value, replace));
     }

@@ -1,10 +1,16 @@
 package io.holdfast.formats.layers;
 
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.SpringSources;
+import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,14 +21,19 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@link LayerUpdate} for whole keys, which may span several layers and plain keys. A plain key
- * is written if it differs. Pass all stored keys of each layer that the source touches.
+ * The writes after which layers give the promised properties, under any profiles. A key outside the
+ * layers is written if it differs. Pass all stored keys of each layer that the source touches; the
+ * revisions of a source only order its keys.
+ *
+ * <p>Beside the keys that differ, it writes those that must stay newer than them. Within a revision
+ * the key's name decides, so some orders need several {@link #steps}.
  */
 public final class KeyUpdate {
+  private static final int NAMED_MAX = 5;
   private static final int NOTES_MAX = 20;
 
   private final List<SortedMap<Octets, Optional<StoredValue>>> steps = new ArrayList<>();
@@ -36,7 +47,16 @@ public final class KeyUpdate {
   /** The keys give what the source gives, and nothing else. */
   public static KeyUpdate replacing(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Layers layers) {
-    return new KeyUpdate(stored, source, layers, LayerUpdate::replacing);
+    SortedMap<Octets, Octets> hiddenBy = new TreeMap<>();
+    Map<Octets, Map<Octets, StoredValue>> present = layers.split(stored);
+    layers
+        .split(source)
+        .forEach(
+            (prefix, wanted) ->
+                duplicatesIn(present.getOrDefault(prefix, Map.of()), wanted)
+                    .forEach(
+                        (key, winner) -> hiddenBy.put(prefix.concat(key), prefix.concat(winner))));
+    return new KeyUpdate(stored, source, layers, hiddenBy, Set.of());
   }
 
   /** The source wins over stored keys of the same rank, and replaces lists as a whole. */
@@ -48,7 +68,12 @@ public final class KeyUpdate {
   /** Like {@link #replacing}, but with every key of the source, also a hidden one. */
   public static KeyUpdate mirroring(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Layers layers) {
-    return new KeyUpdate(stored, source, layers, LayerUpdate::mirroring);
+    return new KeyUpdate(stored, source, layers, Map.of(), Set.of());
+  }
+
+  /** Some keys of one layer, named within it, are written again, and no property changes. */
+  public static KeyUpdate rewriting(Map<Octets, StoredValue> stored, Set<Octets> keys) {
+    return new KeyUpdate(stored, stored, Layers.ONE, Map.of(), keys);
   }
 
   /** The keys that {@link #merging} promises, as a source for {@link #replacing}. */
@@ -61,12 +86,9 @@ public final class KeyUpdate {
     layers
         .split(source)
         .forEach(
-            (prefix, wanted) -> {
-              Map<Octets, StoredValue> layer = present.getOrDefault(prefix, Map.of());
-              layer.keySet().forEach(name -> promised.remove(prefix.concat(name)));
-              LayerUpdate.merged(layer, wanted)
-                  .forEach((name, held) -> promised.put(prefix.concat(name), held));
-            });
+            (prefix, wanted) ->
+                listRemainders(present.getOrDefault(prefix, Map.of()), wanted)
+                    .forEach(name -> promised.remove(prefix.concat(name))));
     return promised;
   }
 
@@ -94,57 +116,141 @@ public final class KeyUpdate {
       Map<Octets, StoredValue> stored,
       Map<Octets, StoredValue> source,
       Layers layers,
-      BiFunction<Map<Octets, StoredValue>, Map<Octets, StoredValue>, LayerUpdate> kind) {
-    for (Octets key : union(stored.keySet(), source.keySet())) {
-      StoredValue before = stored.get(key);
-      StoredValue after = source.get(key);
-      if ((before == null || after == null || !before.sameAs(after))
-          && layers.prefixOf(key).isEmpty()) {
-        step(0).put(key, Optional.ofNullable(after));
-      }
-    }
-    Map<Octets, Map<Octets, StoredValue>> present = layers.split(stored);
-    Map<Octets, Map<Octets, StoredValue>> wanted = layers.split(source);
-    for (Octets prefix : union(present.keySet(), wanted.keySet())) {
-      Map<Octets, StoredValue> layer = present.getOrDefault(prefix, Map.of());
-      add(prefix, layer.keySet(), kind.apply(layer, wanted.getOrDefault(prefix, Map.of())));
-    }
+      Map<Octets, Octets> hiddenBy,
+      Set<Octets> forced) {
+    Map<Octets, StoredValue> promised = new HashMap<>(source);
+    hiddenBy.forEach(
+        (key, winner) -> {
+          promised.remove(key);
+          relied.add(winner);
+          duplicates.add(key);
+          notes.add(
+              "%s is %s, as %s sets the same property and hides it"
+                  .formatted(key, stored.containsKey(key) ? "deleted" : "left out", winner));
+        });
+    Map<Octets, Integer> stepOf = new HashMap<>();
+    promised.forEach(
+        (key, held) -> {
+          if (forced.contains(key) || differs(stored, key, held)) {
+            stepOf.put(key, 0);
+          }
+        });
+    overlaps.addAll(layers.overlaps(promised));
+    // The weakest first, so that a loser's step is final when its winner's is chosen.
+    overlaps.sort(
+        Comparator.comparing(Overlap::winner, Overlaps.strongestFirst(promised).reversed()));
+    overlaps.forEach(overlap -> order(overlap, stored, stepOf));
+    overlaps.removeIf(
+        pair -> !stepOf.containsKey(pair.winner()) && !stepOf.containsKey(pair.loser()));
+    overlaps.forEach(pair -> relied.addAll(List.of(pair.winner(), pair.loser())));
+    stored.keySet().stream()
+        .filter(key -> !promised.containsKey(key))
+        .forEach(key -> step(0).put(key, Optional.empty()));
+    stepOf.forEach((key, step) -> step(step).put(key, Optional.of(promised.get(key))));
   }
 
-  private static SortedSet<Octets> union(Set<Octets> some, Set<Octets> others) {
-    SortedSet<Octets> all = new TreeSet<>(some);
-    all.addAll(others);
-    return all;
+  private static boolean differs(Map<Octets, StoredValue> stored, Octets key, StoredValue held) {
+    return !stored.containsKey(key) || !stored.get(key).sameAs(held);
   }
 
-  private void add(Octets prefix, Set<Octets> stored, LayerUpdate update) {
-    for (int index = 0; index < update.steps().size(); index++) {
-      SortedMap<Octets, Optional<StoredValue>> step = step(index);
-      update.steps().get(index).forEach((name, after) -> step.put(prefix.concat(name), after));
+  private void order(Overlap overlap, Map<Octets, StoredValue> stored, Map<Octets, Integer> steps) {
+    Octets winner = overlap.winner();
+    Integer loserStep = steps.get(overlap.loser());
+    if (loserStep == null
+        && (steps.containsKey(winner)
+            || Overlaps.strongestFirst(stored).compare(winner, overlap.loser()) < 0)) {
+      return;
     }
-    update.conflicts().forEach(one -> conflicts.add(one.in(prefix)));
-    Set<Octets> written = update.changes().keySet();
-    for (Octets name : update.duplicates()) {
-      Octets winner = prefix.concat(update.hiding(name));
-      relied.add(winner);
-      duplicates.add(prefix.concat(name));
+    if (steps.putIfAbsent(winner, 0) == null) {
+      rewritten.add(winner);
       notes.add(
-          "%s is %s, as %s sets the same property and hides it"
-              .formatted(
-                  prefix.concat(name), stored.contains(name) ? "deleted" : "left out", winner));
+          "%s is written again unchanged, so that it wins over %s for %s"
+              .formatted(winner, overlap.loser(), overlap.property()));
     }
-    for (Overlap one : update.overlaps()) {
-      Overlap whole = one.in(prefix);
-      if (written.contains(one.winner()) || written.contains(one.loser())) {
-        overlaps.add(whole);
-        relied.addAll(List.of(whole.winner(), whole.loser()));
-      }
-      if (update.rewritten().contains(one.winner()) && rewritten.add(whole.winner())) {
-        notes.add(
-            "%s is written again unchanged, so that it wins over %s for %s"
-                .formatted(whole.winner(), whole.loser(), one.property()));
+    if (loserStep != null) {
+      boolean winsByName = winner.toString().compareTo(overlap.loser().toString()) < 0;
+      steps.merge(winner, winsByName ? loserStep : loserStep + 1, Math::max);
+      if (!winsByName) {
+        conflicts.add(overlap);
       }
     }
+  }
+
+  /** The plain keys that another spelling hides, unless both are stored like that already. */
+  private static NavigableMap<Octets, Octets> duplicatesIn(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> promised) {
+    NavigableMap<Octets, Octets> duplicates = new TreeMap<>();
+    Map<String, Octets> winners = new HashMap<>();
+    for (Octets key :
+        promised.keySet().stream().sorted(Overlaps.strongestFirst(promised)).toList()) {
+      List<String> names = plainNames(key, promised.get(key));
+      if (names.isEmpty() || !winners.keySet().containsAll(names)) {
+        names.forEach(name -> winners.putIfAbsent(name, key));
+        continue;
+      }
+      Octets winner = winners.get(names.get(0));
+      if (differs(stored, key, promised.get(key))
+          || differs(stored, winner, promised.get(winner))
+          || Overlaps.strongestFirst(stored).compare(winner, key) > 0) {
+        duplicates.put(key, winner);
+      }
+    }
+    return duplicates;
+  }
+
+  private static List<String> plainNames(Octets key, StoredValue value) {
+    return StoredDocument.of(key.toString(), value.contentType()).isPresent()
+        ? List.of()
+        : Overlaps.namesOf(key, value);
+  }
+
+  /** The stored plain keys that belong to a list which the source gives, but not to the source. */
+  private static Set<Octets> listRemainders(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source) {
+    Set<String> names = new HashSet<>();
+    source.forEach((key, value) -> names.addAll(plainNames(key, value)));
+    Set<String> indexed =
+        names.stream()
+            .flatMap(name -> ListNames.elements(name).stream())
+            .filter(ListNames.Element::first)
+            .map(ListNames.Element::list)
+            .collect(Collectors.toSet());
+    Set<Octets> remainders = new HashSet<>();
+    stored.forEach(
+        (key, value) -> {
+          for (String name : source.containsKey(key) ? List.<String>of() : plainNames(key, value)) {
+            if (indexed.contains(name)
+                || ListNames.elements(name).stream()
+                    .anyMatch(one -> indexed.contains(one.list()) || names.contains(one.list()))) {
+              remainders.add(key);
+            }
+          }
+        });
+    return remainders;
+  }
+
+  /**
+   * The same in a dialect, by names within one layer: for Spring, under every spelling of the list.
+   */
+  public static Set<Octets> listRemainders(
+      Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Dialect dialect) {
+    if (dialect != Dialect.SPRING) {
+      return listRemainders(stored, source);
+    }
+    Set<String> replaced =
+        SpringSources.replacedLists(allPlainNames(stored), allPlainNames(source));
+    return stored.keySet().stream()
+        .filter(
+            key ->
+                !source.containsKey(key)
+                    && plainNames(key, stored.get(key)).stream().anyMatch(replaced::contains))
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> allPlainNames(Map<Octets, StoredValue> keys) {
+    return keys.entrySet().stream()
+        .flatMap(key -> plainNames(key.getKey(), key.getValue()).stream())
+        .toList();
   }
 
   private SortedMap<Octets, Optional<StoredValue>> step(int index) {
@@ -173,7 +279,19 @@ public final class KeyUpdate {
 
   /** Names the keys of the {@link #conflicts}, for a refusal. It contains no value. */
   public String describeConflicts() {
-    return LayerUpdate.describe(conflicts, "");
+    return describeConflicts("");
+  }
+
+  /** The same for keys that are named within this layer. */
+  public String describeConflicts(String layer) {
+    return conflicts.stream()
+            .limit(NAMED_MAX)
+            .map(
+                one ->
+                    "%s must stay newer than %s, as both set %s"
+                        .formatted(layer + one.winner(), layer + one.loser(), one.property()))
+            .collect(Collectors.joining("; "))
+        + (conflicts.size() > NAMED_MAX ? "; and " + (conflicts.size() - NAMED_MAX) + " more" : "");
   }
 
   /** The pairs of the result of which a key is written. No winner may be written first. */

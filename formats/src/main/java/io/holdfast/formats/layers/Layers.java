@@ -21,6 +21,9 @@ public interface Layers {
 
   Layers NONE = key -> Optional.empty();
 
+  /** For keys that are named within their one layer. */
+  Layers ONE = only("");
+
   /** The layers under a root, as given by {@code --prefix}. */
   static Layers under(String root) {
     return key -> Layer.of(key, root).map(Layer::prefix);

@@ -32,14 +32,15 @@ class LayerUpdateTest {
 
   @Test
   void aSecondSpellingReplacesTheFirst() {
-    LayerUpdate update = LayerUpdate.merging(layer("mail.port", "25"), layer("mail/port", "587"));
+    KeyUpdate update =
+        KeyUpdate.merging(layer("mail.port", "25"), layer("mail/port", "587"), Layers.ONE);
     assertEquals(Map.of("mail/port", "587"), texts(applied(layer("mail.port", "25"), update)));
   }
 
   @Test
   void aHiddenSpellingIsNotCopied() {
-    LayerUpdate update =
-        LayerUpdate.replacing(Map.of(), layer("mail.port", "25", "mail/port", "587"));
+    KeyUpdate update =
+        KeyUpdate.replacing(Map.of(), layer("mail.port", "25", "mail/port", "587"), Layers.ONE);
     assertEquals(Map.of("mail/port", "587"), texts(applied(Map.of(), update)));
     assertEquals(Set.of(Octets.utf8("mail.port")), update.duplicates());
   }
@@ -47,14 +48,15 @@ class LayerUpdateTest {
   @Test
   void aNewerDocumentIsWrittenAgainSoThatItStillWins() {
     Map<Octets, StoredValue> stored = layer("base.yaml", "n: 1", "application.yaml", "n: 2");
-    LayerUpdate update = LayerUpdate.rewriting(stored, Set.of(Octets.utf8("base.yaml")));
+    KeyUpdate update = KeyUpdate.rewriting(stored, Set.of(Octets.utf8("base.yaml")));
     assertEquals(Set.of(Octets.utf8("application.yaml")), update.rewritten());
     assertEquals(1, update.steps().size());
   }
 
   @Test
   void anOrderThatOneRevisionReversesIsAConflict() {
-    LayerUpdate update = LayerUpdate.replacing(Map.of(), layer("a.yaml", "n: 1", "z.yaml", "n: 2"));
+    KeyUpdate update =
+        KeyUpdate.replacing(Map.of(), layer("a.yaml", "n: 1", "z.yaml", "n: 2"), Layers.ONE);
     assertEquals(
         "shop/z.yaml must stay newer than shop/a.yaml, as both set n",
         update.describeConflicts("shop/"));
@@ -79,7 +81,7 @@ class LayerUpdateTest {
             "l: [y]",
             "a.properties",
             "l[0]=3");
-    LayerUpdate update = LayerUpdate.rewriting(stored, Set.of(Octets.utf8("c.yaml")));
+    KeyUpdate update = KeyUpdate.rewriting(stored, Set.of(Octets.utf8("c.yaml")));
     assertEquals(properties(stored), properties(applied(stored, update)));
   }
 
@@ -90,18 +92,22 @@ class LayerUpdateTest {
       Map<Octets, StoredValue> source = generate(random, Map.of());
       Map<Octets, StoredValue> stored = generate(random, source);
       String what = "seed " + seed;
-      for (LayerUpdate update :
-          List.of(LayerUpdate.replacing(stored, source), LayerUpdate.mirroring(stored, source))) {
+      for (KeyUpdate update :
+          List.of(
+              KeyUpdate.replacing(stored, source, Layers.ONE),
+              KeyUpdate.mirroring(stored, source, Layers.ONE))) {
         assertEquals(properties(source), properties(applied(stored, update)), what);
         assertEquals(update.steps().size() > 1, !update.conflicts().isEmpty(), what);
       }
-      Map<Octets, StoredValue> copy = applied(stored, LayerUpdate.replacing(stored, source));
-      assertEquals(Map.of(), LayerUpdate.replacing(copy, source).changes(), what);
-      Map<Octets, StoredValue> merged = applied(stored, LayerUpdate.merging(stored, source));
-      assertEquals(Map.of(), LayerUpdate.merging(merged, source).changes(), what);
+      Map<Octets, StoredValue> copy =
+          applied(stored, KeyUpdate.replacing(stored, source, Layers.ONE));
+      assertEquals(Map.of(), KeyUpdate.replacing(copy, source, Layers.ONE).changes(), what);
+      Map<Octets, StoredValue> merged =
+          applied(stored, KeyUpdate.merging(stored, source, Layers.ONE));
+      assertEquals(Map.of(), KeyUpdate.merging(merged, source, Layers.ONE).changes(), what);
       Set<Octets> some =
           stored.keySet().stream().filter(any -> random.nextBoolean()).collect(Collectors.toSet());
-      LayerUpdate rewrite = LayerUpdate.rewriting(stored, some);
+      KeyUpdate rewrite = KeyUpdate.rewriting(stored, some);
       assertEquals(properties(stored), properties(applied(stored, rewrite)), what);
       assertTrue(rewrite.changes().keySet().containsAll(some), what);
     }
@@ -161,7 +167,7 @@ class LayerUpdateTest {
   }
 
   private static Map<Octets, StoredValue> applied(
-      Map<Octets, StoredValue> stored, LayerUpdate update) {
+      Map<Octets, StoredValue> stored, KeyUpdate update) {
     Map<Octets, StoredValue> keys = new TreeMap<>(stored);
     for (int step = 0; step < update.steps().size(); step++) {
       long revision = 100L + step;

@@ -13,7 +13,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
@@ -109,7 +109,7 @@ final class ContestedRewrite {
       if (!keys.containsKey(name)) {
         return Optional.empty();
       }
-      LayerUpdate update = LayerUpdate.rewriting(keys, Set.of(name));
+      KeyUpdate update = KeyUpdate.rewriting(keys, Set.of(name));
       if (!update.conflicts().isEmpty()) {
         return Optional.of(
             update.describeConflicts(layer)

@@ -12,7 +12,8 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.layers.LayerUpdate;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -268,12 +269,12 @@ final class ApplicationUpdate {
                   notes.add(stored.prefix(profile) + key + " gives no property and is left alone"));
     }
     if (dialect == Dialect.SPRING) {
-      LayerUpdate.listRemainders(layer.all(), source, dialect)
+      KeyUpdate.listRemainders(layer.all(), source, dialect)
           .forEach(key -> changes.put(key, Optional.empty()));
     }
     Map<Octets, StoredValue> kept = new HashMap<>(layer.all());
     changes.keySet().forEach(kept::remove);
-    LayerUpdate update = LayerUpdate.merging(kept, source);
+    KeyUpdate update = KeyUpdate.merging(kept, source, Layers.ONE);
     if (!update.conflicts().isEmpty()) {
       throw new CommandFailure(
           ExitCodes.FAILED,
