@@ -1,6 +1,8 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.reserved.DefaultTtlLeases;
 import java.util.Optional;
 
@@ -15,6 +17,16 @@ public record KeyContent(Bytes value, Optional<Bytes> contentType, long modRevis
   /** A value that nobody has stored yet, of the kind that stood there before. */
   public static KeyContent of(Bytes value) {
     return new KeyContent(value, Optional.empty(), 0, 0);
+  }
+
+  public static KeyContent from(StoredValue value) {
+    return of(Bytes.of(value.value().toByteArray()))
+        .withContentType(value.contentType().map(Bytes::utf8));
+  }
+
+  public StoredValue asStored() {
+    return new StoredValue(
+        Octets.of(value.toByteArray()), contentType.map(Bytes::asUtf8), modRevision);
   }
 
   public KeyContent withContentType(Optional<Bytes> type) {

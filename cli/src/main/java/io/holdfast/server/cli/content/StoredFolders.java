@@ -77,14 +77,7 @@ public final class StoredFolders {
 
   static SortedMap<Octets, StoredValue> values(Map<Bytes, KeyContent> keys) {
     SortedMap<Octets, StoredValue> values = new TreeMap<>();
-    keys.forEach(
-        (key, held) ->
-            values.put(
-                Octets.of(key.toByteArray()),
-                new StoredValue(
-                    Octets.of(held.value().toByteArray()),
-                    held.contentType().map(Bytes::asUtf8),
-                    held.modRevision())));
+    keys.forEach((key, held) -> values.put(Octets.of(key.toByteArray()), held.asStored()));
     return values;
   }
 
@@ -154,13 +147,8 @@ public final class StoredFolders {
           Optional<KeyContent> before =
               Optional.ofNullable(keys.get(key))
                   .map(held -> despiteLease.test(name) ? held.withoutLease() : held);
-          changes.add(new Change(key, before, after.map(StoredFolders::held)));
+          changes.add(new Change(key, before, after.map(KeyContent::from)));
         });
     return new Changes(changes, List.of());
-  }
-
-  private static KeyContent held(StoredValue value) {
-    return KeyContent.of(Bytes.of(value.value().toByteArray()))
-        .withContentType(value.contentType().map(Bytes::utf8));
   }
 }

@@ -12,6 +12,7 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -23,7 +24,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,9 +53,9 @@ final class ApplicationUpdate {
   private final Map<String, Set<String>> superseded = new HashMap<>();
 
   private final SortedMap<String, Map<Octets, StoredValue>> wanted = new TreeMap<>();
-  private final SortedMap<String, SortedMap<Octets, Optional<StoredValue>>> writes =
-      new TreeMap<>();
+  private final List<Change> writes = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private boolean changesAValue;
 
   /**
    * Compares the selected layers; throws a {@link CommandFailure} if no revision can do it.
@@ -91,15 +92,16 @@ final class ApplicationUpdate {
     }
     if (prune && files.layers().isEmpty()) {
       // The application is deleted.
-      stored.layers().keySet().forEach(this::deleteMarks);
+      stored.layers().values().forEach(this::deleteMarks);
+      writes.sort(Comparator.comparing(this::profileOf).thenComparing(Change::key));
     }
-    writes.forEach(this::checkEncryption);
+    writes.stream().filter(Comparison.DELETES.negate()).forEach(this::checkEncryption);
   }
 
-  private void deleteMarks(String profile) {
-    for (Octets mark : stored.marks(profile)) {
-      writes.computeIfAbsent(profile, any -> new TreeMap<>()).put(mark, Optional.empty());
-    }
+  private void deleteMarks(StoredLayer layer) {
+    layer.contents().keySet().stream()
+        .filter(key -> !layer.all().containsKey(key) && !layer.isLeased(key))
+        .forEach(key -> writes.add(layer.change(key, Optional.empty())));
   }
 
   private Map<String, Setting> settings(String profile) {
@@ -203,14 +205,15 @@ final class ApplicationUpdate {
     } else {
       merge(profile, changes);
     }
-    for (Octets key : stored.leased(profile)) {
-      if (changes.remove(key) != null) {
-        notes.add(stored.prefix(profile) + key + " has a lease and is left alone");
-      }
-    }
-    if (!changes.isEmpty()) {
-      writes.put(profile, changes);
-    }
+    changes.forEach(
+        (key, value) -> {
+          if (layer.isLeased(key)) {
+            notes.add(layer.prefix() + key + " has a lease and is left alone");
+          } else {
+            writes.add(layer.change(key, value));
+            changesAValue |= value.isPresent() && layer.names().containsKey(key);
+          }
+        });
   }
 
   /** Only a key with slashes gives a name such as {@code a/mp-rest/url}. */
@@ -264,9 +267,7 @@ final class ApplicationUpdate {
           .forEach(key -> changes.put(key, Optional.empty()));
       layer.others().stream()
           .filter(key -> !source.containsKey(key))
-          .forEach(
-              key ->
-                  notes.add(stored.prefix(profile) + key + " gives no property and is left alone"));
+          .forEach(key -> notes.add(layer.prefix() + key + " gives no property and is left alone"));
     }
     if (dialect == Dialect.SPRING) {
       KeyUpdate.listRemainders(layer.all(), source, dialect)
@@ -288,134 +289,95 @@ final class ApplicationUpdate {
 
   /** Whether the store gives the same properties already, in another form such as a document. */
   private boolean keepsAllProperties() {
-    if (stored.layers().isEmpty() || writes.keySet().stream().anyMatch(this::changesAValue)) {
+    if (stored.layers().isEmpty() || changesAValue) {
       return false;
     }
     Export export =
         new Export(stored.prefix(""), Export.Style.APPLICATION, Syntax.PROPERTIES, true)
             .withDialect(Optional.of(dialect));
     try {
-      return export.givesSame(readable(false), readable(true));
+      return export.givesSame(stored.model().values(), after().values());
     } catch (IllegalArgumentException dependsOnSeveralProfiles) {
       // No list of properties describes such layers, so their keys decide.
       return false;
     }
   }
 
-  private boolean changesAValue(String profile) {
-    return writes.get(profile).entrySet().stream()
-        .anyMatch(
-            one ->
-                one.getValue().isPresent()
-                    && stored.layer(profile).names().containsKey(one.getKey()));
-  }
-
-  /** The keys that give properties, by their whole names. */
-  private SortedMap<Octets, StoredValue> readable(boolean afterwards) {
-    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
-    for (String profile : settings.keySet()) {
-      StoredLayer layer = stored.layer(profile);
-      Octets prefix = Octets.utf8(stored.prefix(profile));
-      (afterwards ? after(profile) : layer.all())
-          .forEach(
-              (key, held) -> {
-                if (!layer.others().contains(key) || !held.sameAs(layer.all().get(key))) {
-                  keys.put(prefix.concat(key), held);
-                }
-              });
-    }
-    return keys;
-  }
-
   /** Refuses to write a profile's value in plain text if that of the base layer is encrypted. */
-  private void checkEncryption(String profile, Map<Octets, Optional<StoredValue>> changes) {
-    changes.forEach(
-        (key, value) -> {
-          String path = key.toString();
-          if (value.isEmpty() || (profile.isEmpty() && !ProfileNames.isMarked(path))) {
-            return;
-          }
-          String whole = stored.prefix(profile) + path;
-          if (encrypted.test(whole)) {
-            return;
-          }
-          String name = PropertyName.of(path).orElseThrow();
-          String plain = ProfileNames.plain(name);
-          if (encrypted.test(stored.prefix("") + plain)
-              || encrypted.test(stored.prefix("") + plain.replace('.', '/'))) {
-            throw new CommandFailure(
-                ExitCodes.FAILED,
-                TerminalText.line(
-                    plain
-                        + " is encrypted at rest in "
-                        + stored.prefix("")
-                        + ", and would not be in "
-                        + whole),
-                TerminalText.line(
-                    "First run, as an administrator: holdfast encryption add "
-                        + stored.prefix(profile)));
-          }
+  private void checkEncryption(Change change) {
+    String profile = profileOf(change);
+    String path = pathOf(change);
+    if (!profile.isEmpty() || ProfileNames.isMarked(path)) {
+      String plain = ProfileNames.plain(PropertyName.of(path).orElseThrow());
+      checkEncryption(stored.prefix(""), plain, stored.prefix(profile), path);
+    }
+  }
+
+  /** Refuses a key in the layer {@code to} for a property that only {@code from} would encrypt. */
+  void checkEncryption(String from, String name, String to, String path) {
+    if (!encrypted.test(to + path)
+        && (encrypted.test(from + name) || encrypted.test(from + name.replace('.', '/')))) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              name + " is encrypted at rest in " + from + ", and would not be in " + to + path),
+          TerminalText.line("First run, as an administrator: holdfast encryption add " + to));
+    }
+  }
+
+  String profileOf(Change change) {
+    return stored.place().profileOf(change.key().asUtf8()).orElse("");
+  }
+
+  /** The name of its key within the layer. */
+  String pathOf(Change change) {
+    String key = change.key().asUtf8();
+    return key.substring(stored.place().layerOf(key).orElseThrow().length());
+  }
+
+  /** The keys that the files stand for, by their whole names. */
+  Map<Octets, Optional<StoredValue>> wanted() {
+    Map<Octets, Optional<StoredValue>> all = new HashMap<>();
+    wanted.forEach(
+        (profile, keys) -> {
+          Octets prefix = Octets.utf8(stored.prefix(profile));
+          keys.forEach((key, held) -> all.put(prefix.concat(key), Optional.of(held)));
         });
+    return all;
   }
 
-  /** The keys that the files stand for, by layer. */
-  SortedMap<String, Map<Octets, StoredValue>> wanted() {
-    return wanted;
-  }
-
-  /** The keys of a layer once the changes are made. */
-  Map<Octets, StoredValue> after(String profile) {
-    Map<Octets, StoredValue> keys = new HashMap<>(stored.layer(profile).all());
-    writes
-        .getOrDefault(profile, new TreeMap<>())
-        .forEach(
-            (key, value) ->
-                keys.compute(
-                    key, (same, old) -> value.map(one -> one.at(Long.MAX_VALUE)).orElse(null)));
-    return keys;
+  /** The application's own layers once the changes are made. */
+  Application after() {
+    Map<Octets, Optional<StoredValue>> values = new HashMap<>();
+    for (Change change : writes) {
+      values.put(
+          Octets.of(change.key().toByteArray()),
+          change.after().map(held -> held.asStored().at(Long.MAX_VALUE)));
+    }
+    return stored.model().readAs(dialect, true).with(values);
   }
 
   /** Whether a key stays that the files do not stand for. */
   boolean leavesOtherKeys() {
-    for (Map.Entry<String, Map<Octets, StoredValue>> layer : wanted.entrySet()) {
-      Map<Octets, ?> written = writes.getOrDefault(layer.getKey(), Collections.emptySortedMap());
-      if (stored.layer(layer.getKey()).all().keySet().stream()
-          .anyMatch(key -> !layer.getValue().containsKey(key) && !written.containsKey(key))) {
-        return true;
-      }
-    }
-    return false;
+    Set<Bytes> written =
+        writes.stream()
+            .filter(Comparison.CREATES.negate())
+            .map(Change::key)
+            .collect(Collectors.toSet());
+    return stored.layers().values().stream()
+        .anyMatch(
+            layer ->
+                layer.all().keySet().stream()
+                    .filter(Predicate.not(wanted(layer.profile())::containsKey))
+                    .anyMatch(key -> !written.contains(Bytes.utf8(layer.prefix() + key))));
   }
 
-  Set<Bytes> deletedKeys() {
-    return changes().all().stream()
-        .filter(change -> change.after().isEmpty())
-        .map(Change::key)
-        .collect(Collectors.toSet());
-  }
-
-  /** The names of the properties whose keys are deleted. */
-  Set<String> deletedNames() {
-    Set<String> names = new HashSet<>();
-    writes.forEach(
-        (profile, changes) ->
-            changes.forEach(
-                (key, value) -> {
-                  if (value.isEmpty()) {
-                    PropertyName.of(key.toString()).ifPresent(names::add);
-                  }
-                }));
-    return names;
+  Set<Change> deletions() {
+    return writes.stream().filter(Comparison.DELETES).collect(Collectors.toSet());
   }
 
   Changes changes() {
-    List<Change> all = new ArrayList<>();
-    writes.forEach((profile, values) -> all.addAll(stored.changes(profile, values)));
-    return new Changes(all, List.of());
-  }
-
-  Dialect dialect() {
-    return dialect;
+    return new Changes(writes, List.of());
   }
 
   List<String> notes() {

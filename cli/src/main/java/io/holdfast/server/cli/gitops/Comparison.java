@@ -2,9 +2,12 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One application's files, its stored layers, and the changes between them. */
 record Comparison(
@@ -13,8 +16,22 @@ record Comparison(
     StoredApplication stored,
     ApplicationUpdate update,
     Changes changes) {
+  static final Predicate<Change> CREATES = change -> change.before().isEmpty();
+  static final Predicate<Change> DELETES = change -> change.after().isEmpty();
+
   String name() {
     return stored.name();
+  }
+
+  /** The properties whose keys change in this way. */
+  Stream<String> names(Predicate<Change> kind) {
+    return changes.all().stream()
+        .filter(kind)
+        .flatMap(change -> PropertyName.of(update.pathOf(change)).stream());
+  }
+
+  boolean isOfProfile(Change change) {
+    return !update.profileOf(change).isEmpty();
   }
 
   /** Covers the keys, their present revisions and their new values. */

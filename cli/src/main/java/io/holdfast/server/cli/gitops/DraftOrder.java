@@ -1,9 +1,10 @@
 package io.holdfast.server.cli.gitops;
 
+import static io.holdfast.server.cli.gitops.Comparison.CREATES;
+import static io.holdfast.server.cli.gitops.Comparison.DELETES;
+
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
-import io.holdfast.formats.keys.PropertyName;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.KeyContent;
@@ -18,10 +19,7 @@ import java.util.stream.Stream;
  * Says in which order the drafts of an application and of the shared layer must be published, so
  * that no property is missing in between.
  */
-record DraftOrder(String root, Comparison shared, Comparison application) {
-  private static final Predicate<Change> CREATES = change -> change.before().isEmpty();
-  private static final Predicate<Change> DELETES = change -> change.after().isEmpty();
-
+record DraftOrder(Comparison shared, Comparison application) {
   /** Empty if the order does not matter. */
   Optional<String> note() {
     Optional<String> leaving =
@@ -50,13 +48,8 @@ record DraftOrder(String root, Comparison shared, Comparison application) {
     return properties.filter(name -> units.contains(dialect.unit(name))).findFirst();
   }
 
-  private Stream<String> names(Comparison one, Predicate<Change> wanted) {
-    return one.changes().all().stream()
-        .filter(wanted)
-        .map(change -> change.key().asUtf8())
-        .map(key -> key.substring(Layer.of(key, root).orElseThrow().prefix().length()))
-        .flatMap(path -> PropertyName.of(path).stream())
-        .map(ProfileNames::plain);
+  private static Stream<String> names(Comparison one, Predicate<Change> wanted) {
+    return one.names(wanted).map(ProfileNames::plain);
   }
 
   /** The properties that the application's old or new values refer to. */

@@ -4,11 +4,9 @@ import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.Octets;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,48 +20,25 @@ import java.util.stream.Stream;
 final class HiddenValues {
   private HiddenValues() {}
 
-  /**
-   * Describes each such key.
-   *
-   * @param sharedKeys those that the shared files stand for, by profile
-   */
-  static List<String> of(
-      StoredApplication stored,
-      ApplicationUpdate update,
-      Map<String, Map<Octets, StoredValue>> sharedKeys) {
+  /** Describes each such key; the values of the shared files count too. */
+  static List<String> of(ApplicationUpdate update, Optional<ApplicationUpdate> shared) {
     if (!update.leavesOtherKeys()) {
       return List.of();
     }
-    ApplicationKeys place = ApplicationKeys.of(stored.prefix(""));
-    Map<Octets, Optional<StoredValue>> wanted = new HashMap<>();
-
-    sharedKeys.forEach((profile, keys) -> add(wanted, place.shared().layer(profile), keys));
-    Map<Octets, Optional<StoredValue>> actual = new HashMap<>(wanted);
-    update
-        .wanted()
-        .forEach(
-            (profile, keys) -> {
-              add(wanted, place.layer(profile), keys);
-              add(actual, place.layer(profile), update.after(profile));
-            });
-    Application empty = new Application(place, new TreeMap<>()).readAs(update.dialect(), true);
-    Application promised = empty.with(wanted);
-    Application after = empty.with(actual);
+    Map<Octets, Optional<StoredValue>> ofShared =
+        shared.map(ApplicationUpdate::wanted).orElse(Map.of());
+    Application after = update.after().with(ofShared);
+    Application promised = after.withValues(new TreeMap<>()).with(ofShared).with(update.wanted());
     SortedSet<List<String>> lists =
         new TreeSet<>(Comparator.comparing(one -> String.join(",", one)));
     lists.add(List.of());
     Stream.of(promised, after).forEach(one -> lists.addAll(one.profiles(key -> true)));
     SortedMap<String, String> byKey = new TreeMap<>();
     for (List<String> profiles : lists) {
-      List<String> active = update.dialect().inEffect(profiles);
+      List<String> active = after.dialect().inEffect(profiles);
       compare(promised.resolve(active), after.resolve(active), String.join(",", profiles), byKey);
     }
     return List.copyOf(byKey.values());
-  }
-
-  private static void add(
-      Map<Octets, Optional<StoredValue>> all, String layer, Map<Octets, StoredValue> keys) {
-    keys.forEach((key, held) -> all.put(Octets.utf8(layer).concat(key), Optional.of(held)));
   }
 
   private static void compare(

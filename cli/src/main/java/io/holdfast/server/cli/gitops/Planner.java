@@ -4,16 +4,13 @@ import static io.holdfast.formats.layers.Layer.SHARED;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
-import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Position;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
@@ -36,6 +33,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -154,7 +152,7 @@ final class Planner {
           List<String> notes = notes(one, shared);
           shared
               .filter(any -> drafts.isPresent() && !one.changes().isEmpty())
-              .flatMap(all -> new DraftOrder(options.root(), all, one).note())
+              .flatMap(all -> new DraftOrder(all, one).note())
               .ifPresent(notes::add);
           return entry(one, notes, drafts);
         },
@@ -172,7 +170,7 @@ final class Planner {
     shared.ifPresent(
         one -> {
           List<String> notes = notes(one, Optional.empty());
-          notes.addAll(bounded(spring.outdatedCopies(one.changes(), options, published)));
+          notes.addAll(bounded(spring.outdatedCopies(one, options, published)));
           preview.addShared(
               entry(one, notes, drafts),
               changed.keySet().stream().filter(name -> !name.equals(SHARED)).toList());
@@ -268,11 +266,9 @@ final class Planner {
     }
     if (!one.changes().isEmpty()) {
       changed.put(one.name(), hashes ? one.digestOfChanges() : "");
-      Bytes profiles = Bytes.utf8(new ApplicationKeys(options.root(), one.name()).profilesPrefix());
       writesProfiles =
           writesProfiles
-              || one.changes().all().stream()
-                  .anyMatch(key -> key.after().isPresent() && key.key().startsWith(profiles));
+              || one.names(Comparison.DELETES.negate().and(one::isOfProfile)).findAny().isPresent();
     }
   }
 
@@ -281,14 +277,14 @@ final class Planner {
    * not be missing between two revisions, so the applications that take it over join that layer.
    */
   private Changes join(Comparison shared, Set<String> others) {
-    Set<String> leaving = shared.update().deletedNames();
+    Set<String> leaving = shared.names(Comparison.DELETES).collect(Collectors.toSet());
     List<Change> all = new ArrayList<>(shared.changes().all());
     Lookahead.forEach(
         leaving.isEmpty() ? Set.of() : others,
         this::compare,
         one -> {
           List<Change> own = one.changes().all();
-          if (own.stream().anyMatch(change -> takesOver(change, leaving))
+          if (one.names(Comparison.DELETES.negate()).anyMatch(leaving::contains)
               && new Changes(Stream.concat(all.stream(), own.stream()).toList(), List.of())
                   .fitsOneRevision()) {
             all.addAll(own);
@@ -296,13 +292,6 @@ final class Planner {
           }
         });
     return new Changes(all, List.of());
-  }
-
-  private boolean takesOver(Change change, Set<String> leaving) {
-    String key = change.key().asUtf8();
-    String path = key.substring(Layer.of(key, options.root()).orElseThrow().prefix().length());
-    return change.after().isPresent()
-        && PropertyName.of(path).filter(leaving::contains).isPresent();
   }
 
   private List<String> notes(Comparison one, Optional<Comparison> shared) {
@@ -314,15 +303,10 @@ final class Planner {
                   ? " has no files, and no keys to delete"
                   : " has no files, so its keys are deleted"));
     }
-    notes.addAll(bounded(spring.copies(one, options.root(), this::isEncrypted)));
+    notes.addAll(bounded(spring.copies(one)));
     spring.dialectNote(one).ifPresent(notes::add);
     notes.addAll(bounded(one.update().notes()));
-    notes.addAll(
-        bounded(
-            HiddenValues.of(
-                one.stored(),
-                one.update(),
-                shared.map(all -> all.update().wanted()).orElse(new TreeMap<>()))));
+    notes.addAll(bounded(HiddenValues.of(one.update(), shared.map(Comparison::update))));
     if (!prune && one.update().leavesOtherKeys() && pruningDeletesMore(one)) {
       notes.add(one.name() + " keeps stored keys that its files lack; see --prune");
     }
@@ -334,10 +318,10 @@ final class Planner {
   private boolean pruningDeletesMore(Comparison one) {
     try {
       return !one.update()
-          .deletedKeys()
+          .deletions()
           .containsAll(
               new ApplicationUpdate(one.merged(), one.stored(), options, true, this::isEncrypted)
-                  .deletedKeys());
+                  .deletions());
     } catch (CommandFailure refused) {
       // There is something to prune, and --prune explains what prevents it.
       return true;
@@ -360,17 +344,11 @@ final class Planner {
     if (!options.applications().isEmpty()) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(StoredApplication.names(store, options.root()));
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      if (prune) {
-        report.note("this user may not list the other applications under " + options.root());
-      }
-      return Optional.empty();
+    Optional<SortedSet<String>> names = StoredApplication.names(store, options.root());
+    if (names.isEmpty() && prune) {
+      report.note("this user may not list the other applications under " + options.root());
     }
+    return names;
   }
 
   private static String some(Collection<String> names) {

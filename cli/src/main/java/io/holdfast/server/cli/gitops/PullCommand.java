@@ -27,7 +27,6 @@ import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -162,19 +161,16 @@ public final class PullCommand implements Callable<Integer> {
   }
 
   private SortedSet<String> applications(Connection store) {
-    try {
-      return options.applications().isEmpty()
-          ? StoredApplication.names(store, options.root())
-          : new TreeSet<>(options.applications());
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      throw new CommandFailure(
-          ExitCodes.REFUSED,
-          "this user may not list the applications under " + options.root(),
-          "Name them with --application.");
+    if (!options.applications().isEmpty()) {
+      return new TreeSet<>(options.applications());
     }
+    return StoredApplication.names(store, options.root())
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCodes.REFUSED,
+                    "this user may not list the applications under " + options.root(),
+                    "Name them with --application."));
   }
 
   /** Only the store knows the secrets that a schema declares, and those that a secret refers to. */
@@ -204,14 +200,10 @@ public final class PullCommand implements Callable<Integer> {
     }
     if (stored.name().equals(Layer.SHARED)) {
       // A secret of any application may refer to them.
-      List<Bytes> shared = new ArrayList<>();
-      stored
-          .layers()
-          .forEach(
-              (profile, layer) ->
-                  Stream.concat(
-                          layer.names().keySet().stream(), layer.documents().keySet().stream())
-                      .forEach(key -> shared.add(Bytes.utf8(stored.prefix(profile) + key))));
+      List<Bytes> shared =
+          stored.model().values().keySet().stream()
+              .map(key -> Bytes.of(key.toByteArray()))
+              .toList();
       SecretKeys.of(store, shared, options.root())
           .filter(value -> value.value().filter(PullCommand::isPlaceholder).isEmpty())
           .forEach(value -> keys.add(value.key()));
@@ -238,9 +230,7 @@ public final class PullCommand implements Callable<Integer> {
       incomplete |= !hasFiles && !options.applications().isEmpty();
       return;
     }
-    PulledFiles pulled =
-        new PulledFiles(
-            all.without((profile, key) -> isLeftOut(all, profile, key)), options, dialect, spring);
+    PulledFiles pulled = new PulledFiles(all.without(this::isLeftOut), options, dialect, spring);
     List<ApplicationFile> present = folder.read(folder.files(name), dialect);
     List<ApplicationFile> replaced =
         present.stream().filter(file -> options.hasProfile(file.source().profile())).toList();
@@ -256,10 +246,8 @@ public final class PullCommand implements Callable<Integer> {
       }
       List<ApplicationFile> files =
           pulled.files(syntax, present.stream().filter(file -> !replaced.contains(file)).toList());
-      if (withoutSecrets && !secretDocuments(pulled.stored()).isEmpty()) {
-        throw new IllegalArgumentException(
-            "--no-secrets cannot remove the secret from the document "
-                + secretDocuments(pulled.stored()).get(0));
+      if (withoutSecrets) {
+        pulled.stored().layers().values().forEach(this::checkDocuments);
       }
       write(pulled.stored(), files, replaced);
     } catch (IllegalArgumentException unfit) {
@@ -268,48 +256,47 @@ public final class PullCommand implements Callable<Integer> {
     }
   }
 
-  private boolean isLeftOut(StoredApplication stored, String profile, Octets key) {
-    StoredLayer layer = stored.layer(profile);
+  private boolean isLeftOut(StoredLayer layer, Octets key) {
     String reason;
-    if (stored.isLeased(profile, key)) {
+    if (layer.isLeased(key)) {
       reason = "has a lease";
     } else if (layer.others().contains(key)) {
       reason = "gives no property";
-    } else if (withoutSecrets && isSecret(stored, profile, key)) {
+    } else if (withoutSecrets && isSecret(layer, key)) {
       reason = "is a secret, which apply --prune would delete,";
     } else {
       return false;
     }
-    note(stored.prefix(profile) + key + " " + reason + " and is left out");
+    note(layer.prefix() + key + " " + reason + " and is left out");
     return true;
   }
 
-  private boolean isSecret(StoredApplication stored, String profile, Octets key) {
-    StoredLayer layer = stored.layer(profile);
-    return layer.names().containsKey(key)
-        && StoredLayer.valueOf(key, layer.all().get(key))
-            .filter(PullCommand::isPlaceholder)
-            .isEmpty()
-        && (secretKeys.contains(stored.prefix(profile) + key)
+  private boolean isSecret(StoredLayer layer, Octets key) {
+    if (!layer.names().containsKey(key)) {
+      return false;
+    }
+    String value = StoredLayer.valueOf(key, layer.all().get(key)).orElseThrow();
+    return !isPlaceholder(value)
+        && (secretKeys.contains(layer.prefix() + key)
             || Secrets.isName(layer.names().get(key))
-            || StoredLayer.valueOf(key, layer.all().get(key)).filter(Secrets::isIn).isPresent());
+            || Secrets.isIn(value));
   }
 
-  private boolean hasSecret(StoredApplication stored, String profile, StoredKey document) {
-    return secretKeys.contains(stored.prefix(profile) + document.key())
+  private boolean hasSecret(StoredLayer layer, StoredKey document) {
+    return secretKeys.contains(layer.prefix() + document.key())
         || Secrets.isName(document.key().toString())
-        || Secrets.isIn(
-            PLACEHOLDER_LINE.matcher(stored.layer(profile).textOf(document)).replaceAll(""));
+        || Secrets.isIn(PLACEHOLDER_LINE.matcher(layer.textOf(document)).replaceAll(""));
   }
 
-  private List<String> secretDocuments(StoredApplication stored) {
-    return stored.layers().entrySet().stream()
-        .flatMap(
-            one ->
-                one.getValue().documents().values().stream()
-                    .filter(document -> hasSecret(stored, one.getKey(), document))
-                    .map(document -> stored.prefix(one.getKey()) + document.key()))
-        .toList();
+  private void checkDocuments(StoredLayer layer) {
+    for (StoredKey document : layer.documents().values()) {
+      if (hasSecret(layer, document)) {
+        throw new IllegalArgumentException(
+            "--no-secrets cannot remove the secret from the document "
+                + layer.prefix()
+                + document.key());
+      }
+    }
   }
 
   /** Names come from the store, and must not lead out of the folder or onto another file. */
@@ -334,7 +321,7 @@ public final class PullCommand implements Callable<Integer> {
     Set<String> written = new HashSet<>();
     try {
       for (ApplicationFile file : files) {
-        write(file, stored);
+        write(file, stored.layer(file.source().profile()));
         written.add(file.source().path());
       }
       for (ApplicationFile file : replaced) {
@@ -351,19 +338,13 @@ public final class PullCommand implements Callable<Integer> {
               "cannot write the files of " + stored.name() + ": " + Reasons.of(failed)),
           "");
     }
-    stored
-        .layers()
-        .forEach(
-            (profile, layer) ->
-                layer.documents().values().stream()
-                    .filter(document -> !layer.conditionalDocument().equals(Optional.of(document)))
-                    .forEach(
-                        document ->
-                            note(
-                                "the document "
-                                    + stored.prefix(profile)
-                                    + document.key()
-                                    + " is written as its properties")));
+    for (StoredLayer layer : stored.layers().values()) {
+      for (StoredKey document : layer.documents().values()) {
+        if (!layer.conditionalDocument().equals(Optional.of(document))) {
+          note("the document " + layer.prefix() + document.key() + " is written as its properties");
+        }
+      }
+    }
   }
 
   /** Where case is ignored, application.YAML is the file that was just written. */
@@ -377,14 +358,12 @@ public final class PullCommand implements Callable<Integer> {
     return false;
   }
 
-  private void write(ApplicationFile file, StoredApplication stored) throws IOException {
-    String profile = file.source().profile();
-    StoredLayer layer = stored.layer(profile);
+  private void write(ApplicationFile file, StoredLayer layer) throws IOException {
     Path path = directory.resolve(file.source().path());
     Files.createDirectories(path.getParent());
     boolean secret =
-        layer.names().keySet().stream().anyMatch(key -> isSecret(stored, profile, key))
-            || layer.documents().values().stream().anyMatch(one -> hasSecret(stored, profile, one));
+        layer.names().keySet().stream().anyMatch(key -> isSecret(layer, key))
+            || layer.documents().values().stream().anyMatch(one -> hasSecret(layer, one));
     // A link is replaced, not written through.
     Files.deleteIfExists(path);
     if (secret) {

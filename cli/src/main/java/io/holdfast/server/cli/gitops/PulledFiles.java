@@ -5,9 +5,9 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -65,7 +65,8 @@ record PulledFiles(
 
   private List<ApplicationFile> verified(Syntax syntax, List<ApplicationFile> kept) {
     List<ApplicationFile> files = new ArrayList<>();
-    stored.layers().forEach((profile, layer) -> add(files, profile, layer, syntax));
+    Application model = stored.model();
+    stored.layers().values().forEach(layer -> add(files, model, layer, syntax));
     List<ApplicationFile> all = new ArrayList<>(kept);
     all.addAll(files);
     Optional<Change> change = firstChange(all);
@@ -75,10 +76,11 @@ record PulledFiles(
     return files;
   }
 
-  private void add(List<ApplicationFile> files, String profile, StoredLayer layer, Syntax syntax) {
-    Octets prefix = Octets.utf8(stored.prefix(profile));
-    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
-    layer.all().forEach((key, held) -> keys.put(prefix.concat(key), held));
+  private void add(
+      List<ApplicationFile> files, Application model, StoredLayer layer, Syntax syntax) {
+    String profile = layer.profile();
+    Octets prefix = Octets.utf8(layer.prefix());
+    SortedMap<Octets, StoredValue> keys = new TreeMap<>(model.valuesOf(layer.prefix()));
     Optional<StoredKey> document = layer.conditionalDocument();
     Syntax own = syntax;
     String stem = "application";
@@ -93,17 +95,12 @@ record PulledFiles(
     if (!keys.isEmpty() || document.isEmpty()) {
       Export export =
           new Export(stored.prefix(profile), Export.Style.APPLICATION, own, false)
-              .withDialect(dialect.or(this::signs));
+              .withDialect(dialect.or(model::signs));
       files.add(file(stem, profile, own, export.write(keys)));
     }
     if (files.stream().map(ApplicationFile::source).distinct().count() < files.size()) {
       throw new IllegalArgumentException("keys override a document in " + prefix);
     }
-  }
-
-  private Optional<Dialect> signs() {
-    return DialectSigns.ofKeys(
-        stored.layers().values().stream().flatMap(layer -> layer.all().entrySet().stream()));
   }
 
   private ApplicationFile file(String stem, String profile, Syntax syntax, String text) {

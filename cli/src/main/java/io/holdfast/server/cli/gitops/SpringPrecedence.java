@@ -7,14 +7,10 @@ import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileNames;
-import io.holdfast.formats.keys.PropertyName;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * In Spring Cloud Config, {@code application-prod.yml} wins over {@code orders.yml}. Here all of an
@@ -123,17 +118,8 @@ final class SpringPrecedence {
    * layer.
    */
   List<String> outdatedCopies(
-      Changes ofShared, FolderOptions options, PublishedDialects published) {
-    ApplicationKeys place = new ApplicationKeys(options.root(), Layer.SHARED);
-    List<String> changed =
-        ofShared.all().stream()
-            .map(change -> change.key().asUtf8())
-            .filter(key -> key.startsWith(place.profilesPrefix()))
-            .flatMap(
-                key ->
-                    PropertyName.of(key.substring(place.layerOf(key).orElseThrow().length()))
-                        .stream())
-            .toList();
+      Comparison ofShared, FolderOptions options, PublishedDialects published) {
+    List<String> changed = ofShared.names(ofShared::isOfProfile).toList();
     if (changed.isEmpty()
         || folder.allFiles(Layer.SHARED).stream().noneMatch(SpringPrecedence::isFlat)) {
       return List.of();
@@ -191,12 +177,12 @@ final class SpringPrecedence {
    *
    * @throws CommandFailure if a copy would not be encrypted at rest like its original
    */
-  List<String> copies(Comparison own, String root, Predicate<String> encrypted) {
+  List<String> copies(Comparison own) {
     List<String> notes = new ArrayList<>();
     List<Source> originals =
         own.name().equals(Layer.SHARED) ? List.of() : folder.allFiles(Layer.SHARED);
     for (String profile : shared.layers().keySet()) {
-      String from = new Layer(root, Layer.SHARED, Optional.of(profile)).prefix();
+      String from = own.stored().place().shared().layer(profile);
       String to = own.stored().prefix(profile);
       own.merged()
           .layers()
@@ -212,17 +198,8 @@ final class SpringPrecedence {
                         .keyOf(name)
                         .map(Octets::toString)
                         .orElse(setting.path());
-                if (!encrypted.test(to + path)
-                    && Stream.of(name, name.replace('.', '/'), setting.path())
-                        .anyMatch(one -> encrypted.test(from + one))) {
-                  throw new CommandFailure(
-                      ExitCodes.FAILED,
-                      TerminalText.line(
-                          "%s is encrypted at rest in %s, and its copy in %s would not be"
-                              .formatted(name, from, to)),
-                      TerminalText.line(
-                          "First run, as an administrator: holdfast encryption add " + to));
-                }
+                own.update().checkEncryption(from, name, to, path);
+                own.update().checkEncryption(from, setting.path(), to, path);
                 notes.add(
                     "%s of %s is copied to %s, so that it wins as in Spring Cloud Config"
                         .formatted(name, setting.file().path(), to));

@@ -8,19 +8,17 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.KeyContent;
 import io.holdfast.server.cli.plan.Plans;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,19 +33,13 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/** Some or all layers of one application, by profile; that of the base layer is empty. */
-final class StoredApplication {
+/**
+ * Some or all layers of one application.
+ *
+ * @param layers those that have keys, by profile; that of the base layer is empty
+ */
+record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> layers) {
   private static final String RESERVED = "holdfast/";
-
-  private final String root;
-  private final String name;
-  private final SortedMap<String, Map<Octets, KeyContent>> contents = new TreeMap<>();
-  private final SortedMap<String, StoredLayer> layers = new TreeMap<>();
-
-  private StoredApplication(String root, String name) {
-    this.root = root;
-    this.name = name;
-  }
 
   /** One without keys. */
   static StoredApplication empty(String root, String name) {
@@ -55,7 +47,7 @@ final class StoredApplication {
       throw CommandFailure.usage(
           "the keys under " + RESERVED + " belong to the store", "Use another --prefix.");
     }
-    return new StoredApplication(root, name);
+    return new StoredApplication(new ApplicationKeys(root, name), new TreeMap<>());
   }
 
   /**
@@ -75,10 +67,9 @@ final class StoredApplication {
     Collection<String> profiles = options.profiles();
     if (profiles.isEmpty()) {
       profiles = List.of("");
-      Folder others =
-          Folder.startingWith(new ApplicationKeys(options.root(), name).profilesPrefix());
+      Folder others = Folder.startingWith(stored.place.profilesPrefix());
       try {
-        stored.add(others, others.read(store, 0));
+        stored.addProfiles(others.read(store, 0));
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
           throw failed;
@@ -93,7 +84,9 @@ final class StoredApplication {
     for (String profile : new TreeSet<>(profiles)) {
       Folder layer = Folder.of(stored.prefix(profile));
       try {
-        stored.add(layer, layer.read(store, 0));
+        Map<Octets, KeyContent> keys = new LinkedHashMap<>();
+        layer.read(store, 0).forEach((key, held) -> keys.put(Octets.of(key.toByteArray()), held));
+        stored.add(profile, keys);
       } catch (HoldfastException failed) {
         CommandFailure reason = access.explain(layer.action("read", "read"), failed);
         throw failed.errorState() == ErrorState.PERMISSION_DENIED && options.profiles().isEmpty()
@@ -101,18 +94,15 @@ final class StoredApplication {
             : reason;
       }
     }
-    stored.contents.forEach((profile, keys) -> stored.layers.put(profile, layerOf(keys)));
     return stored;
   }
 
   /** A user with a role for one profile needs an option, not more permissions. */
   private CommandFailure advised(Connection store, CommandFailure denied, Set<String> wanted) {
     Set<String> profiles = new TreeSet<>(wanted);
-    layers(store, root).stream()
-        .flatMap(List::stream)
-        .flatMap(prefix -> Layer.of(prefix, root).stream())
-        .filter(layer -> layer.application().equals(name))
-        .forEach(layer -> layer.profile().ifPresent(profiles::add));
+    listLayers(store, place.root())
+        .orElse(List.of())
+        .forEach(layer -> place.profileOf(layer).ifPresent(profiles::add));
     profiles.removeIf(profile -> profile.isEmpty() || !mayRead(store, prefix(profile)));
     return new CommandFailure(
         denied.exitCode(),
@@ -137,21 +127,21 @@ final class StoredApplication {
   }
 
   /** Those with a readable key; empty if the store cannot list them. */
-  private static Optional<List<String>> layers(Connection store, String root) {
+  private static Optional<List<String>> listLayers(Connection store, String root) {
     return Plans.ifAvailable(() -> Administration.of(store).schemas().layers(root));
   }
 
   /**
    * The applications that have a key under a prefix which the user may read. With etcd and earlier
-   * releases, the user must be permitted to read all of it.
+   * releases, it is empty unless the user may read all of the prefix.
    */
-  static SortedSet<String> names(Connection store, String root) {
-    Optional<List<String>> layers = layers(store, root);
-    if (layers.isPresent()) {
-      return names(layers.get().stream(), root);
+  static Optional<SortedSet<String>> names(Connection store, String root) {
+    Optional<List<String>> layers = listLayers(store, root);
+    if (layers.isPresent() || !mayRead(store, root)) {
+      return layers.map(prefixes -> names(prefixes.stream(), root));
     }
     try (Stream<KeyValue> keys = store.stream(RangeRequest.of(KeyRange.prefix(root)).keysOnly())) {
-      return names(keys.map(key -> key.key().asUtf8()), root);
+      return Optional.of(names(keys.map(key -> key.key().asUtf8()), root));
     }
   }
 
@@ -162,141 +152,78 @@ final class StoredApplication {
     return names;
   }
 
-  private void add(Folder folder, SortedMap<Bytes, KeyContent> keys) {
-    boolean ofProfiles = folder.path().endsWith(",");
-    String own = folder.path().substring((root + name).length());
-    String fixed = own.length() > 2 ? own.substring(1, own.length() - 1) : "";
+  /** Takes keys such as {@code prod/size}. */
+  private void addProfiles(SortedMap<Bytes, KeyContent> keys) {
+    Map<String, Map<Octets, KeyContent>> byProfile = new HashMap<>();
     keys.forEach(
         (key, held) -> {
           Octets path = Octets.of(key.toByteArray());
-          String profile = fixed;
-          if (ofProfiles) {
-            String text = key.asUtf8();
-            profile = text.substring(0, Math.max(0, text.indexOf('/')));
-            Octets start = Octets.utf8(profile + "/");
-            if (profile.isEmpty() || !path.startsWith(start)) {
-              return;
-            }
-            path = path.dropFirst(start.length());
-          }
-          contents.computeIfAbsent(profile, any -> new LinkedHashMap<>()).put(path, held);
-        });
-  }
-
-  private static StoredLayer layerOf(Map<Octets, KeyContent> keys) {
-    Map<Octets, StoredValue> values = new HashMap<>();
-    keys.forEach(
-        (key, held) -> {
-          if (!isMark(key, held)) {
-            values.put(
-                key,
-                new StoredValue(
-                    Octets.of(held.value().toByteArray()),
-                    held.contentType().map(Bytes::asUtf8),
-                    held.modRevision()));
+          String text = key.asUtf8();
+          String profile = text.substring(0, Math.max(0, text.indexOf('/')));
+          Octets start = Octets.utf8(profile + "/");
+          if (!profile.isEmpty() && path.startsWith(start)) {
+            byProfile
+                .computeIfAbsent(profile, any -> new LinkedHashMap<>())
+                .put(path.dropFirst(start.length()), held);
           }
         });
-    return new StoredLayer(values);
+    byProfile.forEach(this::add);
   }
 
-  /**
-   * Whether it only marks a folder, as the web console does for the layers of a new application.
-   */
-  private static boolean isMark(Octets key, KeyContent held) {
-    return held.value().length() == 0 && PropertyName.of(key.toString()).isEmpty();
+  private void add(String profile, Map<Octets, KeyContent> keys) {
+    if (!keys.isEmpty()) {
+      layers.put(profile, new StoredLayer(profile, prefix(profile), keys));
+    }
   }
 
-  /** The keys of a layer that only mark a folder; its {@link StoredLayer} lacks them. */
-  List<Octets> marks(String profile) {
-    Map<Octets, KeyContent> keys = contents.getOrDefault(profile, Map.of());
-    return keys.keySet().stream()
-        .filter(key -> isMark(key, keys.get(key)) && !keys.get(key).hasLeaseHolder())
-        .toList();
-  }
-
-  /** A copy without some keys, which are given by profile and by their names in the layer. */
-  StoredApplication without(BiPredicate<String, Octets> dropped) {
-    StoredApplication copy = new StoredApplication(root, name);
-    contents.forEach(
-        (profile, keys) -> {
-          Map<Octets, KeyContent> kept = new LinkedHashMap<>(keys);
-          kept.keySet().removeIf(key -> dropped.test(profile, key));
-          if (!kept.isEmpty()) {
-            copy.contents.put(profile, kept);
-            copy.layers.put(profile, kept.size() == keys.size() ? layer(profile) : layerOf(kept));
-          }
-        });
+  /** A copy without some keys. */
+  StoredApplication without(BiPredicate<StoredLayer, Octets> dropped) {
+    StoredApplication copy = new StoredApplication(place, new TreeMap<>());
+    for (StoredLayer layer : layers.values()) {
+      Map<Octets, KeyContent> kept = new LinkedHashMap<>(layer.contents());
+      kept.keySet().removeIf(key -> dropped.test(layer, key));
+      copy.add(layer.profile(), kept);
+    }
     return copy;
   }
 
+  /** Its model, without the keys that give no property. */
+  Application model() {
+    SortedMap<Octets, StoredValue> values = new TreeMap<>();
+    for (StoredLayer layer : layers.values()) {
+      Octets prefix = Octets.utf8(layer.prefix());
+      layer.all().forEach((key, held) -> values.put(prefix.concat(key), held));
+      layer.others().forEach(key -> values.remove(prefix.concat(key)));
+    }
+    return new Application(place, values);
+  }
+
   String name() {
-    return name;
+    return place.application();
   }
 
   /** What the keys of a layer start with. */
   String prefix(String profile) {
-    return new ApplicationKeys(root, name).layer(profile);
-  }
-
-  /** Those that have keys. */
-  SortedMap<String, StoredLayer> layers() {
-    return layers;
+    return place.layer(profile);
   }
 
   StoredLayer layer(String profile) {
-    return layers.getOrDefault(profile, StoredLayer.EMPTY);
-  }
-
-  /** Whether a running program keeps the key alive. */
-  boolean isLeased(String profile, Octets key) {
-    return content(profile, key).filter(KeyContent::hasLeaseHolder).isPresent();
-  }
-
-  /** The keys of a layer that a running program keeps alive, in order. */
-  List<Octets> leased(String profile) {
-    List<Octets> leased = new ArrayList<>(0);
-    contents
-        .getOrDefault(profile, Map.of())
-        .forEach(
-            (key, held) -> {
-              if (held.hasLeaseHolder()) {
-                leased.add(key);
-              }
-            });
-    return leased;
-  }
-
-  private Optional<KeyContent> content(String profile, Octets key) {
-    return Optional.ofNullable(contents.getOrDefault(profile, Map.of()).get(key));
-  }
-
-  /** The changes that give keys of a layer these values, or delete them. */
-  List<Change> changes(String profile, Map<Octets, Optional<StoredValue>> values) {
-    Bytes prefix = Bytes.utf8(prefix(profile));
-    List<Change> changes = new ArrayList<>();
-    values.forEach(
-        (key, value) ->
-            changes.add(
-                new Change(
-                    prefix.concat(Bytes.of(key.toByteArray())),
-                    content(profile, key),
-                    value.map(
-                        one ->
-                            KeyContent.of(Bytes.of(one.value().toByteArray()))
-                                .withContentType(one.contentType().map(Bytes::utf8))))));
-    return changes;
+    StoredLayer layer = layers.get(profile);
+    return layer != null ? layer : new StoredLayer(profile, prefix(profile), Map.of());
   }
 
   /** Changes when a key is added, written or deleted. It does not depend on any value. */
   String version() {
     Digest versions = new Digest();
-    contents.forEach(
-        (profile, keys) ->
-            keys.forEach(
-                (key, held) -> {
-                  versions.add(profile).add(key.toByteArray()).add(held.modRevision());
-                  held.contentType().ifPresent(type -> versions.add(type.toByteArray()));
-                }));
+    for (StoredLayer layer : layers.values()) {
+      layer
+          .contents()
+          .forEach(
+              (key, held) -> {
+                versions.add(layer.profile()).add(key.toByteArray()).add(held.modRevision());
+                held.contentType().ifPresent(type -> versions.add(type.toByteArray()));
+              });
+    }
     return versions.text();
   }
 }

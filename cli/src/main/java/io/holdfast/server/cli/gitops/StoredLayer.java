@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
@@ -9,6 +10,8 @@ import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.content.KeyContent;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,19 +23,27 @@ import java.util.TreeSet;
 
 /** The keys of one layer, named within it, by what they are to an application. */
 final class StoredLayer {
-  static final StoredLayer EMPTY = new StoredLayer(Map.of());
-
-  private final Map<Octets, StoredValue> all;
+  private final String profile;
+  private final String prefix;
+  private final Map<Octets, KeyContent> contents;
+  private final Map<Octets, StoredValue> all = new HashMap<>();
   private final Map<Octets, String> names = new HashMap<>();
   private final Map<String, Octets> winners = new HashMap<>();
   private final SortedMap<Octets, StoredKey> documents = new TreeMap<>();
   private final SortedSet<Octets> others = new TreeSet<>();
 
-  StoredLayer(Map<Octets, StoredValue> all) {
-    this.all = all;
+  StoredLayer(String profile, String prefix, Map<Octets, KeyContent> contents) {
+    this.profile = profile;
+    this.prefix = prefix;
+    this.contents = contents;
     Comparator<Octets> strongestFirst = Overlaps.strongestFirst(all);
-    all.forEach(
-        (key, held) -> {
+    contents.forEach(
+        (key, content) -> {
+          if (content.value().length() == 0 && PropertyName.of(key.toString()).isEmpty()) {
+            return;
+          }
+          StoredValue held = content.asStored();
+          all.put(key, held);
           Optional<String> name = key.text().flatMap(PropertyName::of);
           if (name.isPresent() && valueOf(key, held).isPresent()) {
             names.put(key, name.get());
@@ -67,6 +78,34 @@ final class StoredLayer {
             .map(property -> property.value());
   }
 
+  /** Empty for the base layer. */
+  String profile() {
+    return profile;
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /** Every key as it was read, in order. */
+  Map<Octets, KeyContent> contents() {
+    return contents;
+  }
+
+  /** Whether a running program keeps the key alive. */
+  boolean isLeased(Octets key) {
+    return contents.containsKey(key) && contents.get(key).hasLeaseHolder();
+  }
+
+  /** The change that gives a key this value, or deletes it. */
+  Change change(Octets key, Optional<StoredValue> value) {
+    return new Change(
+        Bytes.utf8(prefix).concat(Bytes.of(key.toByteArray())),
+        Optional.ofNullable(contents.get(key)),
+        value.map(KeyContent::from));
+  }
+
+  /** Without the keys that only mark a folder, as the web console writes them for new layers. */
   Map<Octets, StoredValue> all() {
     return all;
   }
