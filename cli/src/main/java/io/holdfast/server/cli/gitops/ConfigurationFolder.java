@@ -63,6 +63,12 @@ final class ConfigurationFolder {
       }
     }
     addFlat(flat);
+    for (String name : options.applications()) {
+      if (skipped.contains(name) && !applications.containsKey(name)) {
+        // The application would seem to have no files, and --prune would delete it.
+        throw invalid(name, "not a folder; perhaps " + CheckoutContent.LINK_AS_TEXT);
+      }
+    }
   }
 
   private Predicate<String> matcher(String option, List<String> globs) {
@@ -94,11 +100,11 @@ final class ConfigurationFolder {
     }
   }
 
-  private static boolean isConfiguration(String name) {
+  static boolean isConfiguration(String name) {
     return !name.startsWith(".") && Syntax.ofName(name).isPresent();
   }
 
-  private static String stem(String name) {
+  static String stem(String name) {
     return name.substring(0, name.lastIndexOf('.'));
   }
 
@@ -204,6 +210,11 @@ final class ConfigurationFolder {
   /** Whatever profiles the options select. */
   List<Source> allFiles(String application) {
     return applications.getOrDefault(application, List.of());
+  }
+
+  /** Whether no application has a folder of its own. */
+  boolean isFlat() {
+    return applications.values().stream().flatMap(List::stream).allMatch(SpringPrecedence::isFlat);
   }
 
   List<String> skipped() {

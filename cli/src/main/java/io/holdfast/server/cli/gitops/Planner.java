@@ -239,6 +239,7 @@ final class Planner {
   }
 
   private SortedSet<String> selected() {
+    new FolderLevel(folder, options, store).check();
     if (options.applications().isEmpty()) {
       if (folder.applications().isEmpty()) {
         throw CommandFailure.usage(

@@ -116,6 +116,9 @@ public final class PullCommand implements Callable<Integer> {
     return access.use(
         Folder.of(options.root()).action("read", "read"),
         store -> {
+          if (!folder.applications().isEmpty()) {
+            new FolderLevel(folder, options, store).check();
+          }
           SortedSet<String> names = applications(store);
           names.addAll(folder.applications().stream().filter(options::hasApplication).toList());
           if (names.isEmpty()) {

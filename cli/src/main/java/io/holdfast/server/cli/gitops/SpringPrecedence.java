@@ -152,7 +152,7 @@ final class SpringPrecedence {
     return warnings;
   }
 
-  private static boolean isFlat(Source file) {
+  static boolean isFlat(Source file) {
     return !file.path().contains("/");
   }
 

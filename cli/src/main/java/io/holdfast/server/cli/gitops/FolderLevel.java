@@ -1,0 +1,134 @@
+package io.holdfast.server.cli.gitops;
+
+import static io.holdfast.formats.layers.Layer.SHARED;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Recognizes the folder of one application, and the folder above that of all applications. */
+final class FolderLevel {
+  private final ConfigurationFolder folder;
+  private final FolderOptions options;
+  private final Connection store;
+  private final Path directory;
+
+  /** Null until it matters, since most folders are beyond doubt. */
+  private Set<String> known;
+
+  FolderLevel(ConfigurationFolder folder, FolderOptions options, Connection store) {
+    this.folder = folder;
+    this.options = options;
+    this.store = store;
+    directory = folder.directory().toAbsolutePath().normalize();
+  }
+
+  /** Throws a {@link CommandFailure} if the user has most likely meant another folder. */
+  void check() {
+    if (isTooDeep()) {
+      throw CommandFailure.usage(
+              TerminalText.line(
+                  "%s is probably one level too deep: it looks like the folder of one application, but its files would go to the shared layer"
+                      .formatted(folder.directory())),
+              TerminalText.line(
+                  "Specify %s --application %s. If all applications are to read these files, add --application application."
+                      .formatted(directory.getParent(), directory.getFileName())))
+          .unchanged();
+    }
+    for (String path : folder.skipped()) {
+      Path entry = Path.of(path);
+      if (entry.getNameCount() == 2
+          && isApplication(directory.resolve(entry))
+          && folder.applications().stream().noneMatch(this::isKnown)) {
+        throw CommandFailure.usage(
+                TerminalText.line(
+                    "%s is probably one level too high: %s looks like an application, but would be skipped"
+                        .formatted(folder.directory(), path)),
+                TerminalText.line(
+                    "Specify %s, or skip it with --exclude %s/%s."
+                        .formatted(
+                            folder.directory().resolve(entry.getName(0)),
+                            entry.getName(0),
+                            entry.getName(1))))
+            .unchanged();
+      }
+    }
+  }
+
+  private boolean isTooDeep() {
+    Path parent = directory.getParent();
+    if (parent == null || !folder.isFlat() || !folder.applications().contains(SHARED)) {
+      return false;
+    }
+    String name = directory.getFileName().toString();
+    List<String> others =
+        folder.applications().stream()
+            .filter(other -> !other.equals(SHARED) && !other.equals(name))
+            .toList();
+    List<String> missing =
+        options.applications().stream()
+            .filter(named -> !folder.applications().contains(named))
+            .toList();
+    if (missing.contains(name)
+        || (others.isEmpty()
+            && !isTop(directory)
+            && missing.stream().map(parent::resolve).anyMatch(FolderLevel::hasOwnFiles))) {
+      return others.stream().noneMatch(this::isKnown);
+    }
+    if (name.equals(SHARED)
+        || isTop(directory)
+        || options.applications().contains(SHARED)
+        || others.stream().anyMatch(this::isKnown)) {
+      return false;
+    }
+    return isKnown(name)
+        || (others.isEmpty()
+            && list(parent)
+                .filter(sibling -> !sibling.equals(name))
+                .map(parent::resolve)
+                .anyMatch(
+                    sibling ->
+                        (isTop(parent) || Files.isDirectory(sibling)) && isApplication(sibling)));
+  }
+
+  /** Whether a file or folder is an application's, going by its name or its place in a checkout. */
+  private boolean isApplication(Path entry) {
+    String name = entry.getFileName().toString();
+    boolean atTop = isTop(entry.getParent());
+    if (ConfigurationFolder.isConfiguration(name)) {
+      String stem = ConfigurationFolder.stem(name);
+      return (atTop && stem.equals(SHARED)) || isKnown(stem);
+    }
+    return (atTop || isKnown(name)) && hasOwnFiles(entry);
+  }
+
+  private static boolean hasOwnFiles(Path entry) {
+    String name = entry.getFileName().toString();
+    return !name.startsWith(".")
+        && list(entry).anyMatch(file -> ConfigurationFolder.inFolder(name, file).isPresent());
+  }
+
+  /** A file, or a folder that the user may not list, gives no evidence. */
+  private static Stream<String> list(Path entry) {
+    return Stream.ofNullable(entry.toFile().list()).flatMap(Stream::of);
+  }
+
+  private static boolean isTop(Path entry) {
+    return Files.exists(entry.resolve(".git"));
+  }
+
+  /** Whether the store has this application, or the user has named it. */
+  private boolean isKnown(String application) {
+    if (known == null) {
+      known = new HashSet<>(options.applications());
+      StoredApplication.names(store, options.root()).ifPresent(known::addAll);
+    }
+    return known.contains(application);
+  }
+}
