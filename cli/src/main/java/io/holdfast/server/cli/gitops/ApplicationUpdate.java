@@ -23,6 +23,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
+import io.holdfast.server.cli.gitops.Unmanaged.Property;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ import java.util.stream.Stream;
 final class ApplicationUpdate {
   private final StoredApplication stored;
   private final FolderOptions options;
+  private final Unmanaged unmanaged;
   private final boolean prune;
   private final Dialect dialect;
   private final Predicate<String> encrypted;
@@ -56,6 +58,7 @@ final class ApplicationUpdate {
   private final List<Change> writes = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private boolean changesAValue;
+  private boolean leavesEntries;
 
   /**
    * Compares the selected layers; throws a {@link CommandFailure} if no revision can do it.
@@ -64,11 +67,13 @@ final class ApplicationUpdate {
    */
   ApplicationUpdate(
       ApplicationFiles files,
-      StoredApplication stored,
+      StoredApplication all,
       FolderOptions options,
+      Unmanaged unmanaged,
       boolean prune,
       Predicate<String> encrypted) {
-    this.stored = stored;
+    this.stored = unmanaged.rules().isEmpty() ? all : all.without(unmanaged::has);
+    this.unmanaged = unmanaged;
     this.options = options;
     this.prune = prune;
     this.dialect = files.dialect();
@@ -79,7 +84,7 @@ final class ApplicationUpdate {
         .forEach(
             (profile, layer) -> {
               if (options.hasProfile(profile)) {
-                settings(profile).putAll(layer);
+                addSettings(profile, layer);
               }
             });
     if (options.hasProfile("")) {
@@ -90,12 +95,26 @@ final class ApplicationUpdate {
     if (!writes.isEmpty() && keepsAllProperties()) {
       writes.clear();
     }
-    if (prune && files.layers().isEmpty()) {
+    if (prune && files.layers().isEmpty() && unmanaged.excluded().isEmpty()) {
       // The application is deleted.
       stored.layers().values().forEach(this::deleteMarks);
       writes.sort(Comparator.comparing(this::profileOf).thenComparing(Change::key));
     }
     writes.stream().filter(Comparison.DELETES.negate()).forEach(this::checkEncryption);
+  }
+
+  private void addSettings(String profile, Map<String, Setting> ofFiles) {
+    Map<String, Setting> managed = settings(profile);
+    ofFiles.forEach(
+        (name, setting) -> {
+          if (unmanaged.has(profile, name)) {
+            notes.add(
+                "warning: %s of %s is ignored, as %s lists it"
+                    .formatted(name, setting.file().path(), Unmanaged.FILE));
+          } else {
+            managed.put(name, setting);
+          }
+        });
   }
 
   private void deleteMarks(StoredLayer layer) {
@@ -173,6 +192,17 @@ final class ApplicationUpdate {
             present.map(layer::textOf).filter(file.text()::equals).isPresent()
                 ? layer.all().get(key).at(0)
                 : StoredValue.of(Octets.utf8(file.text()), Optional.empty()));
+    StoredKey former = layer.documents().get(key);
+    if (!unmanaged
+        .in(profile, new StoredKey(key, 0, wanted(profile).get(key), true))
+        .equals(former == null ? Map.of() : unmanaged.in(profile, former))) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          TerminalText.line(
+              "%s is stored whole as %s, which would change a property that %s lists"
+                  .formatted(file.source().path(), layer.prefix() + key, Unmanaged.FILE)),
+          "Give that property a key of its own, and remove it from the file and the stored document.");
+    }
     ApplicationFile.unitsByProfile(file.sections(), dialect)
         .forEach(
             (section, roots) -> {
@@ -257,13 +287,14 @@ final class ApplicationUpdate {
         .forEach(
             (key, name) -> {
               if (!settings(profile).containsKey(name)
-                  && (prune || dialect.isIn(superseded(profile), name))) {
+                  && ((prune && !unmanaged.keeps(Property.of(List.of(profile), name)))
+                      || dialect.isIn(superseded(profile), name))) {
                 changes.put(key, Optional.empty());
               }
             });
     if (prune) {
       layer.documents().keySet().stream()
-          .filter(key -> !source.containsKey(key))
+          .filter(key -> !source.containsKey(key) && !keepDocument(layer, key))
           .forEach(key -> changes.put(key, Optional.empty()));
       layer.others().stream()
           .filter(key -> !source.containsKey(key))
@@ -285,6 +316,31 @@ final class ApplicationUpdate {
           "Delete one key of each pair, or use --prune.");
     }
     changes.putAll(update.changes());
+  }
+
+  /** Returns whether pruning must leave a document, and warns of what then stays with it. */
+  private boolean keepDocument(StoredLayer layer, Octets key) {
+    Set<Property> entries = Property.in(layer.profile(), layer.documents().get(key)).keySet();
+    if (entries.stream().noneMatch(unmanaged::keeps)) {
+      return false;
+    }
+    for (Property entry : entries) {
+      if (!unmanaged.keeps(entry)
+          && !entry.profiles().stream()
+              .allMatch(
+                  profile -> settings.getOrDefault(profile, Map.of()).containsKey(entry.name()))) {
+        leavesEntries = true;
+        notes.add(
+            "warning: %s is not pruned, as its document %s has unmanaged properties; give these keys of their own"
+                .formatted(entry.name(), layer.prefix() + key));
+      }
+    }
+    return true;
+  }
+
+  /** Whether pruning leaves managed properties in a document. */
+  boolean leavesEntries() {
+    return leavesEntries;
   }
 
   /** Whether the store gives the same properties already, in another form such as a document. */

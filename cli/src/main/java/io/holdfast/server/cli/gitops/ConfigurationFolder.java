@@ -8,6 +8,7 @@ import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.CheckoutContent;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Message;
 import io.holdfast.server.cli.TerminalText;
@@ -15,6 +16,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.PatternSyntaxException;
@@ -44,8 +48,11 @@ final class ConfigurationFolder {
   private final Predicate<String> asWritten;
   private final SortedMap<String, List<Source>> applications = new TreeMap<>();
   private final List<String> skipped = new ArrayList<>();
+  private final List<String> excludedPaths = new ArrayList<>();
+  private final String unmanagedText;
+  private final Unmanaged unmanaged;
 
-  /** Lists the folder without reading a file; throws {@link CommandFailure}. */
+  /** Lists the folder without reading a configuration file; throws {@link CommandFailure}. */
   ConfigurationFolder(Path directory, FolderOptions options) {
     this.directory = directory;
     this.options = options;
@@ -58,7 +65,7 @@ final class ConfigurationFolder {
         addFolder(name);
       } else if (isConfiguration(name) && Syntax.ofName(name).orElseThrow() != Syntax.JSON) {
         flat.add(name);
-      } else {
+      } else if (!name.equals(Unmanaged.FILE)) {
         skipped.add(name);
       }
     }
@@ -68,6 +75,15 @@ final class ConfigurationFolder {
         // The application would seem to have no files, and --prune would delete it.
         throw invalid(name, "not a folder; perhaps " + CheckoutContent.LINK_AS_TEXT);
       }
+    }
+    unmanagedText =
+        Files.exists(directory.resolve(Unmanaged.FILE), LinkOption.NOFOLLOW_LINKS)
+            ? parse(Unmanaged.FILE, content -> FileText.detect(content, false).text())
+            : "";
+    try {
+      unmanaged = Unmanaged.parse(unmanagedText, options.root(), applications.keySet());
+    } catch (IllegalArgumentException malformed) {
+      throw invalid(Unmanaged.FILE, malformed.getMessage());
     }
   }
 
@@ -90,7 +106,7 @@ final class ConfigurationFolder {
           .filter(
               entry -> !entry.getFileName().toString().startsWith(".") || !Files.isDirectory(entry))
           .map(entry -> entry.getFileName().toString())
-          .filter(name -> !excluded.test(folder.isEmpty() ? name : folder + "/" + name))
+          .filter(name -> !exclude(folder.isEmpty() ? name : folder + "/" + name))
           .sorted()
           .toList();
     } catch (IOException unreadable) {
@@ -98,6 +114,11 @@ final class ConfigurationFolder {
           folder,
           Files.isRegularFile(directory.resolve(folder)) ? "not a folder" : Reasons.of(unreadable));
     }
+  }
+
+  /** Returns whether the path is excluded, and then remembers it. */
+  private boolean exclude(String path) {
+    return excluded.test(path) && excludedPaths.add(path);
   }
 
   static boolean isConfiguration(String name) {
@@ -221,6 +242,32 @@ final class ConfigurationFolder {
     return skipped;
   }
 
+  String unmanagedText() {
+    return unmanagedText;
+  }
+
+  Unmanaged unmanaged() {
+    return unmanaged;
+  }
+
+  /** The profiles of an application's excluded files; {@code copies} adds the shared profiles. */
+  Set<String> excludedProfiles(String application, boolean copies) {
+    Set<String> profiles = new TreeSet<>();
+    for (String path : excludedPaths) {
+      if (path.equals(application)) {
+        profiles.add("");
+      } else if (path.startsWith(application + "/")) {
+        inFolder(application, path.substring(application.length() + 1))
+            .ifPresent(file -> profiles.add(file.profile()));
+      } else if (isConfiguration(path) && !path.contains("/")) {
+        profile(stem(path), application)
+            .or(() -> profile(stem(path), SHARED).filter(name -> copies && !name.isEmpty()))
+            .ifPresent(profiles::add);
+      }
+    }
+    return profiles;
+  }
+
   /** Reads files of one application; throws a {@link CommandFailure} with the path and line. */
   List<ApplicationFile> read(List<Source> sources, Optional<Dialect> dialect) {
     List<ApplicationFile> files = sources.stream().map(one -> read(one, dialect)).toList();
@@ -232,30 +279,37 @@ final class ConfigurationFolder {
   }
 
   private ApplicationFile read(Source source, Optional<Dialect> dialect) {
-    Path file = directory.resolve(source.path());
+    return parse(
+        source.path(),
+        content -> {
+          Supplier<ApplicationFile> parser = () -> new ApplicationFile(source, content, dialect);
+          boolean properties = Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES;
+          return asWritten.test(source.path())
+              ? parser.get()
+              : CheckoutContent.parse(content, properties, parser);
+        });
+  }
+
+  private <T> T parse(String path, Function<byte[], T> parser) {
+    Path file = directory.resolve(path);
     try {
       // A pull request could otherwise have its plan print any file of the build machine.
       if (!options.followsExternalLinks()
           && !file.toRealPath().startsWith(directory.toRealPath())) {
         throw invalid(
-            source.path(), "a symbolic link leads out of the folder; --external-links allows that");
+            path, "a symbolic link leads out of the folder; --external-links allows that");
       }
       if (Files.size(file) > FILE_MEBIBYTES_MAX << 20 || !Files.isRegularFile(file)) {
-        throw invalid(source.path(), "not a regular file of up to " + FILE_MEBIBYTES_MAX + " MiB");
+        throw invalid(path, "not a regular file of up to " + FILE_MEBIBYTES_MAX + " MiB");
       }
-      byte[] content = Files.readAllBytes(file);
-      Supplier<ApplicationFile> parser = () -> new ApplicationFile(source, content, dialect);
-      boolean properties = Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES;
-      return asWritten.test(source.path())
-          ? parser.get()
-          : CheckoutContent.parse(content, properties, parser);
+      return parser.apply(Files.readAllBytes(file));
     } catch (IOException unreadable) {
-      throw invalid(source.path(), Reasons.of(unreadable));
+      throw invalid(path, Reasons.of(unreadable));
     } catch (InvalidFileException invalid) {
       throw CommandFailure.usage(
           TerminalText.line(file + ", " + Message.of(invalid).worded(ApplicationFile.WORDING)), "");
     } catch (IllegalArgumentException unfit) {
-      throw invalid(source.path(), unfit.getMessage());
+      throw invalid(path, unfit.getMessage());
     }
   }
 

@@ -8,7 +8,7 @@ final class PlanOptions {
       names = "--prune",
       description =
           "Delete the properties that the files lack, in the applications that DIR has or"
-              + " --application names.")
+              + " --application names, except those in DIR/.holdfast-unmanaged.")
   private boolean prune;
 
   @Option(names = "--reveal", description = "Print the values of secrets.")

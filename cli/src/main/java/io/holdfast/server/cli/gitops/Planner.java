@@ -112,8 +112,15 @@ final class Planner {
             ? StoredApplication.empty(options.root(), name)
             : StoredApplication.read(store, access, options, name, merged.layers().keySet(), prune);
     ApplicationUpdate update =
-        new ApplicationUpdate(merged, stored, options, prune, this::isEncrypted);
+        new ApplicationUpdate(
+            merged, stored, options, unmanaged(name, parsed), prune, this::isEncrypted);
     return new Comparison(parsed, merged, stored, update, update.changes());
+  }
+
+  private Unmanaged unmanaged(String name, List<ApplicationFile> parsed) {
+    return folder
+        .unmanaged()
+        .of(name, folder.excludedProfiles(name, SpringPrecedence.isSpring(parsed)));
   }
 
   /** Config Server decrypts them, so an application would take the ciphertext for the value. */
@@ -304,6 +311,13 @@ final class Planner {
                   ? " has no files, and no keys to delete"
                   : " has no files, so its keys are deleted"));
     }
+    for (String profile : unmanaged(one.name(), one.files()).excluded()) {
+      if (prune && (profile.isEmpty() || one.stored().layers().containsKey(profile))) {
+        notes.add(
+            (profile.isEmpty() ? one.name() : one.stored().prefix(profile))
+                + " is not pruned, as --exclude skips one of its files");
+      }
+    }
     notes.addAll(bounded(spring.copies(one)));
     spring.dialectNote(one).ifPresent(notes::add);
     notes.addAll(bounded(one.update().notes()));
@@ -321,7 +335,13 @@ final class Planner {
       return !one.update()
           .deletions()
           .containsAll(
-              new ApplicationUpdate(one.merged(), one.stored(), options, true, this::isEncrypted)
+              new ApplicationUpdate(
+                      one.merged(),
+                      one.stored(),
+                      options,
+                      unmanaged(one.name(), one.files()),
+                      true,
+                      this::isEncrypted)
                   .deletions());
     } catch (CommandFailure refused) {
       // There is something to prune, and --prune explains what prevents it.
@@ -389,6 +409,10 @@ final class Planner {
   /** What the plan was made from; call it once. */
   SavedPlan saved() {
     versions.computeIfAbsent(SHARED, this::versionIfReadable);
+    if (!folder.unmanagedText().isEmpty()) {
+      files.add(Unmanaged.FILE);
+      folder.unmanagedText().lines().forEach(files::add);
+    }
     String ofFiles = files.text();
     Digest changes = new Digest().add(ofFiles);
     changed.values().forEach(changes::add);

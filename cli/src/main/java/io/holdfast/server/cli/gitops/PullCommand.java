@@ -22,6 +22,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.gitops.Unmanaged.Property;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -94,7 +96,12 @@ public final class PullCommand implements Callable<Integer> {
       description = "Replace an application's files if they differ from the store.")
   private boolean force;
 
-  @Option(names = "--no-secrets", description = "Leave out the properties that look like secrets.")
+  @Option(
+      names = "--no-secrets",
+      description =
+          "Leave out the properties that look like secrets, and list them in "
+              + Unmanaged.FILE
+              + ".")
   private boolean withoutSecrets;
 
   private final Set<String> foldedNames = new HashSet<>();
@@ -102,6 +109,11 @@ public final class PullCommand implements Callable<Integer> {
 
   /** The keys of the current application that give a property which the store masks. */
   private Set<String> secretKeys = Set.of();
+
+  /** The lines that declare the secrets which are left out of the current application. */
+  private final SortedSet<String> omitted = new TreeSet<>();
+
+  private String unmanagedText;
 
   @Override
   public Integer call() {
@@ -113,6 +125,7 @@ public final class PullCommand implements Callable<Integer> {
           "cannot create the folder " + directory + ": " + Reasons.of(failed), "");
     }
     ConfigurationFolder folder = new ConfigurationFolder(directory, options);
+    unmanagedText = folder.unmanagedText();
     return access.use(
         Folder.of(options.root()).action("read", "read"),
         store -> {
@@ -233,12 +246,22 @@ public final class PullCommand implements Callable<Integer> {
       incomplete |= !hasFiles && !options.applications().isEmpty();
       return;
     }
-    PulledFiles pulled = new PulledFiles(all.without(this::isLeftOut), options, dialect, spring);
+    omitted.clear();
+    Unmanaged unmanaged = folder.unmanaged().of(name, Set.of());
+    PulledFiles pulled =
+        new PulledFiles(
+            all.without(
+                (layer, key) -> isUnmanaged(unmanaged, layer, key) || isLeftOut(name, layer, key)),
+            options,
+            unmanaged,
+            dialect,
+            spring);
     List<ApplicationFile> present = folder.read(folder.files(name), dialect);
     List<ApplicationFile> replaced =
         present.stream().filter(file -> options.hasProfile(file.source().profile())).toList();
     try {
       if (pulled.areGivenBy(present)) {
+        declareOmitted();
         Output.print(TerminalText.line(name) + ": unchanged\n");
         return;
       }
@@ -249,9 +272,8 @@ public final class PullCommand implements Callable<Integer> {
       }
       List<ApplicationFile> files =
           pulled.files(syntax, present.stream().filter(file -> !replaced.contains(file)).toList());
-      if (withoutSecrets) {
-        pulled.stored().layers().values().forEach(this::checkDocuments);
-      }
+      pulled.stored().layers().values().forEach(layer -> checkDocuments(layer, unmanaged));
+      declareOmitted();
       write(pulled.stored(), files, replaced);
     } catch (IllegalArgumentException unfit) {
       note("error: " + name + " is not written: " + unfit.getMessage());
@@ -259,14 +281,46 @@ public final class PullCommand implements Callable<Integer> {
     }
   }
 
-  private boolean isLeftOut(StoredLayer layer, Octets key) {
+  /** Keeps {@code apply --prune} from deleting the secrets that the files lack. */
+  private void declareOmitted() {
+    if (omitted.isEmpty()) {
+      return;
+    }
+    unmanagedText +=
+        (unmanagedText.isEmpty() || unmanagedText.endsWith("\n") ? "" : "\n")
+            + String.join("\n", omitted)
+            + "\n";
+    Path file = directory.resolve(Unmanaged.FILE);
+    try {
+      Files.writeString(file, unmanagedText);
+    } catch (IOException failed) {
+      throw new CommandFailure(
+          ExitCodes.FAILED, "cannot write " + file + ": " + Reasons.of(failed), "");
+    }
+    note("listed these secrets in " + Unmanaged.FILE + "; commit it, so that --prune keeps them");
+  }
+
+  /** A document is unmanaged if all its entries are. */
+  private static boolean isUnmanaged(Unmanaged unmanaged, StoredLayer layer, Octets key) {
+    StoredKey document = layer.documents().get(key);
+    if (document == null) {
+      return unmanaged.has(layer, key);
+    }
+    Map<Property, Octets> entries = unmanaged.in(layer.profile(), document);
+    return !entries.isEmpty() && entries.equals(Property.in(layer.profile(), document));
+  }
+
+  private boolean isLeftOut(String application, StoredLayer layer, Octets key) {
     String reason;
     if (layer.isLeased(key)) {
       reason = "has a lease";
     } else if (layer.others().contains(key)) {
       reason = "gives no property";
     } else if (withoutSecrets && isSecret(layer, key)) {
-      reason = "is a secret, which apply --prune would delete,";
+      reason = "is a secret";
+      Property.of(List.of(layer.profile()), layer.names().get(key))
+          .lines(application)
+          .forEach(omitted::add);
     } else {
       return false;
     }
@@ -291,9 +345,14 @@ public final class PullCommand implements Callable<Integer> {
         || Secrets.isIn(PLACEHOLDER_LINE.matcher(layer.textOf(document)).replaceAll(""));
   }
 
-  private void checkDocuments(StoredLayer layer) {
+  private void checkDocuments(StoredLayer layer, Unmanaged unmanaged) {
     for (StoredKey document : layer.documents().values()) {
-      if (hasSecret(layer, document)) {
+      if (!unmanaged.in(layer.profile(), document).isEmpty()) {
+        throw new IllegalArgumentException(
+            "the document %s also has unmanaged properties; give these keys of their own"
+                .formatted(layer.prefix() + document.key()));
+      }
+      if (withoutSecrets && hasSecret(layer, document)) {
         throw new IllegalArgumentException(
             "--no-secrets cannot remove the secret from the document "
                 + layer.prefix()

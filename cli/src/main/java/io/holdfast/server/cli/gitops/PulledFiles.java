@@ -28,22 +28,23 @@ import java.util.TreeMap;
 record PulledFiles(
     StoredApplication stored,
     FolderOptions options,
+    Unmanaged unmanaged,
     Optional<Dialect> dialect,
     SpringPrecedence spring) {
   /** Whether applying these files would change nothing, even with {@code --prune}. */
   boolean areGivenBy(List<ApplicationFile> files) {
-    return firstChange(files).isEmpty();
+    ApplicationUpdate update = update(files);
+    return update.changes().isEmpty() && !update.leavesEntries();
   }
 
-  private Optional<Change> firstChange(List<ApplicationFile> files) {
-    ApplicationFiles merged;
+  private ApplicationUpdate update(List<ApplicationFile> files) {
     try {
-      merged = spring.merge(stored.name(), ApplicationFile.inOneDialect(files, dialect));
+      ApplicationFiles merged =
+          spring.merge(stored.name(), ApplicationFile.inOneDialect(files, dialect));
+      return new ApplicationUpdate(merged, stored, options, unmanaged, true, key -> false);
     } catch (CommandFailure unfit) {
       throw new IllegalArgumentException(unfit.getMessage(), unfit);
     }
-    return new ApplicationUpdate(merged, stored, options, true, key -> false)
-        .changes().all().stream().findFirst();
   }
 
   /**
@@ -69,7 +70,7 @@ record PulledFiles(
     stored.layers().values().forEach(layer -> add(files, model, layer, syntax));
     List<ApplicationFile> all = new ArrayList<>(kept);
     all.addAll(files);
-    Optional<Change> change = firstChange(all);
+    Optional<Change> change = update(all).changes().all().stream().findFirst();
     if (change.isPresent()) {
       throw new IllegalArgumentException("no file stands for " + change.get().key().asUtf8());
     }

@@ -67,7 +67,7 @@ final class SpringPrecedence {
     return ConfigurationFolder.merge(files, inherited);
   }
 
-  private static boolean isSpring(List<ApplicationFile> files) {
+  static boolean isSpring(List<ApplicationFile> files) {
     return files.stream()
         .anyMatch(file -> file.source().spring() || file.dialect() == Dialect.SPRING);
   }

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.gitops;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
@@ -35,9 +36,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * For generated folders, users, rules, schemas, quotas and sizes, apply succeeds exactly when the
- * plan names no refusal. It then changes what the plan showed, and otherwise nothing. {@code
- * -Dholdfast.plan.seeds=1000} runs more seeds.
+ * For generated folders, unmanaged properties, users, rules, schemas, quotas and sizes, apply
+ * succeeds exactly when the plan names no refusal. It then changes what the plan showed, and
+ * otherwise nothing. {@code -Dholdfast.plan.seeds=1000} runs more seeds.
  */
 @Tag("unit")
 @Tag("slow")
@@ -50,13 +51,18 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
   private final Set<String> outcomes = new TreeSet<>();
   private SplittableRandom random;
 
+  /** A regular expression for the keys that the folder does not manage. */
+  private String unmanaged;
+
   @Test
   void applyDoesWhatThePlanSaid() throws IOException {
     Administration.of(store).roles().add("owners");
     long seeds = Long.getLong("holdfast.plan.seeds", 40);
     for (long seed : Seeds.first(seeds, seeds).toArray()) {
       try {
-        check(generate(seed));
+        List<String> options = generate(seed);
+        addUnmanaged();
+        check(options);
       } catch (AssertionError | RuntimeException failed) {
         throw new AssertionError("seed " + seed, failed);
       }
@@ -64,7 +70,7 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
     if (Seeds.asked().isEmpty()) {
       assertEquals(
           "[approval, drafted, permission, quota, reserved_key, schema, size of a revision,"
-              + " size of a value, written, written in steps]",
+              + " size of a value, unmanaged, written, written in steps]",
           outcomes.toString());
     }
   }
@@ -112,6 +118,17 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
       }
     }
     return options;
+  }
+
+  private void addUnmanaged() throws IOException {
+    unmanaged = "";
+    if (chance(50)) {
+      int choice = random.nextInt(4);
+      file(
+          ".holdfast-unmanaged",
+          List.of("size", "a0/pool.*", "*,prod/region", "a0,/*").get(choice));
+      unmanaged = List.of(".*/size", "a0(,prod)?/pool.max", ".*,prod/region", "a0/.*").get(choice);
+    }
   }
 
   /** Large revisions take seconds, so few seeds have one. */
@@ -215,6 +232,12 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
     entries.stream()
         .flatMap(entry -> objects(entry, "keys"))
         .forEach(key -> shown.put(string(key, "key"), string(key, "action")));
+    shown.keySet().forEach(key -> assertFalse(key.matches(prefix + unmanaged), key + story));
+    if (refusals.isEmpty()
+        && options.contains("--prune")
+        && before.keySet().stream().anyMatch(key -> key.matches(unmanaged))) {
+      outcomes.add("unmanaged");
+    }
     if (!refusals.isEmpty()) {
       assertEquals(revision, revision(), story);
     } else if (options.contains("--draft=d")) {

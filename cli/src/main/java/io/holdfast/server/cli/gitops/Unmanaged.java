@@ -1,0 +1,167 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.Octets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The properties that a folder leaves to others.
+ *
+ * @param rules the lines of its {@link #FILE}
+ * @param excluded the profiles of the files that {@code --exclude} skips; empty text for a base
+ *     file
+ */
+record Unmanaged(List<Rule> rules, Set<String> excluded) {
+  static final String FILE = ".holdfast-unmanaged";
+
+  private static final String ANY = "*";
+  private static final Pattern LINE =
+      Pattern.compile("(?![.!])(?:(\\*|[^/,*=]+)(?:,(\\*|[^/,*]*))?/)?+((?!%)[^\\s=]+)");
+
+  /** Stands for an asterisk while a name is normalized, which removes punctuation. */
+  private static final String WILDCARD = "0wildcard0";
+
+  /** An application and a profile, or {@code *} for all, and the normalized names in them. */
+  record Rule(String application, String profile, Pattern names) {
+    static Rule of(String application, String profile, String glob) {
+      String regex =
+          Pattern.quote(normalized(glob.replace(ANY, WILDCARD))).replace(WILDCARD, "\\E.*\\Q");
+      // The name of a list covers its elements.
+      return new Rule(
+          application, profile, Pattern.compile(regex + "(?:\\.\\d+(?:\\..*)?)?", Pattern.DOTALL));
+    }
+  }
+
+  /** A name without its {@code %profile} prefixes, and the layers that it stands for. */
+  record Property(Set<String> profiles, String name) {
+    static Property of(Collection<String> layers, String name) {
+      Set<String> profiles = new HashSet<>(layers);
+      profiles.addAll(ProfileNames.named(name));
+      if (profiles.size() > 1) {
+        profiles.remove("");
+      }
+      return new Property(profiles, ProfileNames.plain(name));
+    }
+
+    /** The entries of a document in the layer of a profile, with their values. */
+    static Map<Property, Octets> in(String profile, StoredKey key) {
+      StoredDocument document = key.document().orElseThrow();
+      Map<Property, Octets> entries = new LinkedHashMap<>();
+      for (Section section : key.validSections()) {
+        List<String> layers = new ArrayList<>(List.of(profile, document.profile().orElse("")));
+        section
+            .condition()
+            .map(Dialect.SPRING::layersOf)
+            .ifPresent(named -> layers.addAll(named.isEmpty() ? List.of(ANY) : named));
+        for (Entry entry : section.entries().values()) {
+          document
+              .name(entry.name())
+              .filter(name -> !Section.isActivation(name))
+              .ifPresent(name -> entries.put(of(layers, name), entry.value()));
+        }
+      }
+      return entries;
+    }
+
+    boolean isIn(String profile) {
+      return profile.equals(ANY) || profiles.contains(ANY) || profiles.contains(profile);
+    }
+
+    /** The lines that declare it, and leave the same name in other layers managed. */
+    Stream<String> lines(String application) {
+      return profiles.stream()
+          .map(profile -> application + "," + profile + "/" + name.replaceAll("^%|[\\s=]", ANY));
+    }
+  }
+
+  /** Parses the file; throws an {@link IllegalArgumentException} that quotes nothing. */
+  static Unmanaged parse(String text, String root, Set<String> applications) {
+    List<Rule> rules = new ArrayList<>();
+    List<String> lines = text.lines().map(String::strip).toList();
+    for (int index = 0; index < lines.size(); index++) {
+      String line = lines.get(index);
+      if (line.isEmpty() || line.startsWith("#")) {
+        continue;
+      }
+      boolean wholeKey = line.startsWith(root) && line.indexOf('/', root.length()) > 0;
+      Matcher parts = LINE.matcher(wholeKey ? line.substring(root.length()) : line);
+      // A symbolic link that Git wrote as text ends with the name of the file.
+      if (!parts.matches() || line.endsWith(FILE)) {
+        throw new IllegalArgumentException(
+            "line " + (index + 1) + ": expected one name, such as db.password or orders,prod/db.*");
+      }
+      String application = Objects.requireNonNullElse(parts.group(1), ANY);
+      rules.add(
+          Rule.of(application, Objects.requireNonNullElse(parts.group(2), ANY), parts.group(3)));
+      if (parts.group(2) == null
+          && !application.equals(ANY)
+          && !applications.contains(application)) {
+        // db/password may be the key of db.password.
+        rules.add(Rule.of(ANY, ANY, line));
+      }
+    }
+    return new Unmanaged(rules, Set.of());
+  }
+
+  /** Spring's relaxed form in either dialect, so that a wrongly guessed dialect deletes nothing. */
+  private static String normalized(String name) {
+    return SpringNames.visible(name.replace('/', '.').replace('[', '.').replace("]", ""))
+        .replace('[', '.')
+        .replace("]", "");
+  }
+
+  /** The part for one application, which the other methods need. */
+  Unmanaged of(String application, Set<String> excludedProfiles) {
+    return new Unmanaged(
+        rules.stream()
+            .filter(rule -> rule.application.equals(ANY) || rule.application.equals(application))
+            .toList(),
+        excludedProfiles);
+  }
+
+  boolean has(Property property) {
+    String name = normalized(property.name);
+    return rules.stream()
+        .anyMatch(rule -> property.isIn(rule.profile) && rule.names.matcher(name).matches());
+  }
+
+  boolean has(String profile, String name) {
+    return !rules.isEmpty() && has(Property.of(List.of(profile), name));
+  }
+
+  /** Whether it is the plain key of such a property. */
+  boolean has(StoredLayer layer, Octets key) {
+    return layer.names().containsKey(key) && has(layer.profile(), layer.names().get(key));
+  }
+
+  /** The unmanaged entries of a document, with their values. */
+  Map<Property, Octets> in(String profile, StoredKey document) {
+    Map<Property, Octets> entries =
+        rules.isEmpty() ? new LinkedHashMap<>() : Property.in(profile, document);
+    entries.keySet().removeIf(property -> !has(property));
+    return entries;
+  }
+
+  /** Whether pruning leaves it. An excluded base file may have sections for any profile. */
+  boolean keeps(Property property) {
+    return excluded.contains("")
+        || excluded.stream().anyMatch(property::isIn)
+        || (!rules.isEmpty() && has(property));
+  }
+}
