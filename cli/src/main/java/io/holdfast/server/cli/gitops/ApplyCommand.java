@@ -125,10 +125,14 @@ public final class ApplyCommand implements Callable<Integer> {
     PlanReport report =
         new PlanReport(
             spec, PlanReport.Form.simple, options.root(), planOptions.reveal(), writeOptions);
-    planner.plan(report, writeOptions);
+    CommitOrder order = new CommitOrder(store, planner.directory(), writeOptions);
+    planner.plan(report, writeOptions, order);
     saved.ifPresent(plan -> plan.checkSameAs(planner.saved()));
     if (report.refusals().count() > 0) {
       throw report.refusals().failure(report.refusals().exitCode());
+    }
+    if (!planner.changed().isEmpty()) {
+      order.noteIfUnrecorded().ifPresent(report::note);
     }
     // First, so that they cannot be published if a later write fails.
     for (String name : planner.reverted()) {

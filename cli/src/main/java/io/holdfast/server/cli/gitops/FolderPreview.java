@@ -25,7 +25,11 @@ import java.util.Set;
  */
 final class FolderPreview {
   /** An application, what there is to say about its files, and what happens to its drafts. */
-  record Entry(Comparison one, List<String> notes, ApplicationDrafts.Update drafts) {}
+  record Entry(
+      Comparison one,
+      List<String> notes,
+      List<Finding> ofCommits,
+      ApplicationDrafts.Update drafts) {}
 
   private final Connection store;
   private final WriteOptions write;

@@ -73,7 +73,7 @@ public final class PlanCommand implements Callable<Integer> {
               new Planner(store, access, folder, options, planOptions.prune(), out != null);
           PlanReport report =
               new PlanReport(spec, form, options.root(), planOptions.reveal(), writeOptions);
-          planner.plan(report, writeOptions);
+          planner.plan(report, writeOptions, new CommitOrder(store, directory, writeOptions));
           Refusals refusals = report.refusals();
           if (refusals.any(this::fails)) {
             throw refusals.failure(ExitCodes.FAILED);

@@ -87,6 +87,7 @@ final class PlanReport {
     List<Finding> findings = new ArrayList<>(previewed);
     findings.removeIf(any -> any.kind() == Kind.DRAFT_NAME && entry.drafts().decidesOnName());
     findings.addAll(entry.drafts().refusals());
+    findings.addAll(entry.ofCommits());
     List<Change> changes = one.changes().all();
     String files =
         one.name()

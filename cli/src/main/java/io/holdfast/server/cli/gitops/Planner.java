@@ -22,6 +22,7 @@ import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.SecretKeys;
 import io.holdfast.server.input.Spelling;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -136,7 +137,7 @@ final class Planner {
   }
 
   /** Reports all selected applications, with what the store says of writing them in this way. */
-  void plan(PlanReport report, WriteOptions write) {
+  void plan(PlanReport report, WriteOptions write, CommitOrder order) {
     SortedSet<String> names = selected();
     if (!folder.skipped().isEmpty()) {
       report.note("skipped, as no application has such a file: " + some(folder.skipped()));
@@ -161,7 +162,7 @@ final class Planner {
               .filter(any -> drafts.isPresent() && !one.changes().isEmpty())
               .flatMap(all -> new DraftOrder(all, one).note())
               .ifPresent(notes::add);
-          return entry(one, notes, drafts);
+          return entry(one, notes, drafts, order);
         },
         next -> {
           record(next.one());
@@ -169,7 +170,7 @@ final class Planner {
         });
     if (drafts.isPresent() && options.applications().isEmpty()) {
       for (String name : abandoned(drafts.get(), present, report)) {
-        preview.add(entry(compare(name, true), List.of(), drafts));
+        preview.add(entry(compare(name, true), List.of(), drafts, order));
       }
     }
     preview.flush();
@@ -179,10 +180,11 @@ final class Planner {
           List<String> notes = notes(one, Optional.empty());
           notes.addAll(bounded(spring.outdatedCopies(one, options, published)));
           preview.addShared(
-              entry(one, notes, drafts),
+              entry(one, notes, drafts, order),
               changed.keySet().stream().filter(name -> !name.equals(SHARED)).toList());
         });
     present.ifPresent(all -> noteAbsent(all, report));
+    bounded(List.copyOf(order.notes())).forEach(report::note);
     if (writesProfiles && encrypted.isEmpty()) {
       report.note(
           "only administrators see which prefixes are encrypted at rest; a rule for a base layer"
@@ -193,7 +195,7 @@ final class Planner {
 
   /** On any thread. */
   private FolderPreview.Entry entry(
-      Comparison one, List<String> notes, Optional<ApplicationDrafts> drafts) {
+      Comparison one, List<String> notes, Optional<ApplicationDrafts> drafts, CommitOrder order) {
     ApplicationDrafts.Update update =
         drafts
             .map(all -> all.compare(one.name(), one.changes().all()))
@@ -201,7 +203,7 @@ final class Planner {
     if (one.changes().isEmpty() && !update.steps().isEmpty()) {
       reverted.add(one.name());
     }
-    return new FolderPreview.Entry(one, notes, update);
+    return new FolderPreview.Entry(one, notes, order.check(one, update.steps()), update);
   }
 
   /**
@@ -388,6 +390,10 @@ final class Planner {
   /** The {@link Comparison#digestOfChanges} of each application that changes, if it is hashed. */
   SortedMap<String, String> changed() {
     return changed;
+  }
+
+  Path directory() {
+    return folder.directory();
   }
 
   SortedSet<String> reverted() {

@@ -25,6 +25,16 @@ final class WriteOptions {
       description = "Write an application in several revisions if one cannot hold its changes.")
   private boolean inSteps;
 
+  @Option(
+      names = "--allow-older-commit",
+      description =
+          "Write although a newer Git commit has been applied, for a deliberate rollback.")
+  private boolean olderCommit;
+
+  boolean allowsOlderCommit() {
+    return olderCommit;
+  }
+
   OverrideOption override() {
     return override;
   }

@@ -28,7 +28,13 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     return finding.refusal()
         && finding.kind() != Kind.PERMISSION
         && finding.kind() != Kind.APPROVAL
-        && !needsSteps(finding);
+        && !needsSteps(finding)
+        && !isOlderCommit(finding);
+  }
+
+  /** A conflict that the store finds always has a key. */
+  private static boolean isOlderCommit(Finding finding) {
+    return finding.kind() == Kind.CONFLICT && finding.key().isEmpty();
   }
 
   /** Whether the changes exceed one revision. */
@@ -130,6 +136,9 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     String key = refusal.key();
     if (refusal.kind() == Kind.SIZE && !key.isEmpty()) {
       return "Make the value smaller, or raise the members' --max-request-bytes.";
+    }
+    if (isOlderCommit(refusal)) {
+      return "Apply the newest commit, or add --allow-older-commit to roll back.";
     }
     return remedies.getOrDefault(
         refusal.kind(),

@@ -1,0 +1,121 @@
+package io.holdfast.server.cli.gitops;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Asks {@code git} about the commit of a folder, when that first matters. Thread-safe. */
+final class Checkout {
+  /** A commit, with its committer's date if that is known. */
+  record Commit(String hash, Optional<OffsetDateTime> date) {
+    private static final Pattern START =
+        Pattern.compile("([0-9a-f]{7,64})\\b(?: (\\d{4}-[\\d-]+T[\\d:+Z-]+))?");
+
+    /** The one that the message of a change starts with, in Git's format {@code %h %cI}. */
+    static Optional<Commit> in(String message) {
+      Matcher start = START.matcher(message);
+      if (!start.lookingAt()) {
+        return Optional.empty();
+      }
+      try {
+        return Optional.of(
+            new Commit(
+                start.group(1), Optional.ofNullable(start.group(2)).map(OffsetDateTime::parse)));
+      } catch (DateTimeParseException otherText) {
+        return Optional.of(new Commit(start.group(1), Optional.empty()));
+      }
+    }
+  }
+
+  /** How the folder's commit relates to another. */
+  enum Age {
+    OLDER,
+    SAME_OR_NEWER,
+    UNKNOWN
+  }
+
+  /** The exit code is -1 if git could not be run. */
+  private record Result(int exit, String output) {}
+
+  private final Path directory;
+  private final Optional<Commit> named;
+  private final boolean inRepository;
+  private final Map<List<String>, Result> results = new ConcurrentHashMap<>();
+
+  /** The message names the commit for a folder that Git does not know. */
+  Checkout(Path directory, String message) {
+    this.directory = directory.toAbsolutePath().normalize();
+    named = Commit.in(message);
+    inRepository =
+        Stream.iterate(this.directory, Objects::nonNull, Path::getParent)
+            .anyMatch(folder -> Files.exists(folder.resolve(".git")));
+  }
+
+  Optional<Commit> commit() {
+    Result tracked = git("ls-tree", "HEAD");
+    return tracked.exit == 0 && !tracked.output.isEmpty()
+        ? Commit.in(git("log", "-1", "--no-show-signature", "--format=%H %cI").output)
+        : named;
+  }
+
+  /** Whether there is a repository, but git is missing or does not read it. */
+  boolean isUnreadable() {
+    return inRepository && git("ls-tree", "HEAD").exit != 0;
+  }
+
+  /** Ancestry decides. Where the clone lacks the commits between the two, their dates do. */
+  Age comparedWith(Commit other) {
+    Commit own = commit().orElseThrow();
+    if (own.hash.startsWith(other.hash)
+        || other.hash.startsWith(own.hash)
+        || git("merge-base", "--is-ancestor", other.hash, own.hash).exit == 0) {
+      return Age.SAME_OR_NEWER;
+    }
+    if (git("merge-base", "--is-ancestor", own.hash, other.hash).exit == 0) {
+      return Age.OLDER;
+    }
+    boolean diverged = git("merge-base", own.hash, other.hash).exit == 0;
+    if (diverged
+        || own.date.isEmpty()
+        || other.date.isEmpty()
+        || own.date.get().isEqual(other.date.get())) {
+      return Age.UNKNOWN;
+    }
+    return own.date.get().isBefore(other.date.get()) ? Age.OLDER : Age.SAME_OR_NEWER;
+  }
+
+  private Result git(String... arguments) {
+    List<String> command = new ArrayList<>(List.of("git", "-C", directory.toString()));
+    command.addAll(List.of(arguments));
+    return inRepository ? results.computeIfAbsent(command, Checkout::run) : new Result(-1, "");
+  }
+
+  private static Result run(List<String> command) {
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    // A partial clone would otherwise fetch a missing commit, and might ask for a password.
+    builder.environment().put("GIT_ALLOW_PROTOCOL", "none");
+    try {
+      Process process = builder.start();
+      try (InputStream output = process.getInputStream()) {
+        String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+        return new Result(process.onExit().join().exitValue(), text);
+      }
+    } catch (IOException notInstalled) {
+      return new Result(-1, "");
+    }
+  }
+}

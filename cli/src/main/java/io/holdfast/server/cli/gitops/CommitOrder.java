@@ -1,0 +1,173 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.History;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.admin.Preview.Finding;
+import io.holdfast.driver.admin.Preview.Kind;
+import io.holdfast.server.cli.gitops.ApplicationDrafts.Step;
+import io.holdfast.server.cli.gitops.Checkout.Age;
+import io.holdfast.server.cli.gitops.Checkout.Commit;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the layers and drafts that a newer commit than the folder's has written, by the messages of
+ * their changes. Thread-safe.
+ */
+final class CommitOrder {
+  /** The store computes a plan for each entry, and the newest ones usually decide. */
+  private static final List<Integer> PAGE_SIZES = List.of(2, 8, 40);
+
+  /** An entry of the history names no more keys than this. */
+  private static final int LISTED_KEYS_MAX = 20;
+
+  private static final String UNCHECKED = "the order of commits is not checked: ";
+
+  private final Connection store;
+  private final Checkout checkout;
+  private final WriteOptions write;
+  private final Set<String> notes = new ConcurrentSkipListSet<>();
+
+  CommitOrder(Connection store, Path directory, WriteOptions write) {
+    this.store = store;
+    this.checkout = new Checkout(directory, write.override().message());
+    this.write = write;
+  }
+
+  /** The refusals and warnings for an application and the drafts that it replaces or withdraws. */
+  List<Finding> check(Comparison one, List<Step> drafts) {
+    if (one.changes().isEmpty() && drafts.isEmpty()) {
+      return List.of();
+    }
+    if (checkout.commit().isEmpty()) {
+      if (checkout.isUnreadable()) {
+        notes.add(
+            UNCHECKED + "git log fails in the folder; install git, or start -m with the commit");
+      }
+      return List.of();
+    }
+    Map<Commit, String> writers = new LinkedHashMap<>();
+    for (Step step : drafts) {
+      step.old()
+          .filter(old -> step.action() != ApplicationDrafts.Action.KEEP)
+          .flatMap(old -> Commit.in(old.draft().message()))
+          .ifPresent(commit -> writers.put(commit, "the draft " + step.reference()));
+    }
+    try {
+      addLastWriters(one, writers);
+    } catch (HoldfastException failed) {
+      switch (failed.errorState()) {
+        case NOT_SUPPORTED -> notes.add(UNCHECKED + "this store has no application history");
+        case WRONG_STATE, PERMISSION_DENIED, INVALID_AUTHORISATION ->
+            notes.add(UNCHECKED + failed.getMessage());
+        default -> {
+          if (failed.reason() != ErrorReason.TOO_LARGE_TO_CHECK) {
+            throw failed;
+          }
+          notes.add(UNCHECKED + "the history of " + one.name() + " is too large");
+        }
+      }
+    }
+    List<Finding> findings = new ArrayList<>();
+    writers.forEach((commit, written) -> finding(commit, written).ifPresent(findings::add));
+    return findings;
+  }
+
+  /** Adds the last commit of each layer that changes, since profiles may be applied separately. */
+  private void addLastWriters(Comparison one, Map<Commit, String> writers) {
+    Set<String> profiles =
+        one.changes().all().stream()
+            .map(one.update()::profileOf)
+            .collect(Collectors.toCollection(TreeSet::new));
+    History.Scope scope =
+        new History.Scope(
+            one.stored().place().root(),
+            one.name(),
+            profiles.stream().findFirst().filter(only -> profiles.size() == 1 && !only.isEmpty()));
+    // Without the commit in -m, the history seldom has one either, and a search would be in vain.
+    int pages = isRecorded() ? PAGE_SIZES.size() : 1;
+    long before = 0;
+    for (int page = 0; page < pages && !profiles.isEmpty(); page++) {
+      History.Entries found =
+          Administration.of(store).history().list(scope, before, PAGE_SIZES.get(page), false);
+      for (History.Entry entry : found.entries()) {
+        before = entry.revision();
+        Optional<Commit> commit = entry.message().flatMap(Commit::in);
+        for (String profile : List.copyOf(profiles)) {
+          String layer = one.stored().prefix(profile);
+          if (commit.isPresent() && keysOf(entry).anyMatch(key -> key.startsWith(layer))) {
+            profiles.remove(profile);
+            writers.putIfAbsent(commit.get(), layer + " at revision " + entry.revision());
+          }
+        }
+      }
+      if (!found.more()) {
+        return;
+      }
+    }
+    if (!profiles.isEmpty() && isRecorded()) {
+      notes.add(UNCHECKED + "the recent history of " + one.name() + " names no commit for a layer");
+    }
+  }
+
+  private static Stream<String> keysOf(History.Entry entry) {
+    if (entry.keys().size() < LISTED_KEYS_MAX) {
+      return entry.keys().stream();
+    }
+    return Stream.concat(
+        entry.keys().stream(),
+        entry.changes().profiles().stream()
+            .flatMap(profile -> profile.changes().stream())
+            .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+            .map(Plan.Value::key));
+  }
+
+  private Optional<Finding> finding(Commit other, String written) {
+    Age age = checkout.comparedWith(other);
+    if (age == Age.SAME_OR_NEWER) {
+      return Optional.empty();
+    }
+    String claim =
+        "the folder's commit %.12s is older than %.12s, which wrote %s"
+            .formatted(checkout.commit().orElseThrow().hash(), other.hash(), written);
+    String message =
+        age == Age.OLDER
+            ? claim
+            : "cannot tell whether " + claim + "; it is on another branch, or this clone lacks it";
+    return Optional.of(
+        new Finding(
+            Kind.CONFLICT, age == Age.OLDER && !write.allowsOlderCommit(), 0, "", "", message));
+  }
+
+  private boolean isRecorded() {
+    return Commit.in(write.override().message()).isPresent();
+  }
+
+  /** Present if the folder has a commit that later runs will not find in the history. */
+  Optional<String> noteIfUnrecorded() {
+    return checkout
+        .commit()
+        .filter(commit -> !isRecorded())
+        .map(
+            commit ->
+                "-m does not start with the commit, so an older commit can overwrite this change; use -m \"$(git log -1 --format='%h %cI %s')\"");
+  }
+
+  /** What could not be checked so far. */
+  Set<String> notes() {
+    return notes;
+  }
+}
