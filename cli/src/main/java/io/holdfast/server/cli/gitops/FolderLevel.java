@@ -100,7 +100,9 @@ final class FolderLevel {
   /** Whether a file or folder is an application's, going by its name or its place in a checkout. */
   private boolean isApplication(Path entry) {
     String name = entry.getFileName().toString();
-    boolean atTop = isTop(entry.getParent());
+    // Once the shared layer is stored, folders such as dev and prod may each have only shared
+    // files.
+    boolean atTop = isTop(entry.getParent()) && !isKnown(SHARED);
     if (ConfigurationFolder.isConfiguration(name)) {
       String stem = ConfigurationFolder.stem(name);
       return (atTop && stem.equals(SHARED)) || isKnown(stem);

@@ -80,6 +80,16 @@ class WrongFolderTest extends GitOpsFixture {
   }
 
   @Test
+  void aCheckoutMayHaveSharedFilesForEachCluster() throws IOException {
+    put("application/region", "eu");
+    file(".git/HEAD", "");
+    file("dev/application.yml", "region: eu\n");
+    file("prod/application.yml", "region: us\n");
+    folder = folder.resolve("prod");
+    apply().exits(0);
+  }
+
+  @Test
   void ciphertextLinksAndConflictsAreRefused() throws IOException {
     put("orders/password", "hunter2");
     file("a.yml", "size: 1\n");
