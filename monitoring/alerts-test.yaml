@@ -36,6 +36,7 @@ tests:
       - {eval_time: 4h, alertname: HoldfastCallsSlow}
       - {eval_time: 4h, alertname: HoldfastProposalsFail}
       - {eval_time: 4h, alertname: HoldfastQuotaUsed}
+      - {eval_time: 4h, alertname: HoldfastFillsUp}
       - {eval_time: 4h, alertname: HoldfastGrowsFast}
       - {eval_time: 4h, alertname: HoldfastDiskFull}
       - {eval_time: 4h, alertname: HoldfastAlarm}
@@ -243,6 +244,33 @@ tests:
             exp_annotations:
               summary: 'n1 is projected to exceed its storage quota within 4 hours'
               runbook: docs/alerts/HoldfastGrowsFast.md
+
+  - name: history fills the quota of one member and the key index of another
+    interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="holdfast", instance="n1"}', values: '760x60'}
+      - {series: 'etcd_server_quota_backend_bytes{job="holdfast", instance="n1"}', values: '1000x60'}
+      - {series: 'holdfast_memory_index_bytes{job="holdfast", instance="n2"}', values: '1000x60'}
+      - {series: 'holdfast_memory_index_limit_bytes{job="holdfast", instance="n2"}', values: '1000x60'}
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: HoldfastFillsUp
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n1, severity: warning}
+            exp_annotations:
+              summary: 'n1 has used 76% of its storage quota or key index'
+              runbook: docs/alerts/HoldfastFillsUp.md
+          - exp_labels: {job: holdfast, instance: n2, severity: warning}
+            exp_annotations:
+              summary: 'n2 has used 100% of its storage quota or key index'
+              runbook: docs/alerts/HoldfastFillsUp.md
+      - eval_time: 5m
+        alertname: HoldfastAlarm
+        exp_alerts:
+          - exp_labels: {job: holdfast, instance: n2, severity: critical}
+            exp_annotations:
+              summary: 'n2 has a full key index; requests are being rejected'
+              runbook: docs/alerts/HoldfastAlarm.md
 
   - name: the disk fills up
     interval: 1m

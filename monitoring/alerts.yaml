@@ -112,6 +112,17 @@ groups:
           summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its storage quota; puts are rejected at 100%"
           runbook: docs/alerts/HoldfastQuotaUsed.md
 
+      - alert: HoldfastFillsUp
+        # A store that grows too slowly for HoldfastGrowsFast has a quarter of its time left.
+        expr: >-
+          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*holdfast.*"} / (etcd_server_quota_backend_bytes{job=~".*holdfast.*"} > 0) > 0.75
+          or holdfast_memory_index_bytes / holdfast_memory_index_limit_bytes > 0.75
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its storage quota or key index"
+          runbook: docs/alerts/HoldfastFillsUp.md
+
       - alert: HoldfastGrowsFast
         expr: >-
           predict_linear(etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*holdfast.*"}[4h], 4 * 3600) > (etcd_server_quota_backend_bytes{job=~".*holdfast.*"} > 0)
@@ -130,11 +141,14 @@ groups:
           runbook: docs/alerts/HoldfastDiskFull.md
 
       - alert: HoldfastAlarm
-        expr: etcd_debugging_server_alarms{job=~".*holdfast.*"} > 0
+        # A full key index rejects the same requests as NOSPACE, but raises no alarm that must be disarmed.
+        expr: >-
+          etcd_debugging_server_alarms{job=~".*holdfast.*"} > 0
+          or holdfast_memory_index_bytes >= holdfast_memory_index_limit_bytes
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has an active {{ $labels.alarm_type }} alarm; requests are being rejected"
+          summary: "{{ $labels.instance }} has {{ with $labels.alarm_type }}an active {{ . }} alarm{{ else }}a full key index{{ end }}; requests are being rejected"
           runbook: docs/alerts/HoldfastAlarm.md
 
       - alert: HoldfastDamage

@@ -6,14 +6,15 @@ public final class MemberRemovedException extends StartupException {
 
   /**
    * @param memberId unsigned
-   * @param dataDirectory what is of no use any more
+   * @param dataDirectory may hold the last copy of the data
    */
   public MemberRemovedException(long memberId, String dataDirectory) {
     super(
         "member "
             + Long.toHexString(memberId)
-            + " was permanently removed from the cluster: to rejoin, delete "
+            + " was permanently removed from the cluster: to rejoin, move "
             + dataDirectory
-            + " and add it as a new member");
+            + " away and add it as a new member. If it has the last copy of the data, start it"
+            + " with --force-new-cluster instead");
   }
 }

@@ -75,6 +75,8 @@ public record Preview(
     RESERVED_KEY,
     /** The draft's name is invalid or in use. */
     DRAFT_NAME,
+    /** The store is full. A small rollback or draft can still use its reserve. */
+    SPACE,
     OTHER
   }
 

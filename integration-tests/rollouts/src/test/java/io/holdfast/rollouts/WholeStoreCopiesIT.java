@@ -17,6 +17,7 @@ import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.harness.Await;
@@ -165,6 +166,8 @@ class WholeStoreCopiesIT {
       assertRefused("schema violation", () -> editor.create(draft("invalid", KEY, "other")));
       assertEquals("secret-stored", ann.get(KEY).orElseThrow().value().asUtf8());
       assertEquals(modRevision, ann.get(KEY).orElseThrow().modRevision());
+      assertEquals(Rollout.State.PAUSED, editor.get("running").orElseThrow().state());
+      editor.resume("running");
       Await.until(
           () -> {
             report(root);

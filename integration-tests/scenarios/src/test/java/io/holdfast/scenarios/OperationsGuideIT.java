@@ -61,7 +61,8 @@ class OperationsGuideIT {
         assertFilled(etcdctl);
         assertEquals("", succeed(etcdctl, "get", "after"), "written after the backup");
       }
-      succeed(new Etcdctl(endpoints.get(0)), "put", "new", "life");
+      String put = succeed(new Etcdctl(endpoints.get(0)), "put", "new", "life", "-w", "json");
+      assertTrue(put.matches("(?s).*\"revision\":1\\d{9}\\D.*"), "the revision is bumped: " + put);
     }
   }
 

@@ -7,6 +7,7 @@ import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.member.duty.StorageWarning;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.SelfSigned;
@@ -175,6 +176,7 @@ final class DoctorChecks {
       if (answer.statusCode() == OK) {
         add(Weight.FINE, "member", "running and ready at " + url);
         alarms(url);
+        storage(url);
       } else {
         String failed =
             answer
@@ -209,6 +211,29 @@ final class DoctorChecks {
     } catch (IOException silent) {
       add(Weight.NOTE, "alarms", url + "/health does not respond: run holdfast alarm list");
     }
+  }
+
+  private void storage(MemberUrl url) throws InterruptedException {
+    try {
+      String metrics = get(url, "/metrics").body();
+      new StorageWarning.Usage(
+              gauge(metrics, "etcd_mvcc_db_total_size_in_use_in_bytes"),
+              gauge(metrics, "etcd_server_quota_backend_bytes"),
+              gauge(metrics, "holdfast_memory_index_bytes"),
+              gauge(metrics, "holdfast_memory_index_limit_bytes"))
+          .warning()
+          .ifPresent(warning -> add(Weight.NOTE, "storage", warning));
+    } catch (IOException silent) {
+      add(Weight.NOTE, "storage", url + "/metrics does not respond: run holdfast endpoint status");
+    }
+  }
+
+  private static long gauge(String metrics, String name) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith(name + " "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+        .sum();
   }
 
   private static HttpResponse<String> get(MemberUrl url, String path)

@@ -194,7 +194,8 @@ public final class Member implements AutoCloseable {
         raft.leaderId(),
         enrolment.isComplete() && raft.commitIndex() - raft.appliedIndex() <= LAG_MAX,
         context.applier().members().membership().isJoining(memberId()),
-        context.node().hasFailed());
+        context.node().hasFailed(),
+        replica.heap().isFull());
   }
 
   /** The figures for metrics. */

@@ -164,6 +164,9 @@ final class HealthEndpoints {
         return CompletableFuture.completedStage(Optional.of("ALARM " + alarm.type().wireName()));
       }
     }
+    if (known.facts().get().indexFull() && !excluded.contains(AlarmType.NO_SPACE.wireName())) {
+      return CompletableFuture.completedStage(Optional.of("KEY INDEX FULL"));
+    }
     if (!serializable && !known.facts().get().hasLeader()) {
       return CompletableFuture.completedStage(Optional.of("RAFT NO LEADER"));
     }

@@ -53,14 +53,19 @@ public final class RolloutJson {
           .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
           .build();
 
-  /** The value of a record's key. */
-  public record Versioned(int format, Rollout rollout) {}
+  /**
+   * The value of a record's key.
+   *
+   * @param decidedRevision the revision that the step which wrote it had read. Unlike the key's own
+   *     revision, it stays when the value is encrypted again
+   */
+  public record Versioned(int format, Rollout rollout, long decidedRevision) {}
 
   private RolloutJson() {}
 
-  public static byte[] write(Rollout rollout) {
+  public static byte[] write(Rollout rollout, long decidedRevision) {
     boolean plain = rollout.run().options().equals(Run.Options.NONE);
-    return bytes(new Versioned(plain ? FORMAT : FORMAT_WITH_OPTIONS, rollout));
+    return bytes(new Versioned(plain ? FORMAT : FORMAT_WITH_OPTIONS, rollout, decidedRevision));
   }
 
   /** The report of an instance that has joined, until it writes its own. */
@@ -96,8 +101,11 @@ public final class RolloutJson {
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** Empty, with a warning in the server log, for a record in another format. */
-  public static Optional<Rollout> rollout(KeyValue pair) {
+  /**
+   * Empty, with a warning in the server log, for a record in another format. A rollout that was in
+   * progress at the restored revision is paused, because its abort may have been lost.
+   */
+  public static Optional<Rollout> rollout(KeyValue pair, long restoredRevision) {
     try {
       JsonNode tree = JSON.readTree(pair.value());
       addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
@@ -109,15 +117,23 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);
       addDefault(tree.at("/rollout/run"), "places", Run.Places.NONE);
       addDefault(tree.at("/rollout"), "findings", Findings.NONE);
+      addDefault(tree, "decidedRevision", pair.modRevision() - 1);
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
       return stored != null
               && (stored.format() == FORMAT || stored.format() == FORMAT_WITH_OPTIONS)
               && isUsable(stored.rollout())
-          ? Optional.of(stored.rollout())
+          ? Optional.of(pausedIfRestored(stored, restoredRevision))
           : unreadable(Key.of(pair.key()));
     } catch (IOException malformed) {
       return unreadable(Key.of(pair.key()));
     }
+  }
+
+  private static Rollout pausedIfRestored(Versioned stored, long restoredRevision) {
+    Rollout rollout = stored.rollout();
+    return rollout.isActive() && stored.decidedRevision() < restoredRevision
+        ? rollout.at(rollout.run().withPaused(true), rollout.updatedMillis())
+        : rollout;
   }
 
   /** For a field that earlier releases ignore, and do not write. */

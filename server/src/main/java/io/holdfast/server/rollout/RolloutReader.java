@@ -49,11 +49,12 @@ public record RolloutReader(StoreView view) {
   }
 
   public Optional<Stored> find(String name) {
-    return pair(RolloutKeys.record(name)).flatMap(RolloutReader::stored);
+    return pair(RolloutKeys.record(name)).flatMap(this::stored);
   }
 
-  private static Optional<Stored> stored(KeyValue pair) {
-    return RolloutJson.rollout(pair).map(rollout -> new Stored(rollout, pair.modRevision()));
+  private Optional<Stored> stored(KeyValue pair) {
+    return RolloutJson.rollout(pair, view.restoredRevision())
+        .map(rollout -> new Stored(rollout, pair.modRevision()));
   }
 
   /** The keys of a range, without their values. */

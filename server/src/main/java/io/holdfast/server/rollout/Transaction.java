@@ -35,7 +35,7 @@ public final class Transaction {
   public Transaction store(Rollout rollout, long modRevision) {
     Key key = RolloutKeys.record(rollout.name());
     compares.add(Present.unchanged(key, modRevision));
-    return put(key, RolloutJson.write(rollout));
+    return put(key, RolloutJson.write(rollout, reader.revision()));
   }
 
   public Transaction storeParts(String draftId, List<byte[]> parts) {

@@ -13,6 +13,7 @@ public enum Exemption {
   APPROVED("the server has already applied the approval rules", WritePhase.APPROVAL),
   LARGE("the server has assembled the transaction from requests that were within the size limit"),
   URGENT("a rollback must not wait behind the writes of clients"),
+  RESERVE("a bad change must be undone even if the store is full"),
   IMPLICIT_LEASE(
       "the lease belongs to a write that has been checked",
       WritePhase.RATE_LIMIT,

@@ -12,6 +12,7 @@ package io.holdfast.server.service;
  * @param joining whether the member was added as a voter and does not count for a majority yet,
  *     because it has not caught up
  * @param failed whether the member stopped itself after a storage failure or a broken invariant
+ * @param indexFull whether it refuses puts because the key index fills its share of the heap
  */
 public record HealthFacts(
     boolean recoveryDone,
@@ -19,7 +20,8 @@ public record HealthFacts(
     long leaderId,
     boolean caughtUp,
     boolean joining,
-    boolean failed) {
+    boolean failed,
+    boolean indexFull) {
   /** Whether the member knows a leader. */
   public boolean hasLeader() {
     return leaderId != 0;

@@ -40,7 +40,8 @@ public record Preview(
     SIZE,
     CONFLICT,
     RESERVED_KEY,
-    DRAFT_NAME
+    DRAFT_NAME,
+    SPACE
   }
 
   /**

@@ -195,6 +195,37 @@ class DoctorChecksTest {
   }
 
   @Test
+  void aStoreThatFillsUpIsNoted() throws IOException {
+    HttpServer page =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    byte[] metrics =
+        """
+        etcd_mvcc_db_total_size_in_use_in_bytes 100
+        etcd_server_quota_backend_bytes 2.147483648E9
+        holdfast_memory_index_bytes 800
+        holdfast_memory_index_limit_bytes 1000
+        """
+            .getBytes(StandardCharsets.UTF_8);
+    page.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, metrics.length);
+          exchange.getResponseBody().write(metrics);
+          exchange.close();
+        });
+    page.start();
+    flags.put("listen-client-urls", "http://127.0.0.1:" + page.getAddress().getPort());
+    try (FileChannel held =
+        FileChannel.open(
+            member().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertTrue(held.lock().isValid());
+      expect(found(Weight.NOTE), "storage: the key index uses 80% .*--auto-compaction-retention.*");
+    } finally {
+      page.stop(0);
+    }
+  }
+
+  @Test
   void aPeerCertificateOfAnotherCaIsNoted() throws IOException {
     DevelopmentCa own = DevelopmentCa.in(Files.createDirectory(directory.resolve("own")));
     DevelopmentCa other = DevelopmentCa.in(Files.createDirectory(directory.resolve("other")));

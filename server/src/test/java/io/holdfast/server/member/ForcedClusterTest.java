@@ -1,11 +1,15 @@
 package io.holdfast.server.member;
 
 import static io.holdfast.server.member.TestCluster.await;
+import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.alarm.Alarm;
+import io.holdfast.server.alarm.AlarmType;
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.config.MemberConfig;
 import java.nio.file.Files;
@@ -36,6 +40,7 @@ class ForcedClusterTest {
         assertEquals(clusterId, alone.clusterId());
         assertEquals(1, await(alone.cluster().memberList(true)).body().size());
         assertTrue(alone.counters().revision() >= revision);
+        assertEquals(alone.counters().revision(), alone.context().store().restoredRevision());
         assertTrue(alone.health().leaderId() == memberId);
       }
       // Told once more, and without the flag: nothing changes.
@@ -53,6 +58,63 @@ class ForcedClusterTest {
       assertEquals("acknowledged", cluster.get(0, "last"));
       assertEquals(0, cluster.member(1).health().leaderId());
     }
+  }
+
+  @Test
+  void aRemovedMemberWithTheLastCopyStartsAtTheFirstAttempt() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 26_640)) {
+      int last = 0;
+      cluster.put(last, "last", "copy");
+      cluster.stopMember(last);
+      Path store = cluster.config(last).build().dataDirectory().resolve("member/snap/db");
+      byte[] beforeRemoval = Files.readAllBytes(store);
+      cluster.startMember(last);
+      Member removed = cluster.member(last);
+      await(removed.joined());
+      Member leader = cluster.member(cluster.awaitLeader());
+      await(leader.maintenance().moveLeader(removed.memberId()));
+      awaitTrue("the removal", () -> tryToRemove(removed, removed));
+      String advice = await(removed.removed()).getMessage();
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        cluster.stopMember(i);
+      }
+      // As after a crash, only the WAL has the removal, so it is applied again.
+      Files.write(store, beforeRemoval);
+      try (Member alone = Member.start(cluster.config(last).forceNewCluster(true).build())) {
+        await(alone.joined());
+        assertEquals(1, await(alone.cluster().memberList(true)).body().size());
+        assertFalse(alone.removed().toCompletableFuture().isDone());
+      }
+      cluster.startMember(last);
+      await(cluster.member(last).joined());
+      assertEquals("copy", cluster.get(last, "last"));
+      assertFalse(cluster.member(last).removed().toCompletableFuture().isDone());
+      assertFalse(advice.contains("delete"), advice);
+    }
+  }
+
+  @Test
+  void theAlarmOfARemovedMemberLeavesWithIt() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 26_640)) {
+      int leader = cluster.awaitLeader();
+      Member staying = cluster.member(leader);
+      Member full = cluster.member((leader + 1) % TestCluster.SIZE);
+      Alarm alarm = new Alarm(AlarmType.NO_SPACE, full.memberId());
+      await(staying.maintenance().setAlarm(Caller.ANONYMOUS, alarm, true));
+      awaitTrue("the removal", () -> tryToRemove(staying, full));
+      awaitTrue("no alarm", () -> staying.maintenance().knownAlarms().isEmpty());
+      cluster.put(leader, "after", "the removal");
+    }
+  }
+
+  /** A cluster refuses this until its members have been connected for a while. */
+  private static boolean tryToRemove(Member asked, Member leaving) {
+    return asked
+        .cluster()
+        .memberRemove(leaving.memberId())
+        .handle((members, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
   }
 
   @Test

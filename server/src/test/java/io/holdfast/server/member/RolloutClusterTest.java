@@ -187,7 +187,8 @@ class RolloutClusterTest {
       start(cluster, 0);
       Alarm full = new Alarm(AlarmType.NO_SPACE, member.memberId());
       await(member.maintenance().setAlarm(Caller.ANONYMOUS, full, true));
-      assertThrows(StoreException.class, () -> await(rollouts(member).abort(NOBODY, "a", "", "")));
+      await(rollouts(member).abort(NOBODY, "a", "", ""));
+      assertTrue(await(rollouts(cluster.member(1)).get(NOBODY, NAME)).body().rollout().hasEnded());
       awaitChosen(member, Set.of());
     }
   }

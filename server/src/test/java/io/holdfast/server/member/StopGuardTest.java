@@ -60,7 +60,7 @@ class StopGuardTest {
           MemberConfig.builder("db-2", Path.of("unused")).build(),
           new SimulatedTime(),
           OWN + 1,
-          () -> new HealthFacts(true, 0, led ? 1 : 0, true, false, false),
+          () -> new HealthFacts(true, 0, led ? 1 : 0, true, false, false, false),
           new ScriptedCluster());
 
   @Test

@@ -42,7 +42,7 @@ class MemberMetricsTest {
   @Test
   void namesAndValuesAreThoseThatDashboardsRead() throws IOException {
     member.observe(
-        () -> new HealthFacts(true, 0, 1, true, false, false),
+        () -> new HealthFacts(true, 0, 1, true, false, false, false),
         () ->
             new MemberCounters(
                 171,
@@ -296,13 +296,13 @@ class MemberMetricsTest {
   @Test
   void probesSayWhatAKubeletMustKnow() {
     assertProbes("DOWN", "DOWN", "UP");
-    observe(new HealthFacts(true, 5, 0, false, false, false));
+    observe(new HealthFacts(true, 5, 0, false, false, false, false));
     assertProbes("UP", "DOWN", "UP");
-    observe(new HealthFacts(true, 5, 7, true, false, false));
+    observe(new HealthFacts(true, 5, 7, true, false, false, false));
     assertProbes("UP", "UP", "UP");
-    observe(new HealthFacts(true, 31_000, 7, true, false, false));
+    observe(new HealthFacts(true, 31_000, 7, true, false, false, false));
     assertProbes("UP", "UP", "DOWN");
-    observe(new HealthFacts(true, 5, 7, true, false, true));
+    observe(new HealthFacts(true, 5, 7, true, false, true, false));
     assertProbes("UP", "DOWN", "DOWN");
   }
 

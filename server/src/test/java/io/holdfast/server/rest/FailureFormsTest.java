@@ -51,6 +51,7 @@ class FailureFormsTest {
   private FrameworkHttp http;
   private ClientListener port;
   private String base;
+  private volatile boolean indexFull;
 
   @BeforeEach
   void start() throws Exception {
@@ -65,7 +66,7 @@ class FailureFormsTest {
             failing(ElectionService.class),
             failing(io.holdfast.server.service.AuthService.class),
             new Extensions(),
-            () -> new HealthFacts(true, 0, 1, true, false, false));
+            () -> new HealthFacts(true, 0, 1, true, false, false, indexFull));
     api = new ClientApi(useCases, new ClientApi.Options(1024, 1000));
     http = new FrameworkHttp(new ServedMember(api.channel(), useCases, api.memory(), false));
     port =
@@ -82,6 +83,18 @@ class FailureFormsTest {
     port.close();
     http.close();
     api.close();
+  }
+
+  @Test
+  void aFullKeyIndexIsUnhealthyUnlessNospaceIsExcluded() throws Exception {
+    // A health check takes this refusal of its read for a response.
+    outcome = EtcdError.CORRUPT_CLUSTER;
+    assertEquals(200, send("GET", "/health", "").statusCode());
+    indexFull = true;
+    HttpResponse<String> full = send("GET", "/health", "");
+    assertEquals(503, full.statusCode());
+    assertEquals("KEY INDEX FULL", new JsonObject(full.body()).getString("reason"));
+    assertEquals(200, send("GET", "/health?exclude=NOSPACE", "").statusCode());
   }
 
   @Test
@@ -129,6 +142,7 @@ class FailureFormsTest {
   private Object answer(Object proxy, String method) {
     return switch (method) {
       case "isLearner", "isEnabled" -> false;
+      case "knownAlarms" -> List.of();
       case "as", "within", "writing" -> proxy;
       default -> CompletableFuture.failedFuture(outcome.asException());
     };

@@ -37,7 +37,21 @@ class RolloutJsonTest {
 
   private static Rollout read(String record) {
     byte[] key = RolloutKeys.record("pool").bytes();
-    return RolloutJson.rollout(new KeyValue(key, 1, 1, 1, record.getBytes(UTF_8), 0)).orElseThrow();
+    return RolloutJson.rollout(new KeyValue(key, 1, 1, 1, record.getBytes(UTF_8), 0), 0)
+        .orElseThrow();
+  }
+
+  @Test
+  void aRestoredRolloutStaysPausedWhenItsRecordIsEncryptedAgain() {
+    assertTrue(isPausedAfterRestoreAt10(EARLIER.getBytes(UTF_8), 10));
+    assertFalse(isPausedAfterRestoreAt10(EARLIER.getBytes(UTF_8), 11));
+    assertTrue(isPausedAfterRestoreAt10(RolloutJson.write(read(EARLIER), 9), 20));
+    assertFalse(isPausedAfterRestoreAt10(RolloutJson.write(read(EARLIER), 10), 20));
+  }
+
+  private static boolean isPausedAfterRestoreAt10(byte[] record, long modRevision) {
+    KeyValue pair = new KeyValue(RolloutKeys.record("pool").bytes(), 1, modRevision, 1, record, 0);
+    return RolloutJson.rollout(pair, 10).orElseThrow().run().paused();
   }
 
   @Test
@@ -47,7 +61,7 @@ class RolloutJsonTest {
     assertEquals(Run.Options.NONE, rollout.run().options());
     assertEquals(Run.Places.NONE, rollout.run().places());
     assertEquals(Findings.NONE, rollout.findings());
-    assertTrue(new String(RolloutJson.write(rollout), UTF_8).startsWith("{\"format\":1,"));
+    assertTrue(new String(RolloutJson.write(rollout, 1), UTF_8).startsWith("{\"format\":1,"));
   }
 
   @Test
@@ -63,7 +77,7 @@ class RolloutJsonTest {
   void aRunWithOptionsHasFormatTwo() {
     Run run = Run.of("1", List.of(new Stage("50%", 0)), 1, new Run.Options(true, true, 1)).begun(4);
     Rollout rollout = read(EARLIER).at(run, 1);
-    String record = new String(RolloutJson.write(rollout), UTF_8);
+    String record = new String(RolloutJson.write(rollout, 1), UTF_8);
     assertTrue(record.startsWith("{\"format\":2,"), record);
     assertEquals(rollout, read(record));
   }

@@ -13,13 +13,14 @@ final class AlarmGate {
 
   /**
    * @throws StoreException CORRUPT_CLUSTER for everything about keys and leases while data is
-   *     damaged; NO_SPACE for what takes space while there is none
+   *     damaged; NO_SPACE for what takes space while there is none, unless its entry may use the
+   *     reserve
    */
-  static void check(AlarmBook alarms, Command command) {
+  static void check(AlarmBook alarms, Command command, CommandFormat format, byte[] entry) {
     if (alarms.isCorrupt() && isAboutKeysOrLeases(command)) {
       throw EtcdError.CORRUPT_CLUSTER.asException();
     }
-    if (alarms.isNoSpace() && SpaceCost.bytes(command) > 0) {
+    if (alarms.isNoSpace() && SpaceCost.bytes(command) > 0 && !format.annotation(entry).reserve()) {
       throw EtcdError.NO_SPACE.asException();
     }
   }

@@ -462,7 +462,7 @@ public final class Applier implements StateMachine {
     executing = data;
     try {
       checkPermission(data, command);
-      AlarmGate.check(alarms, command);
+      AlarmGate.check(alarms, command, format, data);
       result = execute(command);
     } catch (StoreException e) {
       refusal = e;
@@ -518,6 +518,9 @@ public final class Applier implements StateMachine {
     PendingRequests.Pending request = pending.take(format.requestId(context), context);
     Command command = request == null ? format.decode(context) : request.command();
     if (command instanceof Command.Founding founding) {
+      if (!members.membership().isEmpty()) {
+        store.markRestored();
+      }
       members.apply(founding);
     } else if (command instanceof Command.MembershipChange change) {
       members.apply(change, logged.confState());

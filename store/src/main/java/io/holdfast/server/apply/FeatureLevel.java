@@ -28,10 +28,12 @@ public enum FeatureLevel {
   /** Rollouts to starting instances, and rollouts that require every property to be tried. */
   ROLLOUT_OPTIONS(6, "+6+seal+roles+companions", "rollouts with --restart or --require-tried"),
   /** Encrypted applications, purges that reach drafts, and an undo log that evicts by owner. */
-  SECRETS(7, "+7+seal+roles+companions", "encrypted applications and complete purges");
+  SECRETS(7, "+7+seal+roles+companions", "encrypted applications and complete purges"),
+  /** Log entries that are applied although the NOSPACE alarm is active. */
+  RESERVE(8, "+8+seal+roles+companions", "rollbacks in a full store");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = SECRETS;
+  public static final FeatureLevel LATEST = RESERVE;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");

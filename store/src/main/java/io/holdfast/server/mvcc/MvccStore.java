@@ -49,6 +49,9 @@ public final class MvccStore {
   static final byte[] COMPACT_REVISION = ascii("compactRevision");
   private static final byte[] REMOVED_REVISION = ascii("removedRevision");
 
+  /** Releases that do not know this record ignore it. */
+  private static final byte[] RESTORED_REVISION = ascii("restoredRevision");
+
   private final Bucket state;
   private final ValueSeal seal;
   private final KeyTree tree;
@@ -70,6 +73,7 @@ public final class MvccStore {
 
   private volatile long currentRevision;
   private volatile long compactRevision;
+  private volatile long restoredRevision;
   private volatile long keyCount;
   private volatile boolean compacting;
   private boolean broken;
@@ -77,6 +81,7 @@ public final class MvccStore {
 
   private MvccStore(Backend backend, MvccOptions options, KeyTree tree) {
     this.state = backend.bucket(BUCKET);
+    this.restoredRevision = readRevision(state, RESTORED_REVISION);
     this.seal = options.seal();
     this.tree = tree;
     this.cache = new ValueCache(tree, options.valueCacheBytesMax());
@@ -595,6 +600,25 @@ public final class MvccStore {
     compactRevision = revision;
     currentRevision = revision;
     startRemoval(revision);
+  }
+
+  /**
+   * The revision at which the store was last restored or forced into a new cluster, so that later
+   * writes may have been lost. It is below 1 if that never happened. Any thread.
+   */
+  public long restoredRevision() {
+    return restoredRevision;
+  }
+
+  /** Makes the current revision the {@link #restoredRevision}. */
+  public void markRestored() {
+    markRestored(state, currentRevision);
+    restoredRevision = currentRevision;
+  }
+
+  /** The same for the {@link #BUCKET} of a store that is being built. */
+  public static void markRestored(Bucket state, long revision) {
+    state.put(RESTORED_REVISION, ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
   }
 
   private static long readRevision(Bucket bucket, byte[] name) {

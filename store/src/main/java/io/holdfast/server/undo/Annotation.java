@@ -6,17 +6,26 @@ package io.holdfast.server.undo;
  * @param timeMillis on the clock of the member that proposed it; 0 if unknown
  * @param message the writer's own words
  * @param origin what the server knows, such as the rollout that the write completes
+ * @param reserve whether a full store takes the write; only its log entry keeps this
  */
-public record Annotation(long timeMillis, String message, String origin) {
+public record Annotation(long timeMillis, String message, String origin, boolean reserve) {
   public static final Annotation NONE = new Annotation(0, "", "");
 
   public static final int MESSAGE_CHARS_MAX = 1_000;
+
+  public Annotation(long timeMillis, String message, String origin) {
+    this(timeMillis, message, origin, false);
+  }
 
   public static Annotation of(String message) {
     return message.isEmpty() ? NONE : new Annotation(0, message, "");
   }
 
   public Annotation at(long millis) {
-    return new Annotation(millis, message, origin);
+    return new Annotation(millis, message, origin, reserve);
+  }
+
+  public Annotation withReserve() {
+    return new Annotation(timeMillis, message, origin, true);
   }
 }

@@ -136,6 +136,8 @@ final class ConfigRollbackCommand implements Callable<Integer> {
     List<Preview.Finding> findings =
         Previewer.of(connection, steps, direct).findings().stream()
             .filter(one -> dryRun || one.kind() != Kind.APPROVAL)
+            // A full store takes a rollback from its reserve.
+            .filter(finding -> finding.kind() != Kind.SPACE)
             .toList();
     new Findings(
             Optional.of(scope.prefix()),

@@ -28,6 +28,7 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     return finding.refusal()
         && finding.kind() != Kind.PERMISSION
         && finding.kind() != Kind.APPROVAL
+        && finding.kind() != Kind.SPACE
         && !needsSteps(finding)
         && !isOlderCommit(finding);
   }
@@ -118,6 +119,7 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
       case CONFLICT -> "conflict";
       case RESERVED_KEY -> "reserved key";
       case DRAFT_NAME -> "unusable draft name";
+      case SPACE -> "exceeded storage limit";
       case OTHER -> "other refusal";
     };
   }
@@ -152,6 +154,9 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
           case SIZE -> "Split the changes.";
           case CONFLICT -> "Review the current values and retry.";
           case DRAFT_NAME -> "Choose another name.";
+          case SPACE ->
+              "Delete keys and compact, then run holdfast alarm disarm. Until then,"
+                  + " holdfast config rollback and small drafts still work.";
           case RESERVED_KEY, OTHER -> "";
         });
   }

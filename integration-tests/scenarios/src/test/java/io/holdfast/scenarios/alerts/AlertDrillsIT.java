@@ -115,9 +115,10 @@ class AlertDrillsIT {
     third.start().awaitReady(PATIENCE);
   }
 
-  @Drill("HoldfastAlarm")
+  @Drill({"HoldfastAlarm", "HoldfastFillsUp"})
   void theQuotaIsExceeded() throws IOException {
     assertThrows(HoldfastException.class, () -> fillQuota(2));
+    fires("HoldfastFillsUp", site.first(), USED_BYTES + " \\d{7}");
     fires("HoldfastAlarm", site.first(), "alarm:NOSPACE").mitigate(site.shellAt(site.first()));
   }
 

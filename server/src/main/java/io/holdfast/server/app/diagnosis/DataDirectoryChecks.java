@@ -139,7 +139,8 @@ public final class DataDirectoryChecks {
           damaged
               + (damaged == 1 ? " corrupt file is" : " corrupt files are")
               + " quarantined (*.damaged-N): check the disk, then delete "
-              + (damaged == 1 ? "it" : "them"));
+              + (damaged == 1 ? "it" : "them")
+              + " once the cluster is healthy and has a backup");
     }
     if (Files.exists(data.member().resolve("snap/db.condemned"))) {
       add(Weight.WRONG, "the member has marked its store as corrupt" + REPAIR);

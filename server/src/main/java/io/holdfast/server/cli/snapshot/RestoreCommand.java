@@ -159,6 +159,16 @@ final class RestoreCommand implements Callable<Integer> {
               + " disarm`%n",
           alarm.type().wireName());
     }
+    if (revisionBump == 0) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "holdfast: warning: if the old cluster got beyond revision "
+                  + result.revision()
+                  + ", its revisions and the fencing tokens of locks are now given out again, and"
+                  + " watchers can miss changes. To prevent that, restore every member with"
+                  + " --bump-revision 1000000000 --mark-compacted");
+    }
     return 0;
   }
 

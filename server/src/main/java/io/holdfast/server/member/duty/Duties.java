@@ -39,7 +39,7 @@ public final class Duties implements AutoCloseable {
     add(Duty.atEveryTick("write window", replica.window()::expire));
     add(new DamageRepair(replica));
     add(comparison);
-    add(Duty.atEveryTick("space", replica.commands().space()::tick));
+    add(Duty.atEveryTick("space", replica.commands()::checkSpace));
     add(Duty.atEveryTick("watch progress", replica.watches()::tick));
     useCases.extensions().all(Duty.class).forEach(this::add);
     add(new AutoPromotion(member, useCases.memberships()));
@@ -59,6 +59,8 @@ public final class Duties implements AutoCloseable {
         .ifPresent(this::add);
     add(new MissingLeader(replica));
     add(new LevelRecording(replica.commands()));
+    add(new OrphanedAlarms(member.applier(), replica.commands()));
+    add(StorageWarning.of(replica));
     if (member.config().integrity().scrubBytesPerSecond() > 0) {
       add(scrubber);
     }

@@ -62,9 +62,9 @@ final class MissingLeader implements Duty {
     return everLed || !config.foundsCluster()
         ? waiting
         : waiting
-            + ". If they already form a cluster, stop this member, delete "
+            + ". If they already form a cluster, stop this member, move "
             + config.dataDirectory()
-            + ", add it with "
+            + " away, add it with "
             + ClusterCheck.additionOf(config)
             + " and start it with --initial-cluster-state=existing";
   }

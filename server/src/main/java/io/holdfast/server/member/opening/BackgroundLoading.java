@@ -4,6 +4,7 @@ import io.holdfast.server.apply.MemberDirectory;
 import io.holdfast.server.apply.Membership;
 import io.holdfast.server.backend.BackendLoader;
 import io.holdfast.server.backend.StoredRecord;
+import io.holdfast.server.mvcc.MvccStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -97,13 +98,15 @@ final class BackgroundLoading implements AutoCloseable {
    *
    * @param membership of the cluster that the store is for
    */
-  void finish(Membership membership, long appliedIndex, long appliedTerm) throws IOException {
+  void finish(Membership membership, long revision, long appliedIndex, long appliedTerm)
+      throws IOException {
     handOver();
     for (Future<?> loaded : underWay) {
       await(loaded);
     }
     MemberDirectory.replace(loader.bucket(MemberDirectory.BUCKET), membership);
     level.ifPresent(record -> loader.bucket(record.bucket()).put(record.key(), record.value()));
+    MvccStore.markRestored(loader.bucket(MvccStore.BUCKET), revision);
     loader.finish(appliedIndex, appliedTerm);
   }
 

@@ -216,7 +216,8 @@ final class PodOrigin {
               + " lost, see docs/operations/kubernetes.md");
     }
     if (serving.stream().map(Answer::clusterId).distinct().count() > 1) {
-      throw new NotYet("the other pods belong to different clusters: delete the wrong volumes");
+      throw new NotYet(
+          "the other pods belong to different clusters: back up the wrong volumes, then delete them");
     }
     Answer cluster = serving.get(0);
     String refusal = "the leader is unreachable";

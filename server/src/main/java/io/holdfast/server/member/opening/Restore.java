@@ -174,7 +174,7 @@ public final class Restore {
           saved instanceof EtcdReader etcd
               ? etcd.laterChanges(contents, plan.etcdLog())
               : Optional.empty();
-      loader.finish(founding.membership(), FIRST_INDEX, FIRST_TERM);
+      loader.finish(founding.membership(), state.revision(), FIRST_INDEX, FIRST_TERM);
     } catch (IllegalArgumentException e) {
       throw new IOException("its state is invalid: " + e.getMessage(), e);
     }

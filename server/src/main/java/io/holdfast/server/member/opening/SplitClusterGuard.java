@@ -32,7 +32,8 @@ public final class SplitClusterGuard {
               + Long.toHexString(own.clusterId())
               + ", but "
               + conflict
-              + ". Decide which one has the data that you need, and delete the volumes of the other;"
+              + ". Decide which one has the data that you need, and back up the other"
+              + " before you delete its volumes;"
               + " see docs/operations/kubernetes.md");
     }
   }

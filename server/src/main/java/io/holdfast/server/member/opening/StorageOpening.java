@@ -420,7 +420,7 @@ public final class StorageOpening {
       throw refusal(
           damage,
           "this member has already been repaired " + REPAIRS_MAX + " times",
-          "check the disk, then delete the quarantined files (*.damaged-N)");
+          "check the disk, then move the quarantined files (*.damaged-N) to another one");
     }
     return number;
   }

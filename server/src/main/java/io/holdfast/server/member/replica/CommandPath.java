@@ -5,6 +5,7 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.PendingRequests;
+import io.holdfast.server.apply.SpaceCost;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.crypto.EncryptionRules;
 import io.holdfast.server.error.EtcdError;
@@ -39,6 +40,7 @@ public final class CommandPath {
   private final PendingRequests pending;
   private final TimeoutCauses causes;
   private final SpaceKeeper space;
+  private final SpaceReserve reserve;
   private final SharedRules rules;
   private final HeapUse heap;
   private final RulesMemory rulesMemory;
@@ -61,6 +63,7 @@ public final class CommandPath {
     this.member = member;
     this.pending = pending;
     this.causes = causes;
+    this.reserve = new SpaceReserve(disk);
     this.space =
         new SpaceKeeper(
             member.identity().memberId(),
@@ -84,6 +87,20 @@ public final class CommandPath {
   /** What refuses commands for lack of space. */
   public SpaceKeeper space() {
     return space;
+  }
+
+  /** Whether the quota, the disk or the key index has no room for a command. */
+  public boolean isFullFor(Command command) {
+    long cost = SpaceCost.bytes(command);
+    return cost > 0 && (heap.isFull() || space.lacks(cost));
+  }
+
+  /** Measures the free space. It is called about ten times a second, by one thread. */
+  public void checkSpace(long nowNanos) {
+    space.tick(nowNanos);
+    if (!heap.isFull() && !space.lacks(1)) {
+      reserve.refill();
+    }
   }
 
   /** Commands that were refused, or whose outcome was not learned in time. */
@@ -122,6 +139,9 @@ public final class CommandPath {
     }
     if (rules.missesHistory(command)) {
       return recordLevel().thenCompose(done -> checkCapacity(write, next));
+    }
+    if (rules.mayUseReserve(write) && isFullFor(command) && reserve.take(write)) {
+      return next.proceed(write);
     }
     heap.check(command);
     Optional<CompletionStage<Void>> refusal = space.refusal(command);

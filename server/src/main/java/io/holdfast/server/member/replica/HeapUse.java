@@ -87,20 +87,20 @@ public final class HeapUse {
    * Keys deleted at the revision of a compaction stay in the index until the next one, which needs
    * a newer revision. So one write may follow a compaction.
    */
-  private boolean isFull() {
+  public boolean isFull() {
     long limit = indexBytesMax();
     boolean justCompacted = store.get().currentRevision() == store.get().compactRevision();
     return indexBytes() >= (justCompacted ? limit + limit / 8 : limit);
   }
 
-  private long indexBytesMax() {
+  public long indexBytesMax() {
     ConfState now = members.get();
     return now.voters().size() + now.learners().size() > 1
         ? plan.clusterIndexBytes()
         : plan.indexBytes();
   }
 
-  private long indexBytes() {
+  public long indexBytes() {
     return store.get().indexBytes() + lessor.heapBytes() + furtherBytes.getAsLong();
   }
 

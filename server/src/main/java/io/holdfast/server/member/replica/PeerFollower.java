@@ -27,6 +27,9 @@ public final class PeerFollower implements AppliedListener {
   private final Runnable onRemoval;
   private FeatureLevel level = FeatureLevel.BASE;
 
+  /** The index of a logged founding with this member that is not yet applied, or 0. */
+  private volatile long foundingIndex;
+
   /**
    * @param onRemoval told, perhaps more than once, that this member was removed
    */
@@ -82,6 +85,17 @@ public final class PeerFollower implements AppliedListener {
       peers.expect(add.memberId(), add.peerUrls());
     } else if (command instanceof Command.Founding founding) {
       founding.members().forEach(one -> peers.expect(one.memberId(), one.peerUrls()));
+      long self = member.identity().memberId();
+      if (founding.members().stream().anyMatch(founder -> founder.memberId() == self)) {
+        foundingIndex = membershipChange.index();
+      }
+    }
+  }
+
+  @Override
+  public void entryApplied(Entry entry, long revision) {
+    if (foundingIndex != 0 && entry.index() >= foundingIndex) {
+      foundingIndex = 0;
     }
   }
 
@@ -94,7 +108,8 @@ public final class PeerFollower implements AppliedListener {
   public void membershipApplied(Membership membership) {
     peers.follow(membership);
     followLevel();
-    if (membership.isRemoved(member.identity().memberId())) {
+    // --force-new-cluster undoes a removal that comes before its entry.
+    if (foundingIndex == 0 && membership.isRemoved(member.identity().memberId())) {
       onRemoval.run();
     }
   }

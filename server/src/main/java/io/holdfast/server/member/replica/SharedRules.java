@@ -9,6 +9,7 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.lease.Lessor;
+import io.holdfast.server.service.Exemption;
 import io.holdfast.server.undo.Annotation;
 import java.util.Set;
 
@@ -68,8 +69,17 @@ final class SharedRules {
     return !levels.supports(FeatureLevel.HISTORY) && canChangeLayer(command) && levels.mayRise();
   }
 
-  /** What the log entry of a write says for the history: nothing, unless it may be recorded. */
+  /** Whether all members would apply this write in a full store. */
+  boolean mayUseReserve(WriteRequest write) {
+    return write.requester().has(Exemption.RESERVE) && levels.supports(FeatureLevel.RESERVE);
+  }
+
   Annotation annotationOf(WriteRequest write) {
+    return mayUseReserve(write) ? historyOf(write).withReserve() : historyOf(write);
+  }
+
+  /** What the log entry of a write says for the history: nothing, unless it may be recorded. */
+  private Annotation historyOf(WriteRequest write) {
     if (!canChangeLayer(write.command()) || !levels.supports(FeatureLevel.HISTORY)) {
       return Annotation.NONE;
     }

@@ -92,6 +92,13 @@ public final class SpaceKeeper {
     return Optional.empty();
   }
 
+  /** Whether a write of this {@link SpaceCost cost} would be refused. It raises no alarm. */
+  boolean lacks(long cost) {
+    return applier.alarms().isNoSpace()
+        || applier.backend().logicalBytes() + cost >= quotaBytes
+        || allowanceBytes.get() < cost;
+  }
+
   /**
    * Looks whether what others proposed, or another process has written, has used up this member's
    * space. To be called about ten times a second, by one thread.

@@ -8,6 +8,11 @@ import java.util.function.Consumer;
 public interface StoreView {
   long revision();
 
+  /** The revision at which the store was last restored; below 1 if there is none. */
+  default long restoredRevision() {
+    return 0;
+  }
+
   /** Shows the keys of a range in order, one at a time. */
   void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor);
 

@@ -96,6 +96,7 @@ public class PreviewResource {
                 "conflict",
                 "reserved_key",
                 "draft_name",
+                "space",
                 "other"
               })
           String kind,

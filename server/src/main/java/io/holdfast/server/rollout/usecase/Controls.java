@@ -97,8 +97,10 @@ record Controls(StepRunner steps) {
       Rollout delivering = withFirstInstances(reader, started, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }
+    // Instances cannot report to a full store, so stages would only use up its reserve.
+    StepRunner writer = stages.isEmpty() ? steps.withReserve() : steps;
     return steps.ifValid(
-        who, checked, steps.write(StepRunner.publishing(elevated, started), transaction, started));
+        who, checked, writer.write(StepRunner.publishing(elevated, started), transaction, started));
   }
 
   /**

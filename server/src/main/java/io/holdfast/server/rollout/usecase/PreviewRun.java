@@ -129,6 +129,9 @@ final class PreviewRun {
       Uploads.change(reader, readable, transaction)
           .forEach(key -> preview.add(Drafts.conflict(key)));
       txn = transaction.build();
+      if (steps.commands().isFullFor(txn)) {
+        preview.add(Finding.refusal(Kind.SPACE, "", "the store is full"));
+      }
     }
     revisions.add(new Revision(writes(reader, changes), txn, preview, mayWrite));
     assume(valid, txn);

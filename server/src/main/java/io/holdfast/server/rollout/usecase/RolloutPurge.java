@@ -84,7 +84,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   }
 
   private static boolean isRecordOf(KeyValue record, ApplicationKeys application) {
-    return RolloutJson.rollout(record)
+    return RolloutJson.rollout(record, 0)
         .map(rollout -> contains(application, rollout.target()))
         .orElse(false);
   }

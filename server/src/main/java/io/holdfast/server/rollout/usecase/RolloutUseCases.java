@@ -115,7 +115,7 @@ public final class RolloutUseCases {
             replica.reads(), replica.heap().budget(), name -> context.thread("-rollout-" + name));
     this.gate = gate;
     this.uploads = new Uploads(steps);
-    this.drafts = new Drafts(steps);
+    this.drafts = new Drafts(steps.withReserve());
     this.controls = new Controls(steps);
     this.urgent = new Controls(steps.urgent());
     this.joins = new Joins(steps, workers.overlays, replica.lessor());

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Sets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Feature;
@@ -108,6 +109,12 @@ record StepRunner(
   StepRunner urgent() {
     return new StepRunner(
         member, clientWork, commands, Set.of(Exemption.LARGE, Exemption.URGENT), index, gate);
+  }
+
+  /** The same, with writes that a full store takes from its reserve. */
+  StepRunner withReserve() {
+    Set<Exemption> all = Set.copyOf(Sets.union(exemptions, Set.of(Exemption.RESERVE)));
+    return new StepRunner(member, clientWork, commands, all, index, gate);
   }
 
   /** Takes turns with other users, within the memory budget, until the caller has gone. */
@@ -226,19 +233,22 @@ record StepRunner(
         .findFirst();
   }
 
-  /** A full store still takes deletes, so the instances are released even then. */
+  /**
+   * A full store without a reserve still takes deletes, so the instances are released even then.
+   */
   Attempt<Rollout> rollBack(
       RolloutReader reader, Requester elevated, Stored stored, Step.RollBack step) {
     Rollout active = stored.rollout();
     Rollout ended =
         active.ended(Rollout.State.ROLLED_BACK, step.reason(), nowMillis()).with(step.findings());
     Attempt<Rollout> whole =
-        write(
-            elevated,
-            new Transaction(reader)
-                .deactivate(active, another(reader, active))
-                .store(ended, stored.modRevision()),
-            ended);
+        withReserve()
+            .write(
+                elevated,
+                new Transaction(reader)
+                    .deactivate(active, another(reader, active))
+                    .store(ended, stored.modRevision()),
+                ended);
     Command.Txn release = new Transaction(reader).unassign(active).build();
     return () ->
         whole

@@ -201,7 +201,7 @@ record Uploads(StepRunner steps) {
     if (changes.isEmpty() || !conflicts.isEmpty()) {
       return steps.nothing(reader, conflicts);
     }
-    return steps.writeDirectly(who, transaction, List.of());
+    return steps.withReserve().writeDirectly(who, transaction, List.of());
   }
 
   /** Adds the changes to a transaction, and returns the keys whose condition fails. */

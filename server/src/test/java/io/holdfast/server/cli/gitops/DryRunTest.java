@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.alarm.Alarm;
+import io.holdfast.server.alarm.AlarmType;
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.ConfigCommand;
@@ -12,6 +15,7 @@ import io.holdfast.server.cli.admin.TenantCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.ImportCommand;
 import io.holdfast.server.cli.content.RollbackCommand;
+import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.schema.SchemaStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +74,29 @@ class DryRunTest extends GitOpsFixture {
         .says("grant-permission ROLE --prefix readwrite " + prefix + "shop/");
     importing("a=1", viewer).exits(ExitCodes.REFUSED).says("Nothing was changed");
     importing("a=1", DRY, "--emergency").exits(0).omits("refused");
+  }
+
+  @Test
+  void aFullStoreRefusesAnImportButTakesARollback() throws Exception {
+    run(new ConfigCommand(), "record-history", prefix, ROOT).exits(0);
+    put("shop/a", "good");
+    String before = Long.toString(revision());
+    put("shop/a", "bad");
+    setFull(true);
+    try {
+      run(new ConfigCommand(), "rollback", "shop", before, root(), ROOT).exits(0);
+      importing("a=1", DRY).exits(0).says("refused: the store is full");
+      importing("a=1").exits(1).says("the store is full", "config rollback");
+    } finally {
+      setFull(false);
+    }
+    assertEquals(Map.of("shop/a", "good"), keys());
+  }
+
+  private static void setFull(boolean full) throws Exception {
+    Alarm alarm = new Alarm(AlarmType.NO_SPACE, 1);
+    TestCluster.await(
+        member.served().useCases().maintenance().setAlarm(Caller.CLUSTER, alarm, full));
   }
 
   @Test

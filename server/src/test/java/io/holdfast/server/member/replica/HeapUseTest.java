@@ -60,6 +60,7 @@ class HeapUseTest {
       assertRefused(EtcdError.INDEX_IS_FULL, put(member, stored));
       assertRefused(EtcdError.INDEX_IS_FULL, member.leases().grant(0, 60));
       assertEquals(2, member.counters().memory().refusalsTotal());
+      assertTrue(member.health().indexFull() && member.health().isReady());
       while (member.counters().memory().budgetBytes() == PLAN.budgetBytes(0)) {
         Thread.sleep(10);
       }

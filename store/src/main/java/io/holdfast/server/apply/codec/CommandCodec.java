@@ -100,7 +100,8 @@ public final class CommandCodec implements CommandFormat {
     LogAnnotation.Builder logged =
         LogAnnotation.newBuilder()
             .setTimeMillis(annotation.timeMillis())
-            .setOrigin(annotation.origin());
+            .setOrigin(annotation.origin())
+            .setReserve(annotation.reserve());
     if (annotation.message().isEmpty() || !seal.covers(KeyRange.all())) {
       return logged.setMessage(annotation.message());
     }
@@ -116,7 +117,7 @@ public final class CommandCodec implements CommandFormat {
         sealed.length == 0
             ? logged.getMessage()
             : new String(seal.open(NO_KEY, sealed), StandardCharsets.UTF_8);
-    return new Annotation(logged.getTimeMillis(), message, logged.getOrigin());
+    return new Annotation(logged.getTimeMillis(), message, logged.getOrigin(), logged.getReserve());
   }
 
   @Override

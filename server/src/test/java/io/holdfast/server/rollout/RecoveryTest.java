@@ -1,0 +1,129 @@
+package io.holdfast.server.rollout;
+
+import static io.holdfast.server.rollout.Teams.assertRefused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout.State;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.audit.RecordedAudit;
+import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.grpc.LiveMember;
+import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.opening.Restore;
+import io.holdfast.server.schema.SchemaStore;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rollouts and undo in a store that is full, or was restored. */
+@Tag("unit")
+@Timeout(120)
+class RecoveryTest {
+  private static final String KEY = "config/shop/size";
+  private static final String FULL = "database space exceeded";
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1_000})
+  void aRestoredRolloutWaitsUntilSomeoneResumesIt(long bump) throws Exception {
+    Path backup = directory.resolve("backup.db");
+    try (SchemaStore old = new SchemaStore(directory.resolve("old"))) {
+      startRollout(old.connection());
+      Administration.of(old.connection()).maintenance().snapshot(old.endpoint(), backup);
+    }
+    Path data = directory.resolve("new");
+    MemberConfig member = MemberConfig.builder("default", data).build();
+    new Restore(new RealDisk(), new Restore.Plan(backup, member, bump, false), read -> {}).run();
+    try (SchemaStore restored = new SchemaStore(data)) {
+      Rollouts rollouts = Administration.of(restored.connection()).rollouts();
+      assertEquals(State.PAUSED, rollouts.get("larger").orElseThrow().state());
+      assertEquals(State.RUNNING, rollouts.resume("larger").state());
+    }
+    try (SchemaStore restarted = new SchemaStore(data)) {
+      new Reports(restarted.connection(), "shop")
+          .await("larger", true, rollout -> rollout.state() == State.COMPLETED);
+    }
+  }
+
+  @Test
+  void aFullStoreTakesAnAbortAndAnApprovedUndo() throws Exception {
+    try (Teams teams = new Teams(small())) {
+      Connection root = teams.as("root");
+      Rollouts editor = teams.add("ann", "config/shop/");
+      root.put(KEY, "bad");
+      startRollout(root);
+      teams.protect("config/shop/");
+      fill(root);
+
+      assertEquals(State.ROLLED_BACK, editor.abort("larger", "").state());
+      assertEquals(List.of(), new Reports(root, "shop").assignments());
+      editor.create(Teams.draft("undo", KEY, "good"));
+      teams.root().rollouts().approve("undo", "");
+      assertRefused(FULL, () -> editor.start("undo", Teams.WAITING));
+      editor.start("undo", Plan.AT_ONCE);
+      assertEquals("good", root.get(KEY).orElseThrow().value().asUtf8());
+      assertRefused(FULL, () -> root.put("other", "1"));
+    }
+  }
+
+  @Test
+  void theReserveIsBoundedAndAnAbortHasItsOwn() throws Exception {
+    try (SchemaStore store = small()) {
+      Rollouts rollouts = Administration.of(store.connection()).rollouts();
+      startRollout(store.connection());
+      fill(store.connection());
+      assertRefused(FULL, () -> rollouts.apply(valueOf(300_000)));
+      for (int write = 0; write < 10; write++) {
+        rollouts.apply(valueOf(104_500));
+      }
+      assertRefused(FULL, () -> rollouts.apply(valueOf(1_000)));
+      assertEquals(State.ROLLED_BACK, rollouts.abort("larger", "").state());
+    }
+  }
+
+  @Test
+  void aPreviewSaysThatTheStoreIsFull() throws Exception {
+    try (SchemaStore store = small()) {
+      fill(store.connection());
+      Preview preview =
+          Administration.of(store.connection())
+              .previews()
+              .preview(List.of(valueOf(1)), Preview.Options.DEFAULT);
+      assertEquals(
+          List.of("SPACE"),
+          preview.refusals().stream().map(refusal -> refusal.kind().name()).toList());
+    }
+  }
+
+  private static List<KeyChange> valueOf(int bytes) {
+    return List.of(KeyChange.put("config/till/text", "x".repeat(bytes)));
+  }
+
+  private SchemaStore small() throws Exception {
+    return new SchemaStore(
+        LiveMember.startConfigured(
+            directory, new RecordedAudit(), config -> config.quotaBackendBytes(100_000)));
+  }
+
+  private static void fill(Connection store) {
+    assertRefused(FULL, () -> store.put("large", "x".repeat(100_000)));
+  }
+
+  private static void startRollout(Connection store) {
+    new Reports(store, "shop").announce("a1");
+    Rollouts rollouts = Administration.of(store).rollouts();
+    rollouts.create(Teams.draft("larger", KEY, "20"));
+    rollouts.start("larger", Teams.WAITING);
+  }
+}
