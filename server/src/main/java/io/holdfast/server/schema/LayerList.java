@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /**
  * The layers that one caller can see, with their last changes. Used once, in {@code ClientWork}.
@@ -31,36 +30,21 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 public final class LayerList {
   private static final long ITEM_BYTES = 500;
 
-  /** One page. */
-  public record LayerPage(
-      long revision,
-      List<ListedLayer> layers,
-      @Schema(description = "The cursor for the next page.") String after) {}
+  /** One page, with the cursor for the next one. */
+  public record LayerPage(long revision, List<ListedLayer> layers, String after) {}
 
-  /** A layer that has keys or a history. */
+  /** A layer that has keys or a history. {@code LayersResource} describes the fields. */
   public record ListedLayer(
-      @Schema(description = "What its keys start with.") String layer,
+      String layer,
       String prefix,
       String application,
       String profile,
-      @Schema(description = "Whether all its keys are deleted.") boolean empty,
-      @Schema(
-              description =
-                  "Whether new values are encrypted at rest: in all layers of the application, in"
-                      + " at least some keys of this layer, or in none of them.",
-              enumeration = {"application", "partial", "none"})
-          String encryption,
-      @Schema(
-              description =
-                  "The last change, newest first; with application, also those that wrote its"
-                      + " present keys. Requires read permission on the whole layer.")
-          List<LayerChange> changes) {}
+      boolean empty,
+      String encryption,
+      List<LayerChange> changes) {}
 
-  /** One revision. */
-  public record LayerChange(
-      long revision,
-      @Schema(description = "Requires the history and authentication.") String by,
-      @Schema(description = "Requires the history.", format = "date-time") String at) {}
+  /** One revision. Its author and time are null without the history. */
+  public record LayerChange(long revision, String by, String at) {}
 
   /** What the feature registers. */
   public interface Source {

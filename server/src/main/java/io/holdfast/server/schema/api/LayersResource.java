@@ -27,7 +27,15 @@ public class LayersResource {
   @Inject Exchange exchange;
 
   @GET
-  @Operation(operationId = "listLayers", summary = "List the layers of applications")
+  @Operation(
+      operationId = "listLayers",
+      summary = "List the layers of applications",
+      description =
+          "A layer is empty if all its keys are deleted. Its encryption is application if new values"
+              + " are encrypted in all layers of the application, partial if in some keys of this"
+              + " layer, or none. Its changes require read permission on the whole layer: the last"
+              + " one and, with the parameter application, those that wrote its present keys."
+              + " Their fields by and at require the history.")
   public CompletionStage<LayerList.LayerPage> list(
       @QueryParam("prefix")
           @Parameter(
