@@ -35,6 +35,11 @@ public final class Warnings {
         .toList();
   }
 
+  /** Where each of the {@link #messages} first occurs, in their order. */
+  public List<Optional<Position>> positions() {
+    return List.copyOf(first.values());
+  }
+
   /** The texts of the {@link #messages}. */
   public List<String> lines() {
     return messages().stream().map(Message::text).toList();

@@ -126,6 +126,9 @@ public final class Problem extends RuntimeException {
             refusal.getCode().name().toLowerCase(Locale.ROOT).replace('_', '-'),
             "The request failed",
             refusal.getDescription());
+    if (known != null) {
+      problem.with("reason", nameOf(known.error()));
+    }
     return problem.with("code", refusal.getCode().value());
   }
 
@@ -256,6 +259,10 @@ public final class Problem extends RuntimeException {
             name = "code",
             type = SchemaType.INTEGER,
             description = "For errors from the store, the gRPC status code."),
+        @SchemaProperty(
+            name = "reason",
+            type = SchemaType.STRING,
+            description = "The name of the store's error, if the type is only its gRPC status."),
         @SchemaProperty(
             name = "outcome",
             constValue = "unknown",

@@ -80,7 +80,11 @@ public record ImportParameters(
     @QueryParam("inlineProfiles")
         @DefaultValue("false")
         @Parameter(description = "With prefix: keep profile sections in the folder.")
-        boolean inlineProfiles) {
+        boolean inlineProfiles,
+    @QueryParam("asWritten")
+        @DefaultValue("false")
+        @Parameter(description = "Accept text that looks encrypted, or like a merge conflict.")
+        boolean asWritten) {
 
   ImportOptions options() {
     try {
@@ -95,6 +99,7 @@ public record ImportParameters(
           .withStripPrefix(stripPrefix)
           .withInlineProfiles(inlineProfiles)
           .withDocument(document)
+          .withAsWritten(asWritten)
           .withReplace(replace, replaceProfiles);
     } catch (IllegalArgumentException invalid) {
       throw Problem.badRequest("invalid-parameter", invalid.getMessage());

@@ -1,5 +1,6 @@
 package io.holdfast.server.rest.v1;
 
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
@@ -11,7 +12,9 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
@@ -51,7 +54,17 @@ public class ParseResource {
       @Schema(description = "The folders that the import writes to.") List<String> folders,
       @Schema(description = "The changes, in the request format of /api/v1/batch.")
           List<Entry> changes,
-      @Schema(description = "Detection results and warnings.") List<String> notes) {}
+      @Schema(description = "Detection results and warnings.") List<String> notes,
+      @Schema(description = "The notes as data, without flags.") List<Note> messages) {}
+
+  /** A detection result or a warning. */
+  @Schema(name = "ImportNote")
+  public record Note(
+      String text, @Schema(description = "Only with key.") Integer line, List<Option> remedies) {}
+
+  /** A parameter that solves a problem. An empty value is a switch, or the caller's choice. */
+  @Schema(name = "ImportRemedy")
+  public record Option(String parameter, String value, String purpose) {}
 
   @Inject Exchange exchange;
 
@@ -156,7 +169,13 @@ public class ParseResource {
     } catch (InvalidFileException invalid) {
       throw unreadable(invalid);
     }
-    return new Parsed(null, null, null, warnings.lines());
+    List<Note> notes =
+        Streams.zip(
+                warnings.lines().stream(),
+                warnings.positions().stream(),
+                (text, at) -> new Note(text, at.map(Position::line).orElse(null), List.of()))
+            .toList();
+    return new Parsed(null, null, null, warnings.lines(), notes);
   }
 
   private static ImportPlan plan(byte[] file, String prefix, ImportOptions options) {
@@ -182,7 +201,8 @@ public class ParseResource {
 
   private static Problem unreadable(IllegalArgumentException cause) {
     Problem problem =
-        new Problem(422, "invalid-file", "The file cannot be parsed", cause.getMessage());
+        new Problem(422, "invalid-file", "The file cannot be parsed", cause.getMessage())
+            .with("remedies", remedies(Message.of(cause)));
     return cause instanceof InvalidFileException invalid
         ? problem
             .with("line", invalid.position().line())
@@ -199,7 +219,7 @@ public class ParseResource {
                 keys.add(
                     Entry.of(bytes(name), null)
                         .withValue(bytes(value.value()), value.contentType().orElse(null))));
-    return new Parsed(keys, null, null, plan.notes());
+    return new Parsed(keys, null, null, plan.notes(), notes(plan));
   }
 
   private static Parsed changes(ImportPlan plan, SortedMap<Octets, StoredValue> stored) {
@@ -231,7 +251,17 @@ public class ParseResource {
                               value.contentType().map(ByteString::copyFromUtf8)))
                   .orElseGet(change::asDeleted));
         });
-    return new Parsed(null, plan.folders(), changes, plan.notes());
+    return new Parsed(null, plan.folders(), changes, plan.notes(), notes(plan));
+  }
+
+  private static List<Note> notes(ImportPlan plan) {
+    return plan.messages().stream().map(one -> new Note(one.text(), null, remedies(one))).toList();
+  }
+
+  private static List<Option> remedies(Message message) {
+    return message.remedies().stream()
+        .map(one -> new Option(one.option().parameter(), one.value(), one.purpose()))
+        .toList();
   }
 
   private static ByteString bytes(Octets octets) {
