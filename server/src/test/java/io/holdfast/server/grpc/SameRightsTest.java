@@ -108,6 +108,8 @@ class SameRightsTest {
           "/api/v1/preview",
           // ApproversTest covers the list of layers.
           "/api/v1/layers",
+          // ConsoleRoutesTest covers edits of properties.
+          "/api/v1/property-update",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

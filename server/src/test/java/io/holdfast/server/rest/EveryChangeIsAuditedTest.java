@@ -59,7 +59,8 @@ class EveryChangeIsAuditedTest {
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =
-      Pattern.compile("`(GET .*|POST /api/v1/(layer-update|parse|check|plan|schemas/check.*))`");
+      Pattern.compile(
+          "`(GET .*|POST /api/v1/((layer|property)-update|parse|check|plan|preview|schemas/check.*))`");
   private static final Pattern READING_PAGES =
       Pattern.compile(
           "/(health|version|(livez|readyz)(/.*)?|console/?|console/sso.json|swagger|v3/openapi.json)");

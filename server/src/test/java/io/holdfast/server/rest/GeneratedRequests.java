@@ -105,7 +105,7 @@ final class GeneratedRequests {
               ? any(SharedStore.DOCUMENTS)
               : anyOf("${mail.token}", any(SharedStore.VALUES), any(SharedStore.VALUES));
       case "prefix" ->
-          isFor("properties|alerts|application-history|history/(list|planrollback|purge)|grants")
+          isFor("propert|alerts|application-history|history/(list|planrollback|purge)|grants")
               ? "config/"
               : isFor("tree") ? anyOf("config/shop", "config/application") : any(PREFIXES);
       case "target" ->
@@ -128,7 +128,10 @@ final class GeneratedRequests {
       case "as" -> "owner";
       case "status" -> "firing";
       case "currentpassword", "newpassword" -> "not-the-password";
-      case "source", "layer" -> any(PREFIXES);
+      case "source", "layer" ->
+          isFor("property-update") ? anyOf("", "config/application/") : any(PREFIXES);
+      case "set", "copy" -> isFor("property-update") ? anyOf("", "", "size", "mail.token") : "";
+      case "from" -> isFor("property-update") ? anyOf("", "prod", "dev") : "";
       case "prefixes" -> isFor("join") ? any(PREFIXES) : "";
       case "keys" -> isFor("layer-update") ? anyOf("size", "pool.size", "application.yaml") : "";
       case "role", "user", "password" -> "editor";

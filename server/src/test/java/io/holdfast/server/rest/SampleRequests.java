@@ -432,6 +432,10 @@ final class SampleRequests {
     questions.put(
         "`POST /api/v1/layer-update`",
         token -> doors.byAddress("POST", "/api/v1/layer-update", created, token));
+    String edited = "{\"application\":\"own\",\"set\":[\"new\"],\"prefix\":\"\"}";
+    questions.put(
+        "`POST /api/v1/property-update`",
+        token -> doors.byAddress("POST", "/api/v1/property-update", edited, token));
     ofRolloutResources(questions);
     return questions;
   }

@@ -11,6 +11,7 @@ import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.PropertyUpdate;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
@@ -46,6 +47,8 @@ public class PropertiesResource {
   public record Property(
       String name,
       @Schema(description = "The name of its key after a layer.") String path,
+      @Schema(description = "Equal for the elements of a list, which are copied together.")
+          String group,
       boolean secret,
       @Schema(description = "Unexpanded. Absent if no key sets it, or if it is a masked secret.")
           String value,
@@ -130,16 +133,19 @@ public class PropertiesResource {
                     List.copyOf(found.getUnreadableLayersList()),
                     List.copyOf(found.getVersionsList()),
                     found.getMode(),
-                    found.getPropertiesList().stream().map(one -> of(one, reveal)).toList(),
+                    found.getPropertiesList().stream()
+                        .map(one -> of(one, PropertyUpdate.groupOf(one.getName(), found), reveal))
+                        .toList(),
                     List.copyOf(found.getUncheckedList()),
                     emptyToNull(found.getDialect())));
   }
 
-  private static Property of(EffectiveProperty property, boolean reveal) {
+  private static Property of(EffectiveProperty property, String group, boolean reveal) {
     boolean shown = reveal || !property.getSecret();
     return new Property(
         property.getName(),
         property.getPath(),
+        group,
         property.getSecret(),
         shown && property.hasSource() ? property.getSource().getValue() : null,
         property.hasSource() ? of(property.getSource(), false) : null,

@@ -10,6 +10,8 @@ import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The root path, the corrections of a layer's update, and changing one's own password. */
+/** The root path, updates of layers and properties, and changing one's own password. */
 @QuarkusTest
 @Tag("unit")
 @Tag("quarkus")
@@ -96,6 +98,68 @@ class ConsoleRoutesTest {
   }
 
   @Test
+  void anEditKeepsItsKeyAndCopiesTheListOfItsOwnLayer() throws Exception {
+    put("config/edit/application.yaml", "hosts: [a, b]");
+    put("config/edit/mail.port", "25");
+    put("config/edit,prod/hosts[0]", "p");
+    String edits = "'application':'edit','set':['hosts[0]','mail.port'],";
+
+    assertEquals(
+        List.of(
+            "set config/edit,dev/hosts[0]",
+            "copy config/edit,dev/hosts[1] b",
+            "set config/edit,dev/mail/port"),
+        writes(edits + "'profile':'dev'"));
+    assertEquals(
+        List.of(
+            "set config/edit/hosts[0] config/edit,prod/",
+            "copy config/edit/hosts[1] b",
+            "set config/edit/mail.port"),
+        writes(edits + "'profile':'prod','layer':'config/edit/'"));
+    for (String invalid :
+        List.of(
+            "'layer':'config/other/'", "'copy':[]", "'remove':[null]", "'remove':['mail.port']")) {
+      root.refused(400, "invalid-body", "POST", "property-update", "{" + edits + invalid + "}");
+    }
+  }
+
+  @Test
+  void aCopyReplacesAListUnderEverySpellingOfSpring() throws Exception {
+    root.expect(
+        201,
+        "PUT",
+        "keys/holdfast/schemas/config/boot/@application/1",
+        "{'holdfastSchema':2,'application':'boot','version':'1','dialect':'spring','profiles':[],'mappings':[],'provided':[],'properties':[]}");
+    put("config/boot,dev/my-hosts[0]", "a");
+    put("config/boot,prod/myHosts[0]", "p");
+    put("config/boot,prod/myHosts[1]", "q");
+
+    assertEquals(
+        List.of("copy config/boot,prod/myHosts[0] a", "remove config/boot,prod/myHosts[1]"),
+        writes("'application':'boot','profile':'prod','from':'dev','copy':['my-hosts[0]']"));
+  }
+
+  @Test
+  void aCopyIsRefusedIfItsSourceIsUnreadableOrADocumentKeepsTheValue() throws Exception {
+    put("config/stuck,prod/application.yaml", "size: 1");
+    String copy = "{'application':'stuck','profile':'prod','from':'dev','copy':['size']}";
+    String refusal = root.refused(409, "still-set", "POST", "property-update", copy);
+    assertTrue(refusal.contains("config/stuck,prod/application.yaml"), refusal);
+
+    root.post("application-grants?role=stuck&application=stuck&profile=prod&as=editor", "");
+    root.post("/v3/auth/user/add", "{'name':'bob','password':'pw'}");
+    root.post("/v3/auth/user/grant", "{'user':'bob','role':'stuck'}");
+    JsonCaller bob = anonymous.with("Authorization", tokenOf("bob", "pw"));
+    bob.refused(403, "permission-denied", "POST", "property-update", copy);
+  }
+
+  @Test
+  void aWarningAboutADocumentHasItsLine() throws Exception {
+    JsonObject parsed = root.post("parse?key=application.properties", "a=1\nb=2 \n");
+    assertEquals(2, parsed.getJsonArray("messages").getJsonObject(0).getInteger("line"));
+  }
+
+  @Test
   void onlyAKeyThatLosesByItsAgeIsMarkedAsTied() throws Exception {
     put("config/tie/a.b", "duplicate");
     put("config/tie/a/b", "plain");
@@ -145,6 +209,18 @@ class ConsoleRoutesTest {
   private static long put(String key, String value) throws Exception {
     return root.post("apply", "{'changes':[{'key':'" + key + "','value':'" + value + "'}]}")
         .getLong("revision");
+  }
+
+  private static List<String> writes(String fields) throws Exception {
+    return root.post("property-update", "{" + fields + "}").getJsonArray("writes").stream()
+        .map(JsonObject.class::cast)
+        .map(
+            write ->
+                Stream.of("action", "key", "value", "hiddenBy")
+                    .filter(write::containsKey)
+                    .map(write::getString)
+                    .collect(Collectors.joining(" ")))
+        .toList();
   }
 
   private static void assertCorrections(String rewrite, String remove, String omit, String write)

@@ -1,0 +1,124 @@
+package io.holdfast.server.rest.v1;
+
+import static com.google.common.base.Strings.nullToEmpty;
+
+import io.holdfast.api.holdfastpb.PropertiesRequest;
+import io.holdfast.api.holdfastpb.PropertiesResponse;
+import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.input.CommaList;
+import io.holdfast.server.rest.http.ContentTypes;
+import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.rest.http.JsonBodies;
+import io.holdfast.server.rest.http.Problem;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+
+/** Translates edits of properties into the keys of one layer. It writes nothing. */
+@Path("/property-update")
+@RequestScoped
+public class PropertyUpdateResource {
+  private static final String INVALID = "invalid-body";
+
+  /** The request. */
+  @Schema(
+      requiredProperties = {"application"},
+      additionalProperties = Schema.False.class)
+  public record PropertyEdits(
+      @Schema(description = "What the layers start with, if it is not config/.") String prefix,
+      String application,
+      @Schema(description = "Comma-separated; later ones take precedence.") String profile,
+      @Schema(description = "The layer to write to. Default: the highest one.") String layer,
+      @Schema(description = "The properties that get a new value.") List<String> set,
+      @Schema(description = "The properties that the layer no longer sets.") List<String> remove,
+      @Schema(description = "Instead: properties or lists to copy.") List<String> copy,
+      @Schema(description = "The profiles that they are copied from.") String from) {}
+
+  /** The response. */
+  public record PropertyWrites(List<PropertyUpdate.Write> writes) {}
+
+  @Inject Exchange exchange;
+
+  @POST
+  @Consumes(ContentTypes.JSON)
+  @Operation(
+      operationId = "previewPropertyUpdate",
+      summary = "List the keys that set, remove or copy properties in a layer",
+      description = "Writes nothing. The response has the values to copy, also those of secrets.")
+  @RequestBody(
+      required = true,
+      content = @Content(schema = @Schema(implementation = PropertyEdits.class)))
+  public CompletionStage<PropertyWrites> preview(byte[] body) throws IOException {
+    PropertyEdits edits =
+        JsonBodies.read(
+            new ByteArrayInputStream(body), PropertyEdits.class, INVALID, "a JSON object");
+    if (edits.application == null
+        || (edits.copy != null && (edits.set != null || edits.remove != null))) {
+      throw Problem.badRequest(
+          INVALID, "The body needs application, and either copy, or set and remove.");
+    }
+    String root = Objects.requireNonNullElse(edits.prefix, Layer.DEFAULT_ROOT);
+    return read(root, edits.application, edits.profile)
+        .thenCompose(target -> update(root, edits, target))
+        .thenApply(PropertyWrites::new);
+  }
+
+  private CompletionStage<List<PropertyUpdate.Write>> update(
+      String root, PropertyEdits edits, PropertiesResponse target) {
+    String layer = Objects.requireNonNullElse(edits.layer, target.getLayers(0));
+    Layer own =
+        Layer.of(layer, root)
+            .filter(any -> target.getLayersList().contains(layer))
+            .orElseThrow(
+                () -> Problem.badRequest(INVALID, "These profiles do not read that layer."));
+    CompletionStage<PropertiesResponse> reading = CompletableFuture.completedStage(target);
+    if (edits.copy != null) {
+      reading = read(root, edits.application, edits.from);
+    } else if (!layer.equals(target.getLayers(0))) {
+      // A lower layer keeps the list that it has itself, not the one of a higher layer.
+      reading = read(root, own.application(), own.profile().orElse(""));
+    }
+    return reading.thenCompose(
+        source ->
+            exchange.work(
+                0,
+                () -> {
+                  PropertyUpdate update = new PropertyUpdate(target, layer, source);
+                  return edits.copy != null
+                      ? update.copying(names(edits.copy))
+                      : update.editing(names(edits.set), names(edits.remove));
+                }));
+  }
+
+  private CompletionStage<PropertiesResponse> read(String root, String name, String profiles) {
+    return exchange.call(
+        SchemasGrpc.getPropertiesMethod(),
+        PropertiesRequest.newBuilder()
+            .setPrefix(root)
+            .setApplication(name)
+            .addAllProfiles(CommaList.of(nullToEmpty(profiles)))
+            .setReveal(true)
+            .setMaskEncrypted(true)
+            .build());
+  }
+
+  private static List<String> names(List<String> given) {
+    if (given != null && given.stream().anyMatch(name -> nullToEmpty(name).isEmpty())) {
+      throw Problem.badRequest(INVALID, "The name of a property must not be null or empty.");
+    }
+    return Objects.requireNonNullElse(given, List.of());
+  }
+}
