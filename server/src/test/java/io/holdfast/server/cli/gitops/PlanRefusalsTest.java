@@ -47,6 +47,15 @@ class PlanRefusalsTest extends GitOpsFixture {
   }
 
   @Test
+  void theWriteCheckOfTheContributorsGuideIsNamedWithItsKey() throws IOException {
+    prefix = "frozen/";
+    file("shop.properties", "size=1\n");
+
+    plan().exits(ExitCodes.FAILED).says("error: frozen/shop/size", "frozen/ takes no new values");
+    apply().exits(ExitCodes.FAILED).says("frozen/ takes no new values");
+  }
+
+  @Test
   void aQuotaCountsAllEarlierApplications() throws IOException {
     Administration.of(store).roles().add("owners");
     TenantQuotas quotas = new TenantQuotas(30, 0, 0, 0, 0);
