@@ -123,7 +123,8 @@ await play({
     await see('4 unsaved changes');
     await look('application-edit');
     await button('Review changes').click();
-    await see('1 schema violation', dialog);
+    await see('1 refusal', dialog);
+    await see('Refused config/orders,prod/db.pool.size', dialog);
     await assertMasked();
     await look('application-review');
     await button('Save').click();

@@ -129,8 +129,8 @@ await play({
   },
 
   async 'while a member runs an earlier release, it is deleted in steps'() {
-    const detail = 'holdfast: a member still runs an earlier release, which does not support this feature: upgrade all members first';
-    await page.route('**/api/v1/apply', route => route.fulfill({status: 400, json: {detail}}), {times: 1});
+    const json = {type: 'urn:holdfast:problem:failed-precondition', reason: 'upgrade-all-members'};
+    await page.route('**/api/v1/apply', route => route.fulfill({status: 400, json}), {times: 1});
     await open('folder/large/');
     await button('Delete folder').click();
     await button('Delete', dialog).click();

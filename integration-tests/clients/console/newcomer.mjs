@@ -80,7 +80,7 @@ await play({
     await press('Control+a', 'C', 'H', 'F');
     await look('dark-edit');
     await press('Control+Enter');
-    await tabTo(button('Save'));
+    await tabTo(button('Save').and(page.locator(':enabled')));
     await press('Enter');
     await see('CHF', value);
     await look('dark-key');

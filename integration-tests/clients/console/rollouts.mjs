@@ -49,22 +49,19 @@ await play({
     await see('Users with write permission');
   },
 
-  async 'a refused write becomes a draft'() {
+  async 'a write that needs approval becomes a draft'() {
     await become('root', 'carla');
     await open('import/config/till/');
     await type('pool: 20\npassword: hunter3\n', 'Or paste the text');
     await button('Review changes').click();
-    await button('Import', dialog).click();
-    await see('only through approved drafts', dialog);
+    await see('only through an approved draft', dialog);
     await lookAtBothSizes('approval-required');
-    await dialog.getByLabel('Emergency').check();
-    await button('Import', dialog).click();
-    await see('requires the privilege emergency-write', dialog);
-    await button('Save as draft').click();
+    assert.equal(await dialog.getByLabel('Emergency').isVisible(), false);
+    await button('Request approval').click();
     await textbox('Name').fill('larger-pool');
     await textbox('Message').fill(`More connections ${MARKUP}`);
     await look('save-as-draft');
-    await button('Save draft', named('Save as draft')).click();
+    await button('Send request', named('Request approval')).click();
     await state('draft');
     await see(MARKUP, main);
     await see('needs the approval');
@@ -136,6 +133,16 @@ await play({
     await confirm('Revert');
     await page.waitForURL(url => url.hash.includes('/revert-larger-pool'));
     assert.deepEqual(await stored('config/till/'), {password: 'hunter2', pool: '10'});
+  },
+
+  async 'an emergency turns the request for approval into a write'() {
+    await open('edit/config/till/pool');
+    await type('12');
+    await button('Review changes').click();
+    await button('Request approval').waitFor();
+    await dialog.getByLabel('Emergency').check();
+    await confirm('Save');
+    assert.equal((await stored('config/till/')).pool, '12');
   },
 
   async 'a replaced draft cannot be started unseen, and a conflict shows'() {

@@ -48,11 +48,10 @@ async function addUser(name, role) {
   await confirm('Save');
 }
 
-async function saveAsDraft(verb) {
-  await button(verb, dialog).click();
-  await see('only through approved drafts', dialog);
-  await button('Save as draft').click();
-  await button('Save draft').click();
+async function requestApproval() {
+  await see('only through an approved draft', dialog);
+  await button('Request approval').click();
+  await button('Send request').click();
   await see('needs the approval', main);
 }
 
@@ -119,7 +118,7 @@ await play({
     await assertMasked();
     await textbox('Message (optional)').fill('First import');
     await lookAtBothSizes('team-import-review');
-    await saveAsDraft('Import');
+    await requestApproval();
     await become('avi');
     await approveAndStart();
     assert.equal(await read('prod', 'hosts'), 'p,q,r,s');
@@ -203,7 +202,7 @@ await play({
     await edit('pool.size', '500');
     await page.keyboard.press('Control+Enter');
     await textbox('Message (optional)').fill('More connections for Zoë’s sale');
-    await saveAsDraft('Save');
+    await requestApproval();
     await become('avi');
     await link('Inbox 1').click();
     await see('by erin');
@@ -228,9 +227,7 @@ await play({
     await look('team-revise');
     await button('Review changes').click();
     await see('50', plan());
-    await button('Save as draft').click();
-    await button('Save draft').click();
-    await see('needs the approval', main);
+    await requestApproval();
     await become('avi');
     await approveAndStart();
     assert.deepEqual([await read('prod', 'pool'), await read('dev', 'pool')], ['50', '10']);
@@ -246,7 +243,7 @@ await play({
     await lookAtBothSizes('team-history');
     await button(/^Undo/, newest).click();
     await see('pool.size', plan());
-    await saveAsDraft('Undo');
+    await requestApproval();
     await become('avi');
     await approveAndStart();
     assert.equal(await read('prod', 'pool'), '10');

@@ -11,6 +11,7 @@ import io.holdfast.harness.Ports;
 import io.holdfast.harness.Programs;
 import io.holdfast.harness.Programs.Outcome;
 import io.holdfast.harness.fault.Needs;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,6 +163,41 @@ class ConsoleIT {
 
   private static void assertLogged(MemberProcess member, String text) {
     assertTrue(member.log().contains(text), member::log);
+  }
+
+  @Test
+  void anEditorAnApproverAndAViewerWorkAmongThreeHundredApplications(@TempDir Path folder)
+      throws IOException {
+    try (Cluster single = Cluster.prepare(Flavor.HOLDFAST, 1, folder)) {
+      single.member(0).runBy(serverWithExampleCheck(folder.resolve("check")));
+      single.start().awaitLeader(PATIENCE);
+      visitAt("http://" + address(single.member(0)), "roles");
+    }
+  }
+
+  /** The command for the packaged server, with the write check of CONTRIBUTING.md registered. */
+  private static List<String> serverWithExampleCheck(Path classes) throws IOException {
+    Path server = Flavor.launcher().resolveSibling("server");
+    Path services = Files.createDirectories(classes.resolve("META-INF/services"));
+    Files.writeString(
+        services.resolve("io.holdfast.server.member.ServerFeature"),
+        "io.holdfast.server.member.FrozenKeys");
+    String classPath =
+        Stream.of("quarkus", "app", "lib/boot", "lib/main")
+            .map(jars -> server.resolve("target/quarkus-app/" + jars) + "/*")
+            .collect(Collectors.joining(File.pathSeparator, "", File.pathSeparator + classes));
+    Path tools = Path.of(System.getProperty("java.home"), "bin");
+    Path source = server.resolve("src/test/java/io/holdfast/server/member/FrozenKeys.java");
+    run(tools.resolve("javac"), "-proc:none", "-cp", classPath, "-d", classes, source);
+    return List.of(
+        tools.resolve("java").toString(),
+        "-Xmx512m",
+        "-XX:TieredStopAtLevel=1",
+        "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
+        "-cp",
+        classPath,
+        "io.holdfast.server.app.Main",
+        "server");
   }
 
   @Test

@@ -6,18 +6,27 @@ import * as sso from './sso.js';
 const GATEWAY_ERRORS = new Map([
   ['etcdserver: revision of auth store is old', 'auth-revision-old'],
   ['etcdserver: user name is empty', 'user-name-is-empty'],
+  ['etcdserver: authentication failed, invalid user ID or password', 'authentication-failed'],
   ['etcdserver: permission denied', 'permission-denied'],
   ['etcdserver: mvcc: required revision has been compacted', 'compacted'],
 ]);
 
+/** By type, the titles of the errors whose protocol text is not meant for people. */
+const TITLES = {
+  'permission-denied': 'Permission denied',
+  'authentication-failed': 'Authentication failed: the user name or the password is wrong.',
+  compacted: 'The revision is no longer available',
+};
+
 /** What the member answered instead of what was asked for; `status` is HTTP's, and `type` names the problem, such as compacted. */
 class Refusal extends Error {
   constructor(status, body) {
-    const parts = new Set([body.title ?? body.message, body.detail].filter(Boolean));
-    super([...parts].join(': ').replace(/^etcdserver: (mvcc: )?/, '') || `The request failed with HTTP status ${status}.`);
+    const type = body.reason ?? body.type?.split(':').at(-1) ?? GATEWAY_ERRORS.get(body.message);
+    const parts = [TITLES[type] ?? body.title ?? body.message, body.detail !== body.title && body.detail];
+    super(parts.filter(Boolean).join(': ') || `The request failed with HTTP status ${status}.`);
     this.status = status;
     this.problem = body;
-    this.type = body.type?.split(':').at(-1) ?? GATEWAY_ERRORS.get(body.message);
+    this.type = type;
     this.isPassing = status === 429 || status >= 500 || this.type === 'auth-revision-old';
   }
 }
@@ -174,7 +183,6 @@ export const get = (name, parameters) => json(route(name, parameters));
 export const post = (name, message, headers) => json(route(name), posting(message, headers));
 export const change = (method, name, parameters) => request(route(name, parameters), {method});
 export const check = changes => post('check', changes);
-export const plan = (changes, parameters) => json(route('plan', parameters), posting(changes));
 export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});
 export const parse = (parameters, file) => json(route('parse', parameters), {method: 'POST', body: file});
 export const exported = parameters => request(route('export', parameters));

@@ -2,11 +2,12 @@
 import {encryptionBadge, encryptionOf, isReadable, readLayers} from './catalog.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
 import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote, withStates} from './instances.js';
+import {textTab} from './lines.js';
 import {livePart} from './live.js';
 import {addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas} from './places.js';
 import {profilesTab} from './profiles.js';
 import {propertiesTab} from './properties.js';
-import {mayCreateIn, mayRead} from './rights.js';
+import {mayChange, mayCreateIn, mayRead} from './rights.js';
 import {rolloutBanner, rolloutsTab} from './rollouts.js';
 import {setupTab} from './setup.js';
 import {shownName} from './text.js';
@@ -16,6 +17,7 @@ import {importTab} from './transfer.js';
 /** By page. `render(place, signal, profiles, filter)` gives a tab's content. A tab that could only refuse the user is not offered. */
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
+  'text-of': {title: 'Text', render: textTab, isOffered: place => mayChange({prefix: layerOf(place)})},
   compare: {title: 'Profiles', render: profilesTab},
   'history-of': {title: 'History', render: historyTab, isOffered: place => mayRead({prefix: layerOf(place)})},
   'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},

@@ -110,7 +110,8 @@ export function applicationsPage(name, signal) {
 function pager(page, total, turnTo) {
   const end = Math.min(total, (page + 1) * PAGE_SIZE);
   const isPaged = total > PAGE_SIZE;
-  return bar(element('span', {class: 'quiet grow', role: 'status'}, isPaged && `${page * PAGE_SIZE + 1}–${end} of `, count(total, 'application')),
+  return element('div', {class: 'bar pager'},
+    element('span', {class: 'quiet grow', role: 'status'}, isPaged && `${page * PAGE_SIZE + 1}–${end} of `, count(total, 'application')),
     isPaged && [button('Previous', () => turnTo(page - 1), {disabled: page === 0}), button('Next', () => turnTo(page + 1), {disabled: end === total})]);
 }
 

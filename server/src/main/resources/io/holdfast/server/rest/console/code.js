@@ -1,6 +1,6 @@
 // The code editor: CodeMirror, loaded on first use.
 import {element} from './dom.js';
-import {MASK, secretSpans} from './secrets.js';
+import {MASK} from './secrets.js';
 import {INVISIBLE, invisible} from './text.js';
 
 const MODES = [[/json/i, {name: 'javascript', json: true}], [/ya?ml/i, 'yaml'], [/properties|^env$/i, 'properties']];
@@ -64,10 +64,14 @@ class CodeEditor {
     }
   }
 
-  /** Masks the secrets that the text has now, and returns whether there are any. What is typed later stays visible. */
-  mask(key) {
+  /**
+   * Masks the secrets that the text has now, and returns whether there are any. What is typed later stays visible.
+   *
+   * @param {function(string[])} spansOf gives the [from, to] of the secret in each line, or undefined
+   */
+  mask(spansOf) {
     this.#editor.operation(() => {
-      this.#masks = secretSpans(key, this.value.split('\n')).flatMap((span, line) => (span
+      this.#masks = spansOf(this.value.split('\n')).flatMap((span, line) => (span
         ? [this.#editor.markText({line, ch: span[0]}, {line, ch: span[1]}, {replacedWith: element('span', {class: 'mask'}, MASK)})] : []));
     });
     return this.#masks.length > 0;

@@ -18,19 +18,20 @@ export function targetOf(keys, prefix) {
 export const guessTarget = keys => [...foldersAbove(keys[0]).slice(0, 1), ''].map(prefix => targetOf(keys, prefix)).find(Boolean) ?? '';
 
 /** Such as shop-20260102-150405, in UTC. */
-const proposedName = target =>
+export const proposedName = target =>
   `${placeOf(target).application.replace(/[^A-Za-z0-9]+/g, '-').replace(/^-/, '').slice(0, 30) || 'draft'}-${new Date().toISOString().replace(/[-:]|\..*/g, '').replace('T', '-')}`;
 
 /** Resolves with the draft's name and ID, or with undefined if the visitor cancels. */
-export async function saveAsDraft(target, changes, overrides, message, replaced) {
+export async function saveAsDraft(target, changes, {overrides, message, replaced, needsApproval}) {
   let name;
-  await ask('Save as draft', 'Save draft', async data => {
+  const [title, verb] = needsApproval ? ['Request approval', 'Send request'] : ['Save as draft', 'Save draft'];
+  await ask(title, verb, async data => {
     const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: data.get('message').trim(),
       replace: data.get('name').trim() === replaced?.name};
     name = referenceOf(await overrides.send(headers => postInParts('rollouts', draft, changes, headers)));
     draftsChanged();
   },
-  note('No instance sees a draft until you start its rollout.'),
+  note(needsApproval && 'The changes become a draft in the inbox of its approvers. ', 'No instance sees a draft until you start its rollout.'),
   field('Message', input('message', {value: message, placeholder: 'Why this change is needed'})),
   field('Name', input('name', {value: replaced?.name ?? proposedName(target), required: true, class: 'key'})),
   field('Application folder', input('target', {value: target, required: true, class: 'key'})));

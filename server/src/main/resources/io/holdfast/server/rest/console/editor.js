@@ -7,7 +7,7 @@ import {creating} from './layers.js';
 import {LITERAL, expansionWarning} from './literal.js';
 import {throttled} from './live.js';
 import {APPLIED, review, sameEntry} from './review.js';
-import {isSecretKey} from './secrets.js';
+import {isSecretKey, secretSpans} from './secrets.js';
 import {hasInvisible} from './text.js';
 
 const TYPES = {
@@ -58,6 +58,7 @@ async function editor({page, key, before, isNew, back}, signal) {
   const verdict = element('span', {class: 'quiet', role: 'status'});
   const validate = validation(area, verdict, typed);
   validate();
+  const mask = () => area.mask(lines => secretSpans(typed().key, lines));
   const leave = target => {
     drafts.delete(page);
     location.replace(target);
@@ -77,7 +78,7 @@ async function editor({page, key, before, isNew, back}, signal) {
   },
   drafts.has(page) && note('Unsaved draft restored. Cancel discards it.'),
   isNew && field('Key (use slashes for folders)', name), area.field,
-  bar(field('Content type', type), area.mask(start.key ?? key) && revealButton(area, () => typed().key), verdict),
+  bar(field('Content type', type), mask() && revealButton(area, mask), verdict),
   bar(submit('Review changes'), button('Cancel', () => leave(back)), element('kbd', {class: 'quiet'}, 'Ctrl+Enter')));
   made.addEventListener('input', () => {
     unpark();
@@ -88,11 +89,11 @@ async function editor({page, key, before, isNew, back}, signal) {
   return made;
 }
 
-function revealButton(area, key) {
+export function revealButton(area, mask) {
   const toggle = button('Reveal secrets', () => {
     const isRevealing = toggle.textContent === 'Reveal secrets';
     toggle.textContent = isRevealing ? 'Hide secrets' : 'Reveal secrets';
-    return isRevealing ? area.reveal() : area.mask(key());
+    return isRevealing ? area.reveal() : mask();
   });
   return toggle;
 }
@@ -127,8 +128,7 @@ async function syntaxProblems({key, value, contentType}) {
     return [];
   }
   try {
-    return (await api.parse({key, contentType}, value)).notes
-      .map(message => ({message, line: Number(/^line (\d+)/.exec(message)?.[1]) || undefined, mood: 'warn'}));
+    return (await api.parse({key, contentType}, value)).messages.map(({text, line}) => ({message: text, line, mood: 'warn'}));
   } catch (refusal) {
     return [refusal.status === 422
       ? {message: `Applications will reject this document: ${refusal.problem.detail}`, line: refusal.problem.line, column: refusal.problem.column, mood: 'bad'}
@@ -139,8 +139,8 @@ async function syntaxProblems({key, value, contentType}) {
 /** A check that fails is repeated, and its failure reported, in the review. */
 async function schemaProblems({key, value, contentType}) {
   const {violations = [], warnings = []} = value === '' || key.endsWith('/') ? {} : await api.check([{key, value, contentType}]).catch(() => ({}));
-  const placed = mood => ({message}) => ({message, line: Number(/\bline (\d+)/.exec(message)?.[1]) || undefined, mood});
-  return [...violations.map(placed('bad')), ...warnings.map(placed('warn'))];
+  const shown = mood => ({message}) => ({message, mood});
+  return [...violations.map(shown('bad')), ...warnings.map(shown('warn'))];
 }
 
 const warningAbout = async entry => [

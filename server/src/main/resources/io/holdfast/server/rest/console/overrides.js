@@ -1,11 +1,10 @@
-// The checkboxes that ask the member to skip a check. Each appears only once that check is in the way.
+// The checkboxes that ask the member to skip a check. Each appears only once that check is in the way, and only with the privilege.
 import {checkbox, element} from './dom.js';
-
-export const isRefusedFor = (refusal, name) => refusal.problem?.type === `urn:holdfast:problem:${name}`;
+import {rights} from './rights.js';
 
 export class Overrides {
-  #schema = checkbox('override', 'Override the schema (requires the override-schema privilege, and is audited)');
-  #emergency = checkbox('emergency', 'Emergency: skip the approval (requires the emergency-write privilege, and is audited)');
+  #schema = checkbox('override', 'Override the schema (is audited)');
+  #emergency = checkbox('emergency', 'Emergency: skip the approval (is audited)');
   element = element('div', {}, this.#schema, this.#emergency);
 
   constructor() {
@@ -13,30 +12,35 @@ export class Overrides {
     this.offerEmergency(false);
   }
 
-  static #offer(label, isOffered) {
-    label.hidden = !isOffered;
-    label.firstChild.checked &&= isOffered;
+  static #offer(label, isInTheWay, privilege) {
+    label.hidden = !isInTheWay || !rights.privileges.includes(privilege);
+    label.firstChild.checked &&= !label.hidden;
+  }
+
+  /** The choices as the fields of a preview. */
+  get selected() {
+    return {overrideSchema: this.#schema.firstChild.checked, emergency: this.#emergency.firstChild.checked};
   }
 
   offerSchema(isOffered) {
-    Overrides.#offer(this.#schema, isOffered);
+    Overrides.#offer(this.#schema, isOffered, 'override-schema');
   }
 
   offerEmergency(isOffered) {
-    Overrides.#offer(this.#emergency, isOffered);
+    Overrides.#offer(this.#emergency, isOffered, 'emergency-write');
   }
 
   /** Sends a request with the headers for what is selected. If it is refused, offers what would get past that. */
   async send(request) {
     try {
       return await request({
-        ...(this.#schema.firstChild.checked && {'Holdfast-Override-Schema': 'true'}),
-        ...(this.#emergency.firstChild.checked && {'Holdfast-Emergency': 'true'}),
+        ...(this.selected.overrideSchema && {'Holdfast-Override-Schema': 'true'}),
+        ...(this.selected.emergency && {'Holdfast-Emergency': 'true'}),
       });
     } catch (refusal) {
-      if (isRefusedFor(refusal, 'schema-violation')) {
+      if (refusal.type === 'schema-violation') {
         this.offerSchema(true);
-      } else if (isRefusedFor(refusal, 'approval-required')) {
+      } else if (refusal.type === 'approval-required') {
         this.offerEmergency(true);
       }
       throw refusal;

@@ -55,6 +55,9 @@ export const readSchemas = async () => (await api.get('schemas')).schemas.filter
 export const readProperties = ({prefix, application, profile}) =>
   api.get('properties', {prefix, application, profile: profile || undefined, reveal: true, maskEncrypted: true});
 
+/** The keys that give a property a value, the strongest first. */
+export const sourcesOf = ({source, hidden = []}) => (source ? [source, ...hidden] : hidden);
+
 /** Whether a key can affect the application's properties, whatever the profile. */
 export const concerns = ({prefix, application}) => key =>
   key.startsWith('holdfast/schemas/') || [application, SHARED].some(name => key.startsWith(`${prefix}${name}/`) || key.startsWith(`${prefix}${name},`));

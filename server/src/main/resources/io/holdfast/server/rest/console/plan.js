@@ -1,5 +1,4 @@
 // Plans: the properties that a change of keys changes, for each application and profile, as the member resolves them.
-import * as api from './api.js';
 import {badge, bar, button, count, element, fill, note, table} from './dom.js';
 import {DEFAULT_PREFIX, SHARED, profileTitle} from './places.js';
 import {compare} from './sorting.js';
@@ -8,21 +7,6 @@ import {layerName, quiet, shownProperty} from './values.js';
 
 const ROWS_STEP = 50;
 const UNFOLDED_APPLICATIONS = 3;
-
-/** All pages, with the values of secrets, which `planView` masks. */
-export async function readPages(readPage) {
-  const plan = {applications: [], notes: []};
-  let after;
-  do {
-    const page = await readPage({after, reveal: true});
-    plan.applications.push(...page.applications);
-    plan.notes = [...new Set([...plan.notes, ...page.notes])];
-    after = page.next;
-  } while (after);
-  return plan;
-}
-
-export const readPlan = (request, prefix) => readPages(parameters => api.plan(request, {...parameters, prefix}));
 
 /** Each change once, with the profiles that get it. */
 export function distinctChanges(profiles) {

@@ -1,6 +1,6 @@
 // The profiles of an application side by side, and the promotion of properties from one to another.
 import {bar, button, checkbox, count, element, field, fill, input, note, say, table} from './dom.js';
-import {inOrder, isLiteralNow, listOf, removing, setting, sourcesOf} from './edits.js';
+import {changesFor} from './edits.js';
 import {creating} from './layers.js';
 import {livePart} from './live.js';
 import {concerns, layerOf, profileTitle, readProperties} from './places.js';
@@ -27,20 +27,20 @@ export function profilesTab(place, signal, profiles) {
   if (profiles.length === 1) {
     return note('This application has no profiles yet. To create one, choose “Other …” as the profile and set a property.');
   }
-  /** The names of properties, and of lists. */
-  const selected = new Set();
+  /** By the member's group, such as a list, one of its names. */
+  const selected = new Map();
   let wanted = ROWS_STEP;
   const first = [...new Set([place.profile, ...profiles.filter(Boolean), ''])].slice(0, COLUMNS_MAX);
   const columns = profiles.map(profile => checkbox('profile', profileTitle(profile), first.includes(profile), profile));
   const filter = input('filter', {type: 'search', class: 'filter', 'aria-label': 'Filter by name', placeholder: 'Filter by name …'});
   const equal = checkbox('equal', 'Show equal values');
   const promotion = promotionBar(place, profiles, selected, () => part.refresh());
-  const tick = name => promotion && element('input', {
+  const tick = (name, group) => promotion && element('input', {
     type: 'checkbox',
-    checked: selected.has(listOf(name)),
+    checked: selected.has(group),
     'aria-label': `Select ${name}`,
     onchange: ({target}) => {
-      selected[target.checked ? 'add' : 'delete'](listOf(name));
+      selected[target.checked ? 'set' : 'delete'](group, name);
       promotion.refresh();
     },
   });
@@ -50,13 +50,15 @@ export function profilesTab(place, signal, profiles) {
     const unreadable = [...new Set(sides.flatMap(({unreadableLayers}) => unreadableLayers))];
     const names = [...new Set(sides.flatMap(({byName}) => [...byName.keys()]))].sort(compare);
     const differing = new Set(names.filter(name => new Set(sides.map(({byName}) => effective(byName.get(name)))).size > 1));
-    const lists = new Set([...differing].map(listOf));
-    const shown = names.filter(name => (equal.firstChild.checked || lists.has(listOf(name))) && relaxed(name).includes(relaxed(filter.value.trim())));
+    const groupOf = name => sides.find(({byName}) => byName.has(name)).byName.get(name).group;
+    const groups = new Set([...differing].map(groupOf));
+    const shown = names.filter(name => (equal.firstChild.checked || groups.has(groupOf(name))) && relaxed(name).includes(relaxed(filter.value.trim())));
     return element('div', {class: 'comparison'},
       unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The profiles may differ there.`),
       note(`Differences: ${differing.size} of ${count(names.length, 'property', 'properties')}`, promotion && shown.length > 0 && '. Select those to promote.'),
       shown.length > 0 && table('Profiles', ['Property', ...compared.map(profileTitle)], shown.slice(0, wanted).map(name => [
-        element(promotion ? 'label' : 'span', {class: 'check'}, tick(name), element(differing.has(name) && equal.firstChild.checked ? 'mark' : 'span', {class: 'key'}, shownName(name))),
+        element(promotion ? 'label' : 'span', {class: 'check'}, tick(name, groupOf(name)),
+          element(differing.has(name) && equal.firstChild.checked ? 'mark' : 'span', {class: 'key'}, shownName(name))),
         ...sides.map(({byName}, at) => cell(byName.get(name), {...place, profile: compared[at]}, sides.some(side => side.byName.get(name)?.secret)))])),
       shown.length > wanted && button(`Show more (${shown.length - wanted} not shown)`, () => {
         wanted *= 2;
@@ -103,34 +105,6 @@ async function promote(place, from, to, selected) {
   if (from === to) {
     return say('Choose two different profiles.');
   }
-  const sides = await Promise.all([from, to].map(profile => readSide(place, profile)));
-  const [unreadable] = sides[0].unreadableLayers;
-  if (unreadable) {
-    throw new Error(`You cannot read ${unreadable}, so the values of ${profileTitle(from)} are not known.`);
-  }
-  const layer = layerOf({...place, profile: to});
-  const [offered, present] = sides.map(({byName}) => Map.groupBy([...byName.values()].filter(({source}) => source), ({name}) => listOf(name)));
-  const changes = inOrder((await Promise.all([...selected].map(name => replacing(present.get(name) ?? [], offered.get(name) ?? [], layer)))).flat(2));
+  const changes = await changesFor({...place, profile: to}, {from, copy: [...selected.values()]});
   return review(`Promote from ${profileTitle(from)} to ${profileTitle(to)}`, 'Promote', changes, {prefix: place.prefix, update: creating(changes)});
-}
-
-/** The changes of a layer that replace one property, or the elements of one list. */
-function replacing(present, offered, layer) {
-  const values = new Map(offered.map(({name, value}) => [name, value]));
-  const left = present.filter(({name}) => !values.has(name));
-  if (left.length === 0 && present.length === offered.length && present.every(({name, value}) => values.get(name) === value)) {
-    return [];
-  }
-  // Keys can override the entries of their layer's documents, but cannot remove them.
-  const staysSet = one => (offered.length === 0 ? one.inDocument || one.layer !== layer : one.inDocument && one.layer === layer && !values.has(listOf(offered[0].name)));
-  const stuck = left.find(property => sourcesOf(property).some(staysSet));
-  if (stuck) {
-    throw new Error(`${stuck.name} cannot be promoted: ${sourcesOf(stuck).find(staysSet).key} would still set it. Remove it there first.`);
-  }
-  const targets = new Map(present.map(property => [property.name, property]));
-  return Promise.all([
-    ...offered.map(async ({name, path, value, secret, source}) =>
-      setting({name, path, ...targets.get(name), secret}, layer, value, await isLiteralNow({source, value}))),
-    ...left.map(property => removing(property, layer)),
-  ]);
 }

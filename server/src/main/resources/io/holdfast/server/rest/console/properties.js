@@ -3,12 +3,12 @@ import * as api from './api.js';
 import {prefixRange, toWire} from './bytes.js';
 import {readLayers, shownChange} from './catalog.js';
 import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow} from './dom.js';
-import {changedEdits, changesOf, editsOf, isLiteralNow, plainKeysIn, sourcesOf, writableLayers} from './edits.js';
+import {changedEdits, changesOf, editsOf, hasKeyIn, isLiteralNow, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
 import {isExpanded} from './literal.js';
 import {onChange, throttled} from './live.js';
-import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties} from './places.js';
+import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, sourcesOf} from './places.js';
 import {review} from './review.js';
 import {mayChange, mayCreateIn} from './rights.js';
 import {isSecretKey} from './secrets.js';
@@ -89,7 +89,7 @@ class PropertyTable {
   #wanted = ROWS_STEP;
   #rows = new Map();
   #controls = new Map();
-  #summary = element('div', {}, note('Loading …'));
+  #summary = element('div', {class: 'summary'}, note('Loading …'));
   #filter = input('filter', {type: 'search', class: 'filter', 'aria-label': 'Filter by name or value', placeholder: 'Filter by name or value …'});
   #view = select('view', Object.fromEntries(Object.entries(VIEWS).map(([view, [text]]) => [view, text])));
   #shown = element('span', {class: 'quiet grow', role: 'status'});
@@ -124,7 +124,7 @@ class PropertyTable {
     this.#renderHead();
     [this.#filter, this.#view].forEach(control => control.addEventListener('input', () => this.#render()));
     this.#table.addEventListener('keydown', event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && this.#review());
-    this.content = [this.#summary, bar(this.#filter, this.#view, this.#shown, this.#add), this.#table, this.#more, this.#pending];
+    this.content = [element('div', {class: 'overview'}, this.#summary, bar(this.#filter, this.#view, this.#shown, this.#add), this.#table, this.#more), this.#pending];
     let stored;
     const refresh = throttled(async () => {
       try {
@@ -314,7 +314,7 @@ class PropertyTable {
     }
     const {revision} = this.#state;
     // A secret is literal unless it is a reference already.
-    const isLiteral = isExpanded(start) ? await isLiteralNow(property) : Boolean(property.secret);
+    const isLiteral = isExpanded(start) ? await isLiteralNow(property.source?.key, property.value) : Boolean(property.secret);
     if (!this.#edits.has(property.name)) {
       this.#edits.set(property.name, {property, revision, start, value: start, layer, isNew, isLiteral, wasLiteral: isLiteral});
     }
@@ -361,7 +361,7 @@ class PropertyTable {
       reveal.textContent = isHidden ? 'Reveal' : 'Hide';
       reveal.ariaLabel = `${reveal.textContent} ${name}`;
     });
-    return [control, bar(cancel, reveal, plainKeysIn(edit.property, edit.layer).length > 0 && small('Remove', change({isRemoved: true})),
+    return [control, bar(cancel, reveal, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
       ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
 
@@ -374,8 +374,8 @@ class PropertyTable {
     let name;
     if (await ask('Add a property', 'Add', async data => { name = data.get('name').trim(); },
       field('Name', input('name', {required: true, class: 'key', placeholder: 'mail.host', pattern: '.*\\S.*'})))) {
-      // Dots mean the same in a key, so a name with quotes or slashes is kept as it is.
-      const path = /["\\/]/.test(name) ? name : name.replaceAll('.', '/');
+      // The member chooses the key. This path only decides which layers are offered, and whether the input is masked.
+      const path = name.replaceAll('.', '/');
       const known = this.#current(name);
       this.#filter.value = known ? name : this.#filter.value;
       this.#view.value = known ? 'all' : this.#view.value;
@@ -388,7 +388,7 @@ class PropertyTable {
     if (unreadable) {
       throw new Error(`The value of ${unreadable[0]} is incomplete or invalid.`);
     }
-    const changes = await changesOf(this.#edits, this.#state.layers, this.#place);
+    const changes = await changesOf(this.#edits, this.#place);
     if (await review(`Review the changes to ${this.#place.application}`, 'Save', changes, {prefix: this.#place.prefix, update: creating(changes)})) {
       this.#discard(this.#edits.keys());
     }

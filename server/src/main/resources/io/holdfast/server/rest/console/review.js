@@ -1,33 +1,47 @@
-// The one way in which the console writes keys: show the differences, then apply them if nobody was quicker, or save them as a draft.
+// The one way in which the console writes keys: show the member's preview, then apply them if nobody was quicker, or save them as a draft.
 // A change is {key, before, after, warning, skipped}; `before` and `after` are entries, or undefined for no key.
 // It may also have `isSecret`, `isRequired` if it cannot be deselected, a `note`, the `lease` of a new key, and for a deletion the key that the value is `movedTo`.
 import * as api from './api.js';
 import {difference, sameValue} from './diff.js';
 import {address, badge, bar, button, closed, count, dialog, element, field, fill, form, input, note, problem, say, submit} from './dom.js';
-import {guessTarget, saveAsDraft, targetOf} from './draft.js';
+import {guessTarget, proposedName, saveAsDraft, targetOf} from './draft.js';
 import {NO_CORRECTIONS, correctionsFor} from './layers.js';
 import {changed} from './live.js';
-import {Overrides, isRefusedFor} from './overrides.js';
+import {Overrides} from './overrides.js';
 import {DEFAULT_PREFIX, prefixOf} from './places.js';
-import {planView, readPlan} from './plan.js';
+import {planView} from './plan.js';
+import {findingList, isApproval, readPreview} from './preview.js';
 import {mayChange} from './rights.js';
+import {masked} from './secrets.js';
 import {shownName} from './text.js';
-import {REQUEST_BYTES_MAX, fitsOneRevision, jsonBytes, postInParts} from './uploads.js';
+import {REQUEST_BYTES_MAX, jsonBytes, postInParts} from './uploads.js';
 
 export const APPLIED = 'applied';
 const DRAFTED = 'drafted';
 const SHOWN_STEP = 100;
-const FINDINGS_ELSEWHERE_MAX = 3;
 const STEP_KEYS = 64;
+const NO_PREVIEW = {writes: [], findings: []};
+
+/** By the action of a write: its badge, and its name in the tally. */
+const ACTIONS = {
+  create: [['added', 'good'], 'to add'],
+  update: [['changed'], 'to change'],
+  delete: [['deleted', 'bad'], 'to delete'],
+  none: [['unchanged'], 'unchanged'],
+  unknown: [['not readable', 'warn'], 'not readable'],
+};
 
 export const sameEntry = (one, other) => sameValue(one, other) && one?.contentType === other?.contentType;
 
-export function kindOf({before, after}) {
-  if (!after) {
-    return badge('deleted', 'bad');
-  }
-  return before ? badge('changed') : badge('added', 'good');
-}
+/** A change that was not previewed has no write. */
+const actionOf = ({before, after}, write) => write?.action ?? (after ? (before && 'update') ?? 'create' : 'delete');
+
+export const kindOf = (change, write) => badge(...ACTIONS[actionOf(change, write)][0]);
+
+/** Where the secret lines of a value can be told from the others, only they are masked. */
+const hasMaskedLines = ({key, before, after}) => [before, after].every(entry => !entry?.value || masked(key, entry.value) !== entry.value);
+
+const exceedsRevision = ({kind, key}) => kind === 'size' && key === undefined;
 
 /** What makes keys hold what is wanted. Both are Maps by key; with `only`, keys that are not wanted go. */
 export function changesBetween(now, wanted, only) {
@@ -49,7 +63,7 @@ export function sparingLeases(change) {
   return hasLeaseHolder(before) && !after ? {...change, skipped: true, warning: 'This key is attached to a lease and may be in use by a client.'} : change;
 }
 
-export const toRequest = ({key, before, after, lease = before?.lease}) => ({
+const toRequest = ({key, before, after, lease = before?.lease}) => ({
   key,
   modRevision: before?.modRevision ?? 0,
   ...(after ? {value: after.value, valueBase64: after.valueBase64, contentType: after.contentType, lease}
@@ -88,18 +102,22 @@ class Review {
   #content = element('div');
   #tally = element('span', {class: 'quiet', role: 'status'});
   #verdict = element('div', {role: 'status'});
+  #findings = element('div');
   #plan = element('div');
   #required = element('div');
   #message = input('message', {placeholder: 'Why this change is needed', maxlength: 1000, spellcheck: 'true'});
   #corrections = NO_CORRECTIONS;
   #overrides = new Overrides();
-  #draftButton = button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)));
+  #buttons = element('div', {class: 'bar'});
+  #cancel = button('Cancel', () => this.box.close());
+  #preview = NO_PREVIEW;
+  /** The preview's writes by key. */
+  #writes = new Map();
   #needsApproval = false;
-  /** The places for the findings of each key that is shown. */
-  #findingPlaces = new Map();
-  /** The latest check; it resolves with whether it found anything. */
+  /** For each change that is shown, the function that renders it with its write. */
+  #items = new Map();
+  /** The check that is under way. Nothing can be confirmed until its result is shown. */
   #checking;
-  #isChecked = false;
   #verb;
   #notes;
   #changes;
@@ -117,6 +135,7 @@ class Review {
     this.#changes = changes.map(change => (mayChange(change) ? change
       : {...change, skipped: true, warning: 'You do not have permission to change this key.'}));
     this.#notes = notes;
+    this.#overrides.element.addEventListener('change', () => this.#check());
     this.box = dialog(title, this.#content);
     this.box.className = 'wide';
     this.#render();
@@ -128,123 +147,149 @@ class Review {
 
   /** The focus goes to the list, so that a second Enter cannot confirm what nobody has seen. */
   #render(notice) {
-    this.#findingPlaces.clear();
+    this.#items.clear();
     const hidden = this.#changes.length - this.#shown;
     const list = element('div', {class: 'changes', role: 'group', 'aria-label': 'Changes', tabindex: '0'},
-      this.#notes.map(text => note(text)), this.#prefix !== undefined && [this.#plan, element('h3', {}, 'Keys')],
+      this.#findings, this.#notes.map(text => note(text)), this.#plan,
       this.#required, this.#changes.slice(0, this.#shown).map(change => this.#item(change)),
       hidden > 0 && button(`Show more (${count(hidden, 'key')} hidden)`, () => {
         const top = list.scrollTop;
         this.#shown *= 2;
         this.#render(notice).scrollTop = top;
       }));
-    const mayApply = !this.#replaced && (this.#changes.length === 0 || this.#changes.some(mayChange));
-    fill(this.#content, notice && problem(notice), form(() => (this.#replaced ? this.#saveDraft() : this.#apply()), list, this.#verdict,
-      this.#prefix !== undefined && field('Message (optional)', this.#message), this.#overrides.element,
-      bar(mayApply && submit(this.#verb, this.#needsApproval ? '' : 'main'), this.#draftButton,
-        button('Cancel', () => this.box.close()), this.#tally)));
-    this.#showTally();
+    this.#buttons.replaceChildren(this.#cancel, this.#tally);
+    fill(this.#content, notice && problem(notice), form(() => (this.#mustBeDraft() ? this.#saveDraft() : this.#apply()), list, this.#verdict,
+      this.#prefix !== undefined && field('Message (optional)', this.#message), this.#overrides.element, this.#buttons));
     this.#check();
     list.focus();
     return list;
   }
 
-  /** Asks the member what the selected changes need, what the schemas say about them, and which properties they change. */
-  #check() {
-    this.#isChecked = false;
-    fill(this.#plan, note('Loading …'));
-    const checking = this.#correct(this.#changes).catch(obstacle => ({...NO_CORRECTIONS, obstacle})).then(async corrections => {
-      if (this.#checking !== checking) {
-        return this.#checking;
-      }
+  /** Asks the member what the selected changes need, and what they would do. */
+  async #check() {
+    const own = Symbol('check');
+    this.#checking = own;
+    fill(this.#verdict, note('Loading …'));
+    this.#showButtons();
+    const corrections = await this.#correct(this.#changes).catch(obstacle => ({...NO_CORRECTIONS, obstacle}));
+    if (this.#checking === own) {
       this.#showCorrections(corrections);
-      const request = corrections.obstacle ? [] : this.#chosen().map(toRequest);
-      const [findings, plan] = await Promise.all([findingsFor(request), this.#planFor(request)]);
-      if (this.#checking !== checking) {
-        return this.#checking;
+      const preview = await this.#readPreview().catch(failure => ({...NO_PREVIEW, failure}));
+      if (this.#checking === own) {
+        this.#checking = undefined;
+        this.#showPreview(preview);
       }
-      this.#isChecked = true;
-      fill(this.#plan, plan);
-      this.#showFindings([...[corrections.warning].filter(Boolean).map(message => ({mood: 'warn', message})), ...findings]);
-      return findings.some(({key}) => key !== undefined) || corrections.required.length > 0;
-    });
-    this.#checking = checking;
+    }
+  }
+
+  /** Previews what the primary button does: the write, or the draft if an approval rule refuses the write. */
+  async #readPreview() {
+    const changes = this.#chosen().map(change => ({...toRequest(change), lease: undefined}));
+    if (changes.length === 0 || this.#corrections.obstacle) {
+      return NO_PREVIEW;
+    }
+    const request = {changes, prefix: this.#prefix, ...this.#overrides.selected};
+    const target = this.#target(true);
+    const direct = await readPreview(request);
+    const needsApproval = direct.findings.some(one => isApproval(one) && one.refusal);
+    if (target === undefined || !(needsApproval || this.#replaced)) {
+      return {...direct, needsApproval};
+    }
+    const draft = {name: this.#replaced?.name ?? proposedName(target), target, replace: Boolean(this.#replaced)};
+    return {...direct, needsApproval, findings: (await api.post('preview', {...request, draft})).findings};
   }
 
   #showCorrections(corrections) {
-    this.#corrections.required.forEach(({key}) => this.#changes.some(change => change.key === key) || this.#findingPlaces.delete(key));
+    this.#corrections.required.forEach(change => this.#items.delete(change));
     this.#corrections = corrections;
     const required = new Set(corrections.required.map(({key}) => key));
     fill(this.#required, corrections.obstacle && problem(corrections.obstacle.message), corrections.required.map(change => this.#item(change)),
       [...corrections.dropped].filter(key => !required.has(key)).map(key => element('p', {class: 'notice warn'}, `${key} is left out, because another key hides it.`)));
+  }
+
+  #showPreview(preview) {
+    const {writes, plan, failure} = preview;
+    const {overrideSchema, emergency} = this.#overrides.selected;
+    this.#preview = preview;
+    writes.forEach(write => this.#writes.set(write.key, write));
+    // Without a preview, only a refused write shows that an approval is needed.
+    this.#needsApproval = preview.needsApproval ?? this.#needsApproval;
+    const unchecked = [this.#corrections.warning, failure && `There is no preview, but all checks still apply when you save. ${failure.message}`];
+    const findings = [...preview.findings, ...unchecked.filter(Boolean).map(message => ({refusal: false, message}))];
+    const refusals = findings.filter(({refusal}) => refusal);
+    const warnings = findings.filter(one => !one.refusal && !isApproval(one));
+    this.#overrides.offerSchema(overrideSchema || refusals.some(({kind}) => kind === 'schema'));
+    this.#overrides.offerEmergency(emergency || (this.#needsApproval && !this.#replaced));
+    fill(this.#findings, findingList(findings));
+    fill(this.#plan, plan && this.#prefix !== undefined ? [planView(plan, 'in this change'), element('h3', {}, 'Keys')] : plan?.notes.map(text => note(`Note: ${text}.`)));
+    fill(this.#verdict, refusals.length + warnings.length > 0
+      && bar(refusals.length > 0 && badge(count(refusals.length, 'refusal'), 'bad'), warnings.length > 0 && badge(count(warnings.length, 'warning'), 'warn')));
+    this.#items.forEach((show, {key}) => show(this.#writes.get(key)));
+    this.#showButtons();
+  }
+
+  #mustBeDraft() {
+    return Boolean(this.#replaced) || (this.#needsApproval && !this.#overrides.selected.emergency && this.#target() !== undefined);
+  }
+
+  #showButtons() {
+    const buttons = this.#mustBeDraft() ? [submit(this.#needsApproval ? 'Request approval' : 'Save as draft')] : [submit(this.#verb),
+      this.#target() !== undefined && button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)))];
+    while (this.#cancel.previousSibling) {
+      this.#cancel.previousSibling.remove();
+    }
+    this.#cancel.before(...buttons.filter(Boolean).map(one => Object.assign(one, {disabled: this.#checking !== undefined})));
     this.#showTally();
-  }
-
-  async #planFor(request) {
-    return request.length > 0 && this.#prefix !== undefined && readPlan(request, this.#prefix).then(plan => planView(plan, 'in this change'),
-      refusal => element('p', {class: 'notice warn'}, `The properties that change cannot be shown (${reasonOf(refusal)}).`));
-  }
-
-  #showFindings(findings) {
-    const notices = some => some.map(({message, mood}) => element('p', {class: `notice ${mood}`}, message));
-    this.#findingPlaces.forEach((place, key) => fill(place, notices(findings.filter(finding => finding.key === key))));
-    const violations = findings.filter(({mood}) => mood === 'bad').length;
-    const warnings = findings.filter(({key, mood}) => key !== undefined && mood === 'warn').length;
-    this.#overrides.offerSchema(violations > 0);
-    fill(this.#verdict, notices(findings.filter(({key}) => !this.#findingPlaces.has(key)).slice(0, FINDINGS_ELSEWHERE_MAX)),
-      violations + warnings > 0 && bar(violations > 0 && badge(count(violations, 'schema violation'), 'bad'),
-        warnings > 0 && badge(count(warnings, 'warning'), 'warn')));
   }
 
   #showTally() {
     const chosen = this.#chosen();
-    this.#draftButton.hidden = this.#target() === undefined;
-    this.#draftButton.className = this.#needsApproval || this.#replaced ? 'main' : '';
-    fill(this.#tally, Object.entries({
-      'to add': chosen.filter(change => !change.before).length,
-      'to change': chosen.filter(change => change.before && change.after).length,
-      'to delete': chosen.filter(change => !change.after).length,
-      'skipped': this.#changes.length + this.#corrections.required.length - chosen.length,
-      'written': this.#written,
-    }).filter(([, number]) => number > 0).map(([what, number]) => `${number} ${what}`).join(', '));
+    const byAction = Object.groupBy(chosen, change => actionOf(change, this.#writes.get(change.key)));
+    fill(this.#tally, [
+      ...Object.entries(ACTIONS).map(([action, [, what]]) => [what, byAction[action]?.length]),
+      ['skipped', this.#changes.length + this.#corrections.required.length - chosen.length],
+      ['written', this.#written],
+    ].filter(([, number]) => number > 0).map(([what, number]) => `${number} ${what}`).join(', '));
   }
 
+  /** Its values appear with the preview, which says whether they are secrets. */
   #item(change) {
     const {key, before, after, theirs, warning} = change;
     const tick = !change.isRequired && (this.#changes.length > 1 || change.skipped) && element('input', {
       type: 'checkbox',
       checked: !change.skipped,
-      disabled: !mayChange(change),
       onchange: () => {
         change.skipped = !tick.checked;
-        this.#showTally();
         this.#check();
       },
     });
-    this.#findingPlaces.set(key, element('div'));
+    const [kind, values] = [element('span'), element('div')];
+    this.#items.set(change, write => {
+      const shown = {...change, isSecret: change.isSecret || (write?.secret && !hasMaskedLines(change)) || undefined};
+      fill(kind, kindOf(change, change.skipped ? undefined : write));
+      fill(values, theirs && [note('Their change:'), difference({...shown, before: theirs.before, after: before}, 'in their change'), note('Your change, compared with theirs:')],
+        difference(shown, 'in this change'));
+    });
+    if (this.#writes.has(key)) {
+      this.#items.get(change)(this.#writes.get(key));
+    }
     return element('div', {class: 'change'},
-      bar(element(tick ? 'label' : 'span', {class: 'check key'}, tick, element('span', {}, shownName(key))), kindOf(change)),
-      warning && element('p', {class: 'notice warn'}, warning),
-      this.#findingPlaces.get(key),
-      change.note && note(change.note),
-      theirs && [note('Their change:'), difference({...change, before: theirs.before, after: before}, 'in their change'), note('Your change, compared with theirs:')],
-      difference(change, 'in this change'),
+      bar(element(tick ? 'label' : 'span', {class: 'check key'}, tick, element('span', {}, shownName(key))), kind),
+      warning && element('p', {class: 'notice warn'}, warning), change.note && note(change.note), values,
       before && after && before.contentType !== after.contentType
         && note(`The content type changes from ${before.contentType} to ${after.contentType ?? 'none'}.`));
   }
 
   /** The application that a draft of the selected changes would be for; undefined if they cannot be one. */
-  #target() {
+  #target(isNeeded = this.#needsApproval) {
     const keys = this.#chosen().map(change => change.key);
     if (keys.length === 0 || this.#written > 0 || this.#chosen().some(attachesLease)) {
       return undefined;
     }
-    return targetOf(keys, this.#prefix ?? DEFAULT_PREFIX) ?? (this.#needsApproval ? guessTarget(keys) : undefined);
+    return targetOf(keys, this.#prefix ?? DEFAULT_PREFIX) ?? (isNeeded ? guessTarget(keys) : undefined);
   }
 
-  /** Resolves with false if a check has just found something, which is read before anything is written. */
-  async #isReady() {
-    const isNews = !this.#isChecked && await this.#checking;
+  #requireValidSelection() {
     if (this.#corrections.obstacle) {
       this.#check();
       throw new Error('Nothing was written.');
@@ -256,11 +301,17 @@ class Review {
     if (lost) {
       throw new Error(`The value of ${lost.key} would be lost. Select ${lost.movedTo} too, or neither.`);
     }
-    return !isNews;
   }
 
   async #saveDraft() {
-    const name = await this.#isReady() && await saveAsDraft(this.#target(), this.#chosen().map(toRequest), this.#overrides, this.#message.value, this.#replaced);
+    this.#requireValidSelection();
+    const contested = this.#preview.findings.filter(({kind}) => kind === 'conflict').map(({key}) => key);
+    if (contested.length > 0) {
+      await this.#conflict(contested);
+      return;
+    }
+    const name = await saveAsDraft(this.#target(), this.#chosen().map(toRequest),
+      {overrides: this.#overrides, message: this.#message.value, replaced: this.#replaced, needsApproval: this.#needsApproval});
     if (name) {
       this.outcome = DRAFTED;
       this.box.close();
@@ -269,15 +320,15 @@ class Review {
   }
 
   async #apply() {
-    if (!await this.#isReady()) {
-      return;
-    }
+    this.#requireValidSelection();
     try {
       while (this.#chosen().length > 0 && this.box.open) {
         const step = this.#chosen().slice(0, this.#stepKeys);
         const obstacle = await this.#write(step);
         if (obstacle && this.#corrections.isAtomic) {
           throw new Error(`${obstacle} Nothing was written: batches would change which of two keys sets a property. Use the command line.`);
+        } else if (obstacle && this.#preview.findings.some(one => one.refusal && !exceedsRevision(one))) {
+          throw new Error(`${obstacle} Nothing was written: batches would stop at a refused key. Resolve the refusals first.`);
         } else if (obstacle) {
           const wasWhole = this.#stepKeys === Infinity;
           this.#stepKeys = Math.min(STEP_KEYS, Math.ceil(step.length / 2));
@@ -294,9 +345,9 @@ class Review {
     } catch (refusal) {
       if (refusal.status === 412) {
         await this.#conflict(refusal.problem.keys);
-      } else if (isRefusedFor(refusal, 'approval-required')) {
+      } else if (refusal.type === 'approval-required') {
         this.#needsApproval = true;
-        this.#render(`These keys change only through approved drafts. ${this.#progress()}. Save the changes as a draft, and ask another user to approve it.`);
+        this.#render(`These keys change only through approved drafts. ${this.#progress()}.`);
       } else {
         throw refusal;
       }
@@ -307,7 +358,9 @@ class Review {
 
   /** Resolves with why the step must be split, or with undefined once it is written. */
   async #write(step) {
-    const obstacle = await this.#overrides.send(headers => writeAtOnce(step, {...headers, ...api.messageHeader(this.#message.value)}, this.#stepKeys === Infinity));
+    const isWhole = this.#stepKeys === Infinity;
+    const obstacle = isWhole && step.length > 1 && this.#preview.findings.some(exceedsRevision) ? 'The changes are too large for one revision.'
+      : await this.#overrides.send(headers => writeAtOnce(step, {...headers, ...api.messageHeader(this.#message.value)}, isWhole));
     if (!obstacle) {
       const written = new Set(step);
       this.#written += step.length;
@@ -332,12 +385,6 @@ class Review {
   }
 }
 
-const reasonOf = refusal => (refusal.status === 413 ? 'the changes are too large' : refusal.message);
-
-const findingsFor = request => (request.length === 0 ? Promise.resolve({}) : api.check(request)).then(({violations = [], warnings = []}) =>
-  [...violations.map(one => ({...one, mood: 'bad'})), ...warnings.map(one => ({...one, mood: 'warn'}))],
-refusal => [{mood: 'warn', message: `The changes could not be checked in advance (${reasonOf(refusal)}). Schemas still apply when you save.`}]);
-
 /** Writes in one revision: as a transaction, or else through an upload. Resolves with why neither is possible. */
 async function writeAtOnce(changes, headers, mayUpload) {
   const request = changes.map(toRequest);
@@ -354,16 +401,15 @@ async function writeAtOnce(changes, headers, mayUpload) {
   if (!mayUpload || changes.some(attachesLease)) {
     return 'The changes are too large for one transaction.';
   }
-  if (!fitsOneRevision(request)) {
-    return 'The changes exceed 10,000 keys or 8 MiB, the limit of one revision.';
-  }
   try {
     await postInParts('apply', {}, request, headers);
     return undefined;
   } catch (refusal) {
-    if (!refusal.message.includes('upgrade all members')) {
-      throw refusal;
+    if (refusal.type === 'upgrade-all-members') {
+      return 'The changes are too large for one transaction, and a member still runs an earlier release.';
+    } else if (refusal.type === 'invalid-rollout') {
+      return `The changes cannot be written in one revision: ${refusal.problem.detail}.`;
     }
-    return 'The changes are too large for one transaction, and a member still runs an earlier release.';
+    throw refusal;
   }
 }

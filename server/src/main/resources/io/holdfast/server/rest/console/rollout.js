@@ -5,8 +5,10 @@ import {address, badge, bar, button, count, duration, element, facts, note, prob
 import {evidenceTable, remarks} from './evidence.js';
 import {every, livePart, onChange, throttled} from './live.js';
 import {addressOf, concerns, placeOf} from './places.js';
-import {planView, readPages} from './plan.js';
+import {planView} from './plan.js';
+import {findingList, isApproval, readPreview} from './preview.js';
 import {kindOf} from './review.js';
+import {mayCreateIn} from './rights.js';
 import {alertsPart, isActive, referenceOf, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
@@ -49,7 +51,7 @@ export async function rolloutPage(name, signal) {
       trouble = failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`;
     }
     [...head, instances].forEach(one => one.refresh());
-    if (rollout.state !== before.state || String(rollout.conflicts) !== String(before.conflicts)) {
+    if (['state', 'conflicts', 'rejection'].some(fact => JSON.stringify(rollout[fact]) !== JSON.stringify(before[fact]))) {
       changes.reload();
       plan.refresh();
       arrange();
@@ -60,8 +62,7 @@ export async function rolloutPage(name, signal) {
   const alerts = alertsPart(signal, rollout.layers, () => rollout.state !== 'completed');
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
-  const plan = livePart(signal, concerns(placeOf(rollout.target)), async () => [element('h2', {}, 'Properties'),
-    planView(await readPages(parameters => api.get(`${path}/plan`, parameters)), 'in this draft')]);
+  const plan = livePart(signal, concerns(placeOf(rollout.target)), () => previewOf(rollout));
   const body = element('div');
   // A draft is opened for its diff, and a rollout for its instances.
   const arrange = () => body.append(...(rollout.state === 'draft' ? [plan, changes, instances] : [instances, plan, changes]));
@@ -75,6 +76,13 @@ export async function rolloutPage(name, signal) {
       element('a', {href: addressOf('rollouts-of', place)}, shownName(place.application))),
     head, alerts, body,
   ];
+}
+
+/** The summary says whether an approval is missing. Permissions matter only to a user who is offered to start the draft. */
+async function previewOf(rollout) {
+  const {findings, plan} = await readPreview({storedDraft: referenceOf(rollout)});
+  const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || rollout.layers.every(mayCreateIn)));
+  return [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan, 'in this draft')];
 }
 
 async function whyGone({name, target, layers}) {

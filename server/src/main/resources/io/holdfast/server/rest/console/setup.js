@@ -24,7 +24,7 @@ const instancePlaces = (place, profiles) => (profiles.some(Boolean) ? profiles.f
 
 /** The name of an existing application that this one may be a misspelling of. */
 async function similarTo(place) {
-  const {applications} = await api.plan([{key: folderOf(place), value: ''}], {prefix: place.prefix});
+  const {plan: {applications}} = await api.post('preview', {changes: [{key: folderOf(place), value: ''}], prefix: place.prefix});
   return applications.find(({application}) => application === place.application)?.suggestion;
 }
 

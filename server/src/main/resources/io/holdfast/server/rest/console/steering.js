@@ -34,9 +34,10 @@ export function actionsFor(rollout, refresh) {
 
 function ownActions(rollout, action, canStart) {
   const {state, needsApproval, rejection, author} = rollout;
+  const mayStart = !needsApproval || rights.privileges.includes('emergency-write');
   return [
     state === 'draft' && author === rights.user && action('Revise', () => revise(rollout, pathOf(rollout)), rejection && 'main'),
-    canStart && !rejection && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
+    canStart && !rejection && mayStart && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
     state === 'running' && action('Pause', () => postReviewed(rollout, 'pause')),
     state === 'paused' && action('Resume', () => postReviewed(rollout, 'resume'), 'main'),
     isActive(rollout) && action('Promote', promote),

@@ -14,17 +14,32 @@ const IMPORT_FORMATS = {'': 'Detect', ...FORMATS, env: '.env', consul: 'Consul e
 const DIALECTS = {'': 'Detect', spring: 'Spring Boot', smallrye: 'MicroProfile, Quarkus'};
 const NAMES = {'': 'Detect', properties: 'Properties', keys: 'Keys as written'};
 const STYLES = {flat: 'Flat list of keys', application: 'Application file', exact: 'Exact copy, for restoring'};
-const TEXT_OPTIONS = {
-  encoding: 'Encoding (--encoding)',
-  profile: 'Profile (--profile)',
-  layer: 'Application folder (--layer)',
-  configMap: 'ConfigMap (--config-map)',
-  stripPrefix: 'Consul prefix (--strip-prefix)',
+const CHOICES = {format: ['Format', IMPORT_FORMATS], names: ['Interpret names as', NAMES], dialect: ['Dialect', DIALECTS]};
+const TEXT_OPTIONS = {encoding: 'Encoding', profile: 'Profile', layer: 'Application folder', configMap: 'ConfigMap', stripPrefix: 'Consul prefix'};
+const SWITCHES = {
+  replace: 'Delete keys that are not in the file',
+  replaceProfiles: 'Also delete them from the layers of the file’s profiles',
+  inlineProfiles: 'Keep profile sections in this folder',
+  document: 'Store the whole file under one key',
+  asWritten: 'Accept text that looks encrypted or like a merge conflict',
 };
 const PREVIEW_BYTES = 100_000;
 const FILE_BYTES_MAX = 1.5 * 1024 * 1024;
 
 const asFolder = name => (name === '' || name.endsWith('/') ? name : `${name}/`);
+
+/** Names the control for one of the member's remedies; undefined if the page has none. */
+function instruction({parameter, value, purpose}) {
+  if (SWITCHES[parameter]) {
+    return `select “${SWITCHES[parameter]}” ${purpose}`;
+  }
+  const [label, choices] = CHOICES[parameter] ?? [TEXT_OPTIONS[parameter]];
+  return label && `set “${label}”${value && ` to “${choices?.[value] ?? value}”`} ${purpose}`;
+}
+
+const withRemedies = (text, remedies) => [text, remedies.map(instruction).filter(Boolean).join(', or ')].filter(Boolean).join('; ');
+
+const choice = name => field(CHOICES[name][0], select(name, CHOICES[name][1]));
 
 export const importPage = async (prefix, signal) =>
   [folderHeading(prefix, 'import'), await importForm(prefix, signal, ([folder]) => address('folder', folder))];
@@ -45,11 +60,16 @@ async function importForm(prefix, signal, nextPage, root) {
     file.value = '';
     area.showProblems([]);
   });
+  const [replace, ...switches] = Object.entries(SWITCHES).map(([name, label]) => checkbox(name, label));
+  const more = element('details', {}, element('summary', {}, 'More options'),
+    bar(choice('names'), choice('dialect'), Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))), switches);
   const showInPlace = refusal => {
     if (file.files.length === 0 && refusal.problem?.line) {
       area.showProblems([{...refusal.problem, message: refusal.problem.detail, mood: 'bad'}]);
     }
-    throw refusal;
+    const remedies = refusal.problem?.remedies ?? [];
+    more.open ||= remedies.some(instruction);
+    throw new Error(withRemedies(refusal.message, remedies), {cause: refusal});
   };
   const run = async data => {
     const folders = await importInto(asFolder(data.get('target').trim()), file.files[0] ?? new Blob([area.value]), importOptions(data), root).catch(showInPlace);
@@ -59,24 +79,16 @@ async function importForm(prefix, signal, nextPage, root) {
   };
   return form(run,
     note('Applications get the same properties as from the file. You review the changes before anything is written.'),
-    bar(field('File', file), field('Format', select('format', IMPORT_FORMATS)),
-      field('Target folder', input('target', {value: prefix, class: 'key'}))),
-    area.field,
-    checkbox('replace', 'Delete keys that are not in the file'),
-    element('details', {}, element('summary', {}, 'More options'),
-      bar(field('Interpret names as (--names)', select('names', NAMES)), field('Dialect (--dialect)', select('dialect', DIALECTS)),
-        Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))),
-      checkbox('replaceProfiles', 'Also delete them from the layers of the file’s profiles (--replace-profiles)'),
-      checkbox('inlineProfiles', 'Keep profile sections in this folder (--inline-profiles)'),
-      checkbox('document', 'Store the whole file under one key (--document)')),
+    bar(field('File', file), choice('format'), field('Target folder', input('target', {value: prefix, class: 'key'}))),
+    area.field, replace, more,
     bar(submit('Review changes')));
 }
 
 /** An empty field is left out; two quotes are the empty text, as on the command line. */
 const importOptions = data => Object.fromEntries([
-  ...['format', 'names', 'dialect', ...Object.keys(TEXT_OPTIONS)].map(name => [name, data.get(name).trim()])
+  ...Object.keys({...CHOICES, ...TEXT_OPTIONS}).map(name => [name, data.get(name).trim()])
     .filter(([, value]) => value).map(([name, value]) => [name, value === "''" ? '' : value]),
-  ...['replace', 'replaceProfiles', 'inlineProfiles', 'document'].filter(name => data.has(name)).map(name => [name, true]),
+  ...Object.keys(SWITCHES).filter(name => data.has(name)).map(name => [name, true]),
 ]);
 
 /** Resolves with the folders, if they were written to. */
@@ -91,7 +103,8 @@ async function importInto(prefix, file, options, root) {
   const now = new Map((await Promise.all(plan.folders.map(folder => api.readAll({prefix: folder})))).flatMap(keys => [...keys]));
   const changes = plan.changes.map(({deleted, ...after}) => ({key: after.key, before: now.get(after.key), after: deleted ? undefined : after}))
     .filter(({before, after}) => before || after).map(sparingLeases);
-  return await review(`Import into ${prefix || 'the store'}`, 'Import', changes, {notes: plan.notes, prefix: root}) === APPLIED && plan.folders;
+  const notes = plan.messages.map(({text, remedies}) => withRemedies(text, remedies));
+  return await review(`Import into ${prefix || 'the store'}`, 'Import', changes, {notes, prefix: root}) === APPLIED && plan.folders;
 }
 
 export function exportPage(prefix, signal) {

@@ -2,18 +2,8 @@
 import * as api from './api.js';
 
 export const REQUEST_BYTES_MAX = 1 << 20;
-const KEYS_MAX = 10_000;
-const BYTES_MAX = 8 << 20;
 
-const encoder = new TextEncoder();
-const bytesOf = (text = '') => encoder.encode(text).length;
-export const jsonBytes = message => bytesOf(JSON.stringify(message));
-
-/** The member stores no content type that follows from the content. */
-const storedType = type => (['text/plain; charset=utf-8', 'application/octet-stream'].includes(type) ? '' : type);
-
-export const fitsOneRevision = changes => changes.length <= KEYS_MAX && BYTES_MAX >= changes.reduce(
-  (sum, {key, value, valueBase64 = '', contentType}) => sum + bytesOf(key) + bytesOf(value) + atob(valueBase64).length + bytesOf(storedType(contentType)), 0);
+export const jsonBytes = message => new TextEncoder().encode(JSON.stringify(message)).length;
 
 /** At least one change. */
 function firstPart(changes, bytesMax) {

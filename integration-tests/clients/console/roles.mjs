@@ -1,0 +1,193 @@
+// Among 300 applications, an editor changes prod, an approver approves it and a viewer watches, each with the least privilege.
+// The member runs the write check of CONTRIBUTING.md.
+import assert from 'node:assert/strict';
+import {
+  DESK, PHONE, addUser, button, code, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
+  turnUsersOn, type,
+} from './visitor.mjs';
+
+const PROD = 'config/invoices,prod/';
+const DEV = 'config/invoices,dev/';
+const NAMES = ['invoices', ...Array.from({length: 299}, (unused, at) => `service-${String(at).padStart(3, '0')}`)];
+
+const post = (path, message) => send('POST', `/api/v1/${path}`, JSON.stringify(message), {'Content-Type': 'application/json'});
+const write = values => post('apply', {changes: Object.entries(values).map(([key, value]) => ({key, value}))});
+const findings = page.getByRole('list', {name: 'Refusals and warnings'});
+const tabs = () => page.getByRole('navigation', {name: 'Application'}).getByRole('link').allInnerTexts();
+const actions = () => main.locator('.title').getByRole('button').allInnerTexts();
+const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunter/);
+
+async function become(user) {
+  await button(/^Sign out/).click();
+  await signIn(user);
+  await button(`Sign out ${user}`).waitFor();
+}
+
+/** Replaces a part of the editor's text, and leaves the masks elsewhere in place. */
+const replace = (part, text) => page.locator('.CodeMirror').evaluate(({CodeMirror: editor}, [old, fresh]) => {
+  const start = editor.getValue().indexOf(old);
+  editor.replaceRange(fresh, editor.posFromIndex(start), editor.posFromIndex(start + old.length));
+}, [part, text]);
+
+await play({
+  async 'root pages through 300 applications and finds one'() {
+    await turnUsersOn();
+    await write(Object.fromEntries(NAMES.flatMap(name => [[`config/${name}/pool/size`, '10'], [`config/${name},prod/pool/size`, '20']])));
+    await write({'config/invoices/mail/host': 'smtp.example.org', [`${PROD}db/password`]: 'hunter2'});
+    for (const kind of ['editor', 'approver', 'viewer']) {
+      await send('POST', `/api/v1/application-grants?role=invoices-${kind}s&application=invoices&profile=prod&as=${kind}`);
+      await addUser(kind, `invoices-${kind}s`);
+    }
+    await send('PUT', `/api/v1/approval-rules?prefix=${PROD}&approverRole=invoices-approvers`);
+    await open();
+    await signIn('root');
+    await button('Next').click();
+    await see('26–50 of 300 applications');
+    await lookAtBothSizes('roles-list');
+    await page.getByLabel('Filter applications').fill('invo');
+    await see('1 application');
+    await see('by root', main);
+  },
+
+  async 'the editor finds a property, and the review knows that prod needs approval'() {
+    await become('editor');
+    await page.getByLabel('Search applications, properties and keys').fill('pool.size');
+    await page.keyboard.press('Enter');
+    await see('invoices', main);
+    await lookAtBothSizes('roles-search');
+    assert.doesNotMatch(await main.innerText(), /service-/);
+    await link('Applications').click();
+    await link('prod').click();
+    await see('3 properties');
+    await lookAtBothSizes('roles-properties');
+    await page.setViewportSize(PHONE);
+    const {y: top} = await main.locator('tbody tr').first().boundingBox();
+    await page.setViewportSize(DESK);
+    await button('Edit pool.size').click();
+    await textbox('pool.size').fill('40');
+    await button('Review changes').click();
+    await see('Request approval', dialog.locator('button.main'));
+    assert.ok(top < PHONE.height * 0.4, `on a phone, the first property begins at ${top} px`);
+    await see(PROD, findings);
+    assert.deepEqual(await dialog.getByRole('button').allInnerTexts(), ['Request approval', 'Cancel']);
+    assert.equal(await dialog.getByRole('checkbox').count(), 0);
+    await textbox('Message (optional)').fill('More connections for the end of the month');
+    await lookAtBothSizes('roles-review');
+    await button('Request approval').click();
+    await textbox('Name').fill('month-end');
+    await lookAtBothSizes('roles-request');
+    await button('Send request').click();
+    await see('needs the approval', main);
+    assert.deepEqual(await actions(), ['Revise', 'Delete']);
+    assert.equal((await stored(PROD))['pool/size'], '20');
+  },
+
+  async 'the viewer sees the draft, and nothing that would be refused'() {
+    await become('viewer');
+    await link('prod').click();
+    await see('3 properties');
+    assert.equal(await button(/^Edit|Add property/).count(), 0);
+    assert.deepEqual((await tabs()).filter(tab => ['Text', 'Import'].includes(tab)), []);
+    await open('rollout/month-end');
+    await see('40', main.locator('.plan'));
+    assert.deepEqual([await actions(), await findings.count()], [[], 0]);
+    await lookAtBothSizes('roles-viewer');
+  },
+
+  async 'the approver approves it, and the editor publishes it'() {
+    await become('approver');
+    await link('Inbox 1').click();
+    await see('by editor');
+    await lookAtBothSizes('roles-inbox');
+    await link('month-end').click();
+    await see('40', main.locator('.plan'));
+    await lookAtBothSizes('roles-draft');
+    await button('Approve').click();
+    await confirm('Approve');
+    await become('editor');
+    await open('rollout/month-end');
+    await button('Start').click();
+    await confirm('Start');
+    await see('completed', main.locator('.title'));
+    await lookAtBothSizes('roles-published');
+    assert.deepEqual(await stored(PROD), {'db/password': 'hunter2', 'pool/size': '40'});
+  },
+
+  async 'a write check that the console does not know shows with its key'() {
+    await become('root');
+    await open('import/');
+    await type('frozen/a=1\nthawed/b=2\n', 'Or paste the text');
+    await page.getByLabel('Format').selectOption('Properties');
+    await button('Review changes').click();
+    assert.equal(await findings.innerText(), 'Refused frozen/a\nfrozen/ takes no new values');
+    await lookAtBothSizes('roles-refusal');
+    await dialog.getByLabel('frozen/a').uncheck();
+    await findings.waitFor({state: 'detached'});
+    await confirm('Import');
+    assert.deepEqual([await stored('frozen/'), await stored('thawed/')], [{}, {b: '2'}]);
+  },
+
+  async 'a draft shows what would refuse it now'() {
+    await post('rollouts', {name: 'late', target: 'config/service-000/', changes: [{key: 'config/service-000/pool/size', value: 'many'}]});
+    await put('holdfast/schemas/config/service-000/@application/1', JSON.stringify(
+      {holdfastSchema: 1, application: 'service-000', version: '1', profiles: [], mappings: [], provided: [], properties: [{name: 'pool.size', type: 'int', javaType: 'int'}]}));
+    await open('rollout/late');
+    await see('Refused config/service-000/pool/size', findings);
+  },
+
+  async 'an import names the controls of the page'() {
+    await open('import-into/config/service-001');
+    await type('<<<<<<< HEAD\nmail/host=a\n', 'Or paste the text');
+    await page.getByLabel('Format').selectOption('Properties');
+    await button('Review changes').click();
+    await see('select “Accept text that looks encrypted or like a merge conflict”');
+    await page.getByLabel('Accept text').check();
+    await lookAtBothSizes('roles-import');
+    await button('Review changes').click();
+    await see('set “Interpret names as” to “Properties”', dialog);
+    assert.doesNotMatch(await page.locator('body').innerText(), /--[a-z]/);
+    await confirm('Cancel');
+  },
+
+  async 'a layer is edited as text, and only the edited lines are written'() {
+    await put('holdfast/schemas/config/invoices/@secret/partner', '');
+    await write(Object.fromEntries(Object.entries({
+      '': '', 'pool/size': '5', old: 'x', 'partner/id': 'hunter3', 'application.yaml': 'a: 1\nb: 2\n', '#odd =:name': ' \\ü\t\ufeff\0\n', '%eu.zone': 'a',
+      'spring/application/name': 'invoices', 'tags[]': 'a,b',
+    }).map(([name, value]) => [DEV + name, value])));
+    await put(`${DEV}db/password`, 'hunter$$4', {'Content-Type': 'text/plain; charset=utf-8; literal=true'});
+    await put(`${DEV}logo`, [255]);
+    await open('properties/config/invoices,dev');
+    await link('Text').click();
+    await see('db/password=••••••••', code);
+    await assertMasked();
+    await lookAtBothSizes('roles-text');
+    await put(`${DEV}theirs`, 'meanwhile');
+    const others = async () => (await entries(DEV)).filter(({key}) => !/(size|old|mail\.port)$/.test(key));
+    const before = await others();
+    await replace('size=5', 'size=6');
+    await replace('old=x', 'mail.port=2525');
+    await button('Review changes').click();
+    await see(/^1 to add, 1 to change, 1 to delete$/);
+    await confirm('Save');
+    await see('2525', main.locator('.properties'));
+    assert.deepEqual(await others(), before);
+  },
+
+  async 'a secret is neither replaced by its mask nor lost unawares'() {
+    await link('Text').click();
+    await replace('hunter3', '••••••••');
+    await button('Review changes').click();
+    await see(`${DEV}partner/id contains the mask`);
+    await replace('partner/id=••••••••\n', '');
+    await replace('\nmail.port=2525', 'typed\nmail.port=26');
+    await button('Review changes').click();
+    await see('This secret would be lost', dialog);
+    await see('added to the old secret', dialog);
+    await lookAtBothSizes('roles-text-review');
+    await assertMasked();
+    await confirm('Save');
+    const now = await stored(DEV);
+    assert.deepEqual([now['partner/id'], now['db/password'], now['mail.port']], ['hunter3', 'hunter$$4', '26']);
+  },
+});
