@@ -88,6 +88,15 @@ await play({
     await see('3 properties');
     assert.equal(await button(/^Edit|Add property/).count(), 0);
     assert.deepEqual((await tabs()).filter(tab => ['Text', 'Import'].includes(tab)), []);
+    for (const name of ['Application', 'Sections']) {
+      const navigation = page.getByRole('navigation', {name});
+      for (const title of await navigation.getByRole('link').allInnerTexts()) {
+        await navigation.getByRole('link', {name: title}).click();
+        await see(title, navigation.locator('[aria-current]'));
+        await lookAtBothSizes(`roles-viewer-${name}-${title.trim()}`.toLowerCase());
+        assert.deepEqual(await main.getByRole('alert').allInnerTexts(), [], title);
+      }
+    }
     await open('rollout/month-end');
     await see('40', main.locator('.plan'));
     assert.deepEqual([await actions(), await findings.count()], [[], 0]);

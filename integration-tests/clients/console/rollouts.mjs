@@ -185,6 +185,20 @@ await play({
     await confirm('Promote');
     const {keys} = await (await send('GET', '/api/v1/keys?prefix=bulk/to/')).json();
     assert.deepEqual(keys.map(key => key.modRevision), Array(6).fill(keys[0].modRevision));
+  },
+
+  async 'a copy of 9 MB is refused as one revision, and applied in batches'() {
+    await open('members');
+    for (let at = 0; at < 9; at++) {
+      await put(`bulk/from/${at}`, new Uint8Array(1_000_000).fill(200 + at));
+    }
+    await open('promote/bulk/from/');
+    await textbox('Target folder').fill('bulk/more/');
+    await button('Review changes').click();
+    await see('exceed the limit of one revision', dialog);
+    await button('Promote', dialog).click();
+    await confirm('Apply in batches');
+    assert.equal((await (await send('GET', '/api/v1/keys?prefix=bulk/more/')).json()).keys.length, 9);
     await call('kv/deleterange', {key: btoa('bulk/'), range_end: btoa('bulk0')});
   },
 });

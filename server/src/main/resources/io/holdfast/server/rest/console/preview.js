@@ -21,8 +21,9 @@ export const isApproval = ({kind}) => kind === 'approval';
 
 const titleOf = finding => (finding.refusal && 'Refused') || (isApproval(finding) ? 'Approval rule' : 'Warning');
 
+/** The message about an approval rule begins with its prefix. */
 const findingItem = finding => element('li', {class: `notice ${finding.refusal ? 'bad' : 'warn'}`}, element('strong', {}, titleOf(finding)),
-  finding.key && [' ', element('span', {class: 'key'}, shownName(finding.key))], element('div', {}, finding.message));
+  finding.key && !isApproval(finding) && [' ', element('span', {class: 'key'}, shownName(finding.key))], element('div', {}, finding.message));
 
 /** Lists findings of any kind, the refusals first. */
 export function findingList(findings) {
