@@ -55,7 +55,7 @@ class EveryChangeIsAuditedTest {
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
               + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
-              + "|Alerts/List|History/(List|PlanRollback)"
+              + "|Previews/(Preview|PreviewInParts)|Alerts/List|History/(List|PlanRollback)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =

@@ -55,7 +55,8 @@ public class ParseResource {
       @Schema(description = "The changes, in the request format of /api/v1/batch.")
           List<Entry> changes,
       @Schema(description = "Detection results and warnings.") List<String> notes,
-      @Schema(description = "The notes as data, without flags.") List<Note> messages) {}
+      @Schema(description = "The notes as data, without flags. Absent if there are none.")
+          List<Note> messages) {}
 
   /** A detection result or a warning. */
   @Schema(name = "ImportNote")
@@ -175,7 +176,7 @@ public class ParseResource {
                 warnings.positions().stream(),
                 (text, at) -> new Note(text, at.map(Position::line).orElse(null), List.of()))
             .toList();
-    return new Parsed(null, null, null, warnings.lines(), notes);
+    return new Parsed(null, null, null, warnings.lines(), notes.isEmpty() ? null : notes);
   }
 
   private static ImportPlan plan(byte[] file, String prefix, ImportOptions options) {

@@ -128,7 +128,8 @@ async function syntaxProblems({key, value, contentType}) {
     return [];
   }
   try {
-    return (await api.parse({key, contentType}, value)).messages.map(({text, line}) => ({message: text, line, mood: 'warn'}));
+    const {messages = []} = await api.parse({key, contentType}, value);
+    return messages.map(({text, line}) => ({message: text, line, mood: 'warn'}));
   } catch (refusal) {
     return [refusal.status === 422
       ? {message: `Applications will reject this document: ${refusal.problem.detail}`, line: refusal.problem.line, column: refusal.problem.column, mood: 'bad'}

@@ -52,7 +52,7 @@ class PlanRefusalsTest extends GitOpsFixture {
     file("shop.properties", "size=1\n");
 
     plan().exits(ExitCodes.FAILED).says("error: frozen/shop/size", "frozen/ takes no new values");
-    apply().exits(ExitCodes.FAILED).says("frozen/ takes no new values");
+    apply().exits(ExitCodes.REFUSED).says("frozen/ takes no new values");
   }
 
   @Test

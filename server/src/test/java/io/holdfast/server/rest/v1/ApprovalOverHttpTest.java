@@ -96,10 +96,12 @@ class ApprovalOverHttpTest {
 
     JsonObject preview = ann.post("preview", "{" + changes + "}");
 
+    // The large value fills the first page, and a later one could show that it is a secret.
+    assertEquals("config/cart/", preview.getJsonObject("plan").getString("next"));
     assertEquals(
         JsonCaller.json(
             "[{'revision':0,'key':'config/shop,eu/password','action':'create','secret':true},"
-                + "{'revision':0,'key':'config/cart/blob','action':'create','secret':false},"
+                + "{'revision':0,'key':'config/cart/blob','action':'create','secret':true},"
                 + "{'revision':0,'key':'frozen/a','action':'unknown','secret':true}]"),
         preview.getJsonArray("writes").encode());
     assertEquals(
@@ -109,6 +111,7 @@ class ApprovalOverHttpTest {
     String one = "'revisions':[[{'key':'config/shop,eu/size','value':'2'}]]";
     JsonObject draft = ann.post("preview", "{" + one + ",'draft':{'name':'a/b'}}");
     assertEquals(List.of("draft_name null true", "approval config/shop/ false"), findings(draft));
+    assertEquals(false, draft.getJsonArray("writes").getJsonObject(0).getBoolean("secret"));
     assertEquals(
         "shop",
         draft
