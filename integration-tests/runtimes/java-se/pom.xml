@@ -25,6 +25,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The interface Live is in that jar only once it is packaged, which "mvnw test" does not do. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-config-core</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.jboss.weld.se</groupId>
       <artifactId>weld-se-core</artifactId>

@@ -44,6 +44,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The interface Live is in that jar only once it is packaged, which "mvnw test" does not do. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-config-core</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-rest-jackson</artifactId>
