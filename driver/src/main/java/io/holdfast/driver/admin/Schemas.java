@@ -58,6 +58,20 @@ public interface Schemas {
   }
 
   /**
+   * What the store knows of an application's dialect. Each is {@code spring}, {@code smallrye} or
+   * empty.
+   *
+   * @param published from its schema or a running instance
+   * @param presumed otherwise as it was recorded, or else from the names of its properties
+   */
+  record ApplicationDialect(String published, String presumed) {}
+
+  /** Returns the dialects of up to 1,000 applications, in the order of their targets. */
+  default List<ApplicationDialect> dialects(List<String> targets) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
+  }
+
+  /**
    * Stores a JSON Schema, or the schema file that an application wrote. Idempotent.
    *
    * @return the violations by existing keys, which are left unchanged

@@ -14,11 +14,13 @@ import io.holdfast.api.holdfastpb.SchemaCheckResponse;
 import io.holdfast.api.holdfastpb.SchemaDeleteRequest;
 import io.holdfast.api.holdfastpb.SchemaInfo;
 import io.holdfast.api.holdfastpb.SchemaListRequest;
+import io.holdfast.api.holdfastpb.SchemaListResponse;
 import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Consistency;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.TxnRequest;
@@ -121,6 +123,19 @@ final class StoreSchemas implements Schemas {
   @Override
   public List<Schema> get(String target) {
     return listOf(AdministrativeCalls.named("target", target));
+  }
+
+  @Override
+  public List<ApplicationDialect> dialects(List<String> targets) {
+    SchemaListRequest request = SchemaListRequest.newBuilder().addAllDialectsOf(targets).build();
+    SchemaListResponse response = calls.read("schemas.list", SchemasGrpc.getListMethod(), request);
+    if (response.getDialectsCount() != targets.size()) {
+      throw new HoldfastException(
+          ErrorState.NOT_SUPPORTED, "the member lists no dialects; upgrade it");
+    }
+    return response.getDialectsList().stream()
+        .map(known -> new ApplicationDialect(known.getPublished(), known.getPresumed()))
+        .toList();
   }
 
   private List<Schema> listOf(String target) {

@@ -2,6 +2,7 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
@@ -40,6 +41,7 @@ public final class ImportPlan {
   private Warnings warnings;
   private FileKeys file;
   private Dialect dialect;
+  private boolean dialectKnown;
   private final Set<Octets> listRemainders = new HashSet<>();
   private Map<String, SortedMap<Octets, StoredValue>> wanted;
   private boolean inPlace;
@@ -65,6 +67,7 @@ public final class ImportPlan {
     KeyFileReader reader = new KeyFileReader(options, folder, known, warnings);
     file = reader.read(content);
     dialect = reader.dialect();
+    dialectKnown = reader.isDialectKnown();
     wanted = new Placement(file, folder, options, warnings).folders();
     superseded.clear();
     if (file.kind() == Kind.CONDITIONAL) {
@@ -101,8 +104,13 @@ public final class ImportPlan {
         : Optional.empty();
   }
 
+  /** The store's dialect for the {@link #schemaTarget}, unless the file's own signs outweigh it. */
+  public Optional<Dialect> dialectFrom(KnownDialect known) {
+    return dialectKnown ? known.published() : known.effective();
+  }
+
   /**
-   * Reads the file again, in the dialect of the schema of the {@link #schemaTarget}. Call it first.
+   * Reads the file again, in the result of {@link #dialectFrom}. Call it first.
    *
    * @throws IllegalArgumentException if the file is invalid in that dialect
    */
@@ -112,7 +120,7 @@ public final class ImportPlan {
       throw new IllegalArgumentException("the file gives this application no properties");
     }
     if (published == Dialect.SPRING) {
-      warnings.add("read by Spring's rules, as the application's schema is that of Spring Boot");
+      warnings.add("read by Spring's rules, as the store knows the application to use Spring Boot");
     }
   }
 

@@ -63,6 +63,11 @@ final class KeyFileReader {
     return options.asWritten() ? parser.get() : CheckoutContent.parse(content, properties, parser);
   }
 
+  /** Whether the caller or the names in the file gave the dialect. */
+  boolean isDialectKnown() {
+    return known.isPresent();
+  }
+
   /** The one that the file was read in. */
   Dialect dialect() {
     return known.orElse(Dialect.SMALLRYE);

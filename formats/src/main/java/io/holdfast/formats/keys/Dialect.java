@@ -11,7 +11,9 @@ import io.holdfast.formats.parse.YamlParser;
 import io.holdfast.formats.text.Warnings;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The rules by which an application reads names, lists and files. */
 public enum Dialect {
@@ -19,6 +21,11 @@ public enum Dialect {
   SMALLRYE,
   /** Spring Boot. */
   SPRING;
+
+  /** The dialect with this {@link #toString name}. */
+  public static Optional<Dialect> named(String name) {
+    return Stream.of(values()).filter(dialect -> dialect.toString().equals(name)).findFirst();
+  }
 
   /** What all names that are decided together share: a list's elements, a property's spellings. */
   public String root(String name) {

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  * holdfast/schemas/config/shop/&#64;running/ID/LEASE
  * holdfast/schemas/config/shop/&#64;json
  * holdfast/schemas/config/shop/&#64;mode
+ * holdfast/schemas/config/shop/&#64;dialect
  * holdfast/schemas/config/shop/&#64;secret/NAME
  * </pre>
  *
@@ -30,7 +31,11 @@ public record SchemaKey(String target, Kind kind, String id) {
   private static final String ID = "[A-Za-z0-9._+-]{1,100}";
   private static final Pattern REST =
       Pattern.compile(
-          "json|mode|secret/[^/]{1,200}|application/" + ID + "|running/" + ID + "/[0-9a-f]{1,16}");
+          "json|mode|dialect|secret/[^/]{1,200}|application/"
+              + ID
+              + "|running/"
+              + ID
+              + "/[0-9a-f]{1,16}");
 
   /** What the key holds. */
   public enum Kind {
@@ -42,8 +47,15 @@ public record SchemaKey(String target, Kind kind, String id) {
     JSON,
     /** {@code enforce}, {@code warn} or {@code off}. */
     MODE,
+    /** {@code spring} or {@code smallrye}, for an application that publishes no dialect. */
+    DIALECT,
     /** Nothing: its name declares a property a secret, with all below it. */
     SECRET
+  }
+
+  /** Where the dialect of an application is recorded. */
+  public static SchemaKey dialectOf(String target) {
+    return new SchemaKey(target, Kind.DIALECT, "");
   }
 
   /** Empty for a key that is not one of these. */
@@ -70,7 +82,7 @@ public record SchemaKey(String target, Kind kind, String id) {
     return switch (kind) {
       case APPLICATION, SECRET -> start + "/" + id;
       case RUNNING -> start + "/" + id + "/";
-      case JSON, MODE -> start;
+      case JSON, MODE, DIALECT -> start;
     };
   }
 

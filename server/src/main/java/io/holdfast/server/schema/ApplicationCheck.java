@@ -184,7 +184,9 @@ final class ApplicationCheck {
   /** The effective properties, from the layers that the caller may read in full. */
   PropertyTable table(List<String> active, Optional<Dialect> assumed, boolean maskEncrypted) {
     Optional<Dialect> dialect =
-        new KnownApplications(store, viewer).dialectOf(place, catalog).or(() -> assumed);
+        new KnownApplications(store, viewer)
+            .dialectOf(place, catalog, assumed, Map.of())
+            .effective();
     List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
     Map<Boolean, List<String>> readable =
         place.layers(profiles).stream()

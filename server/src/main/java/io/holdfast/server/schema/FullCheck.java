@@ -1,6 +1,7 @@
 package io.holdfast.server.schema;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
@@ -93,6 +94,16 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
         WorkMeter.part(() -> cache.parsed(store, schema).declarations().orElseThrow().unchecked());
     lines.forEach(line -> WorkMeter.hold(line.length()));
     return lines;
+  }
+
+  /** Nothing is known for a target that is not a folder. */
+  public KnownDialect dialectOf(String target) {
+    KnownApplications known = new KnownApplications(store, viewer);
+    return WorkMeter.part(
+        () ->
+            ApplicationKeys.ofTarget(target)
+                .map(place -> known.dialectOf(place, catalog(target), Optional.empty(), Map.of()))
+                .orElse(KnownDialect.NONE));
   }
 
   /** A schema as it is stored. */

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.rollout.ReportKey;
@@ -14,6 +18,7 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.input.Spelling;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,9 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The applications that one caller can see by their keys, schemas or instances. */
 public final class KnownApplications {
@@ -35,16 +44,18 @@ public final class KnownApplications {
   private static final int LONG_NAME_CHARS = 8;
   private static final long NAME_BYTES = 100;
   private static final long SEEK_STEPS = 1_000;
+  private static final long DIALECT_STEPS_MAX = 50_000_000;
+  private static final StoredValue UNREAD = StoredValue.of(Octets.utf8(""), Optional.empty());
 
   /** Ends a read at its first key. */
   private static final class Found extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final byte[] key;
+    private final transient KeyValue pair;
 
-    Found(byte[] key) {
+    Found(KeyValue pair) {
       super(null, null, false, false);
-      this.key = key;
+      this.pair = pair;
     }
   }
 
@@ -132,17 +143,24 @@ public final class KnownApplications {
   }
 
   private static Optional<byte[]> first(StoreView view, KeyRange range) {
+    return first(view, range, false, pair -> true).map(KeyValue::key);
+  }
+
+  private static Optional<KeyValue> first(
+      StoreView view, KeyRange range, boolean withValues, Predicate<KeyValue> wanted) {
     WorkMeter.spend(SEEK_STEPS);
     try {
       view.forEach(
           range,
-          false,
+          withValues,
           pair -> {
-            throw new Found(pair.key());
+            if (wanted.test(pair)) {
+              throw new Found(pair);
+            }
           });
       return Optional.empty();
     } catch (Found found) {
-      return Optional.of(found.key);
+      return Optional.of(found.pair);
     }
   }
 
@@ -164,33 +182,75 @@ public final class KnownApplications {
         });
   }
 
-  /** That of the application's newest schema, or else of one of its running instances. */
-  public Optional<Dialect> dialectOf(ApplicationKeys place, Catalog catalog) {
-    if (!catalog.versions().isEmpty()) {
-      return catalog.versions().get(0).about().map(StoredSchema.About::dialect);
+  /**
+   * Decides an application's dialect. The answer is the same for all who may read any of its keys.
+   *
+   * @param requested replaces what the store would presume
+   * @param written the values that count as stored, by their keys
+   */
+  public KnownDialect dialectOf(
+      ApplicationKeys place,
+      Catalog catalog,
+      Optional<Dialect> requested,
+      Map<Octets, StoredValue> written) {
+    if (!viewer.readsAnyKey(place)) {
+      return new KnownDialect(Optional.empty(), requested);
     }
+    Optional<Dialect> published =
+        catalog.versions().stream()
+            .findFirst()
+            .flatMap(StoredSchema::about)
+            .map(StoredSchema.About::dialect)
+            .or(() -> bounded(() -> reportedDialect(place)));
+    return new KnownDialect(
+        published,
+        published.isPresent()
+            ? Optional.empty()
+            : requested
+                .or(() -> recordedDialect(place))
+                .or(() -> bounded(() -> signs(place, written))));
+  }
+
+  private Optional<Dialect> reportedDialect(ApplicationKeys place) {
+    return first(
+            store,
+            KeyRange.prefix(ReportKey.prefixOf(place.application())),
+            true,
+            pair -> layersIn(parse(pair.value())).contains(place.target()))
+        .map(pair -> parse(pair.value()).path("dialect").asText())
+        .map(name -> Dialect.named(name).orElse(Dialect.SMALLRYE));
+  }
+
+  private Optional<Dialect> recordedDialect(ApplicationKeys place) {
+    return Dialect.named(
+        Octets.of(Catalog.valueOf(store, SchemaKey.dialectOf(place.target()))).toString());
+  }
+
+  /** Keys that are too large show nothing, so that one environment stops no other. */
+  private static Optional<Dialect> bounded(Supplier<Optional<Dialect>> search) {
     List<Dialect> found = new ArrayList<>(1);
-    return WorkMeter.part(
-        () -> {
-          try {
-            readable.forEach(
-                KeyRange.prefix(ReportKey.prefixOf(place.application())),
-                true,
-                pair -> {
-                  JsonNode report = parse(pair.value());
-                  if (layersIn(report).contains(place.target())) {
-                    found.add(
-                        report.path("dialect").asText().equals("spring")
-                            ? Dialect.SPRING
-                            : Dialect.SMALLRYE);
-                    throw new Found(pair.key());
-                  }
-                });
-            return Optional.empty();
-          } catch (Found first) {
-            return Optional.of(found.get(0));
-          }
-        });
+    Limit.attempt(DIALECT_STEPS_MAX, () -> search.get().ifPresent(found::add));
+    return found.stream().findFirst();
+  }
+
+  /** Reads the values of only those keys that are named like a file. */
+  private Optional<Dialect> signs(ApplicationKeys place, Map<Octets, StoredValue> written) {
+    SortedMap<Octets, StoredValue> keys = new TreeMap<>();
+    for (String prefix : place.ownPrefixes()) {
+      store.forEach(
+          KeyRange.prefix(prefix),
+          false,
+          pair -> {
+            Octets key = Octets.of(pair.key());
+            WorkMeter.hold(2 * (NAME_BYTES + key.length()));
+            keys.put(key, UNREAD);
+            if (StoredDocument.of(key.toString(), Optional.empty()).isPresent()) {
+              keys.putAll(KeyState.read(store, key).values());
+            }
+          });
+    }
+    keys.putAll(written);
+    return new Application(place, keys).signs();
   }
 
   /** A missing node for a value that is not a report. */

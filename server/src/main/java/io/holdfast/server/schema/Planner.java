@@ -287,7 +287,11 @@ public final class Planner {
     }
     profiles.addAll(known.reportedProfiles(place));
     Set<Octets> changed = KeyState.differences(before.values(), after.values());
-    Dialect dialect = known.dialectOf(place, catalog).or(options::dialect).orElse(Dialect.SMALLRYE);
+    Dialect dialect =
+        known
+            .dialectOf(place, catalog, options.dialect(), after.values())
+            .effective()
+            .orElse(Dialect.SMALLRYE);
     Comparison comparison =
         new Comparison(
             before.readAs(dialect, true),

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
@@ -130,6 +131,10 @@ final class SchemaChanges {
               Mode.of(new String(value, StandardCharsets.UTF_8)).isPresent()
                   ? Optional.empty()
                   : Optional.of("the mode must be enforce, warn or off");
+          case DIALECT ->
+              Dialect.named(new String(value, StandardCharsets.UTF_8)).isPresent()
+                  ? Optional.empty()
+                  : Optional.of("the dialect must be spring or smallrye");
           case SECRET -> TeamSecrets.problemWith(name);
           case RUNNING -> {
             catalogOf(name.target()).find(Catalog.schemaOf(name)).ifPresent(this::count);

@@ -50,17 +50,13 @@ public final class TeamSecrets {
         store,
         Catalog.KEYS,
         (name, revision) -> {
-          if (name.kind() == SchemaKey.Kind.SECRET && readsAnyKey(viewer, name.target())) {
+          if (name.kind() == SchemaKey.Kind.SECRET
+              && viewer.readsAnyKey(ApplicationKeys.of(name.target()))) {
             WorkMeter.hold(heapBytes(name.key()));
             seen.add(name);
           }
         });
     return seen;
-  }
-
-  private static boolean readsAnyKey(Viewer viewer, String target) {
-    return ApplicationKeys.of(target).ownPrefixes().stream()
-        .anyMatch(layers -> !viewer.readableParts(KeyRange.prefix(layers)).isEmpty());
   }
 
   /** Why a declaration would not have the effect that it seems to have. */

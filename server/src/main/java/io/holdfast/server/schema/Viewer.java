@@ -1,5 +1,6 @@
 package io.holdfast.server.schema;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
@@ -48,6 +49,12 @@ public final class Viewer {
 
   public boolean mayRead(KeyRange keys) {
     return auth.isUnrestricted(caller) || auth.allows(caller, keys, AccessKind.READ);
+  }
+
+  /** Whether the caller may read any key in the application's own layers. */
+  boolean readsAnyKey(ApplicationKeys place) {
+    return place.ownPrefixes().stream()
+        .anyMatch(layers -> !readableParts(KeyRange.prefix(layers)).isEmpty());
   }
 
   boolean mayWrite(KeyRange keys) {

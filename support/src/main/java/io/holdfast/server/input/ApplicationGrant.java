@@ -103,6 +103,8 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
       }
       if (kind == Kind.OWNER) {
         all.put(SchemaKey.PREFIX + layer, Permission.Kind.READ_WRITE);
+      } else if (kind != Kind.VIEWER && layer.equals(own.target()) && !own.isShared()) {
+        all.put(SchemaKey.dialectOf(layer).key(), Permission.Kind.READ_WRITE);
       }
     }
     return all;

@@ -10,6 +10,7 @@ import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
+import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.ProfileExpression;
@@ -99,10 +100,15 @@ public final class ConfigCommand extends Group {
                               prefix, application, active, reveal, rules.toString())
                           : schemas.propertiesToShow(
                               prefix, application, active, reveal, rules.toString());
-              Dialect first = option.given().orElse(Dialect.SMALLRYE);
+              KnownDialect stored = new PublishedDialects(connection).of(folder);
+              Optional<Dialect> known = stored.published().or(option::given).or(stored::presumed);
+              if (option.given().isPresent() && !option.given().equals(known)) {
+                store.complain("--dialect is ignored: the application itself says " + known.get());
+              }
+              Dialect first = known.orElse(Dialect.SMALLRYE);
               ApplicationProperties found = read.apply(first);
-              Dialect dialect = dialectOf(connection, folder, option.given(), found, store);
-              if (dialect != first && found.versions().isEmpty()) {
+              Dialect dialect = known.isPresent() ? first : guess(connection, folder, found, store);
+              if (dialect != first) {
                 found = read.apply(dialect);
               }
               Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
@@ -124,18 +130,9 @@ public final class ConfigCommand extends Group {
             });
   }
 
-  /** The store shows what the application reads, so here its schema wins over the option. */
-  private static Dialect dialectOf(
-      Connection connection,
-      String folder,
-      Optional<Dialect> given,
-      ApplicationProperties found,
-      StoreOptions store) {
-    Optional<Dialect> published =
-        found.versions().isEmpty() ? Optional.empty() : PublishedDialects.of(connection, folder);
-    if (published.isPresent() && given.isPresent() && !published.equals(given)) {
-      store.complain("--dialect is ignored: the application's schema says " + published.get());
-    }
+  /** Older members do not look at the names themselves. */
+  private static Dialect guess(
+      Connection connection, String folder, ApplicationProperties found, StoreOptions store) {
     // The shared layers may serve applications of both dialects.
     List<String> signs =
         found.properties().stream()
@@ -146,7 +143,7 @@ public final class ConfigCommand extends Group {
                         .isPresent())
             .map(Property::name)
             .toList();
-    Optional<Dialect> known = published.or(() -> given).or(() -> DialectSigns.of(signs));
+    Optional<Dialect> known = DialectSigns.of(signs);
     if (known.isEmpty()
         && differsForSpring(
             connection, found, ApplicationKeys.of(folder).layer(ProfileExpression.DEFAULT))) {

@@ -12,6 +12,7 @@ import io.holdfast.server.cli.plan.Findings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Mixin;
@@ -39,6 +40,12 @@ public final class ApplyOptions {
   private boolean differs;
 
   private boolean comparesOnly;
+  private Consumer<Connection> afterWriting = store -> {};
+
+  /** Sets what follows a successful {@link #runInSteps}, unless that is a dry run. */
+  void afterWriting(Consumer<Connection> action) {
+    afterWriting = action;
+  }
 
   public boolean differs() {
     return differs;
@@ -87,6 +94,9 @@ public final class ApplyOptions {
             show(store, changes, whole(store, changes), false);
             warnOfLargeRevision(changes);
             run(changes, () -> make(store, changes, access, action));
+          }
+          if (!dryRun) {
+            afterWriting.accept(store);
           }
           return 0;
         });

@@ -104,7 +104,7 @@ public final class DraftSource {
               ? Dialect.SMALLRYE
               : fileOptions
                   .dialect()
-                  .or(() -> PublishedDialects.of(store, target))
+                  .or(() -> new PublishedDialects(store).of(target).effective())
                   .orElse(Dialect.SMALLRYE);
       deletions(layer, stored, dialect).forEach(one -> byKey.put(one.key(), one));
       Changes changes = new Changes(List.copyOf(byKey.values()), List.of()).sparingLeases();

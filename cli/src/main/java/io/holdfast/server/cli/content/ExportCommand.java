@@ -105,7 +105,8 @@ public final class ExportCommand implements Callable<Integer> {
                       () ->
                           export
                               .schemaTarget()
-                              .flatMap(target -> PublishedDialects.of(store, target))));
+                              .flatMap(
+                                  target -> new PublishedDialects(store).of(target).effective())));
           print(export, stored, wanted);
           List<String> left =
               style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);

@@ -7,6 +7,8 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -14,6 +16,7 @@ import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -87,16 +90,35 @@ public final class ImportCommand implements Comparison {
                 .withReplace(replace, replaceProfiles)
                 .withRoot(undertaking.root().orElse(null)));
     List<Folder> targets = plan.folders().stream().map(Folder::of).toList();
+    undertaking.afterWriting(store -> recordDialect(plan, store));
     return undertaking.runInSteps(
         inSteps,
         access,
         writing(targets),
         store -> {
           Changes changes = changes(plan, access, store);
-          undertaking.preview().assume(plan.dialect());
+          if (plan.dialect() == Dialect.SPRING || fileOptions.dialect().isPresent()) {
+            undertaking.preview().assume(plan.dialect());
+          }
           plan.notes().forEach(note -> Notes.print(spec, ImportedFile.label(file) + ": " + note));
           return changes;
         });
+  }
+
+  /**
+   * One file may be a small part of an application, so it overrules nothing that the store knows.
+   */
+  private void recordDialect(ImportPlan plan, Connection store) {
+    PublishedDialects dialects = new PublishedDialects(store);
+    undertaking
+        .layers()
+        .prefixOf(Folder.of(folder).path())
+        .flatMap(Layer::baseOf)
+        .filter(target -> plan.dialect() == Dialect.SPRING)
+        .ifPresent(
+            target ->
+                dialects.record(
+                    Map.of(target, Dialect.SPRING), false, note -> Notes.print(spec, note)));
   }
 
   /** What the plan changes in the store as it is now. */
@@ -108,11 +130,12 @@ public final class ImportCommand implements Comparison {
   static StoredFolders stored(ImportPlan plan, Access access, Connection store) {
     try {
       plan.schemaTarget()
-          .flatMap(target -> PublishedDialects.of(store, target))
+          .map(new PublishedDialects(store)::of)
+          .flatMap(plan::dialectFrom)
           .ifPresent(plan::followSchema);
     } catch (IllegalArgumentException unfit) {
       throw CommandFailure.usage(
-          "in the dialect of the application's schema: " + unfit.getMessage(), "See --dialect.");
+          "in the application's dialect: " + unfit.getMessage(), "See --dialect.");
     }
     if (plan.usesLayers()) {
       keepEncrypted(plan, store);

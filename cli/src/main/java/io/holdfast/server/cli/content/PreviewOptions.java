@@ -38,7 +38,8 @@ public final class PreviewOptions {
       description = "What the layers of applications start with, if not with config/.")
   private String root;
 
-  private Dialect dialect = Dialect.SMALLRYE;
+  /** Empty lets the store decide. */
+  private String dialect = "";
 
   /** The key from which a key gets its value; null except in a copy. */
   private UnaryOperator<Bytes> origin;
@@ -51,7 +52,7 @@ public final class PreviewOptions {
 
   /** Sets the dialect in which the plan shows applications that the store does not know. */
   void assume(Dialect assumed) {
-    dialect = assumed;
+    dialect = assumed.toString();
   }
 
   Optional<String> root() {
@@ -64,7 +65,7 @@ public final class PreviewOptions {
       OverrideOption override,
       List<List<Change>> earlier,
       List<List<Change>> revisions) {
-    Plan.Options plan = Plan.Options.DEFAULT.withReveal(reveal).withDialect(dialect.toString());
+    Plan.Options plan = Plan.Options.DEFAULT.withReveal(reveal).withDialect(dialect);
     return Previewer.of(
         store,
         conditional(revisions),

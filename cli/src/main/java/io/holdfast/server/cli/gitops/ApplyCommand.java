@@ -13,6 +13,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.Notes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -151,6 +152,7 @@ public final class ApplyCommand implements Callable<Integer> {
       }
       done += names.size();
     }
+    planner.recordDialects(drafts.isPresent(), note -> Notes.print(spec, note));
   }
 
   private Action writing(Changes changes) {

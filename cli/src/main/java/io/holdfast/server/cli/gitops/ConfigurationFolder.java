@@ -14,6 +14,7 @@ import io.holdfast.formats.text.Message;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.plan.PublishedDialects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -266,6 +267,21 @@ final class ConfigurationFolder {
       }
     }
     return profiles;
+  }
+
+  /**
+   * Parses an application's files. What the store only presumes applies if they show no dialect.
+   */
+  List<ApplicationFile> read(String application, PublishedDialects dialects) {
+    List<ApplicationFile> parsed =
+        read(files(application), options.dialectOf(application, dialects));
+    return parsed.stream().allMatch(ApplicationFile::isDialectKnown)
+        ? parsed
+        : dialects
+            .of(options.target(application))
+            .presumed()
+            .map(presumed -> read(files(application), Optional.of(presumed)))
+            .orElse(parsed);
   }
 
   /** Reads files of one application; throws a {@link CommandFailure} with the path and line. */

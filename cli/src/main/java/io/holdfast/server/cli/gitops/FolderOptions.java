@@ -128,9 +128,17 @@ final class FolderOptions {
     return keepCiphers || !dialect.given().equals(Optional.of(Dialect.SPRING));
   }
 
-  /** That of the option, or else that of the application's schema. */
+  Optional<Dialect> givenDialect() {
+    return dialect.given();
+  }
+
+  /** That of the option, or else the one that the application has published. */
   Optional<Dialect> dialectOf(String application, PublishedDialects published) {
-    return dialect.given().or(() -> published.of(root() + application + "/"));
+    return dialect.given().or(() -> published.of(target(application)).published());
+  }
+
+  String target(String application) {
+    return root() + application + "/";
   }
 
   boolean followsExternalLinks() {

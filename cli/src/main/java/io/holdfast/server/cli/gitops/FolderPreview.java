@@ -9,6 +9,7 @@ import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.plan.Findings;
@@ -93,11 +94,13 @@ final class FolderPreview {
   }
 
   /** Reports the shared layer, as the applications see it that have no changes of their own. */
-  void addShared(Entry shared, List<String> changed) {
+  void addShared(Entry shared, Optional<Dialect> given, List<String> changed) {
+    Plan.Options others =
+        covered.withDialect(given.map(Dialect::toString).orElse("")).withExcluded(changed);
     Optional<Plan> plan =
         Optional.of(shared.one)
             .filter(one -> !one.changes().isEmpty())
-            .map(one -> request(List.of(), inDialectOf(one).withExcluded(changed)))
+            .map(one -> request(List.of(), others))
             .filter(Previewer::hasPlan)
             .map(Preview::plan);
     report.add(shared, plan, sharedFindings);

@@ -10,6 +10,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Position;
 import io.holdfast.server.cli.TerminalText;
@@ -25,8 +26,10 @@ import io.holdfast.server.input.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,6 +37,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,6 +71,9 @@ final class Planner {
   /** The applications that have no changes, but drafts to withdraw. */
   private final SortedSet<String> reverted = new ConcurrentSkipListSet<>();
 
+  /** By target, the dialects that the store may be unable to tell from the written keys. */
+  private final Map<String, Dialect> dialects = new HashMap<>();
+
   private boolean writesProfiles;
 
   Planner(
@@ -84,6 +91,13 @@ final class Planner {
     this.hashes = hashes;
     encrypted = SecretKeys.encryptedRanges(store);
     published = new PublishedDialects(store);
+    if (options.givenDialect().isEmpty()) {
+      published.load(
+          Stream.concat(
+                  Stream.of(SHARED), folder.applications().stream().filter(options::hasApplication))
+              .map(options::target)
+              .toList());
+    }
     spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
   }
 
@@ -103,8 +117,7 @@ final class Planner {
 
   /** {@code absent}: whether the application is known to have no keys. */
   private Comparison compare(String name, boolean absent) {
-    List<ApplicationFile> parsed =
-        folder.read(folder.files(name), options.dialectOf(name, published));
+    List<ApplicationFile> parsed = folder.read(name, published);
     parsed.forEach(this::checkCiphers);
     ApplicationFiles merged = spring.merge(name, parsed);
     // Pruning has to know every profile's layer.
@@ -181,6 +194,7 @@ final class Planner {
           notes.addAll(bounded(spring.outdatedCopies(one, options, published)));
           preview.addShared(
               entry(one, notes, drafts, order),
+              options.givenDialect(),
               changed.keySet().stream().filter(name -> !name.equals(SHARED)).toList());
         });
     present.ifPresent(all -> noteAbsent(all, report));
@@ -269,7 +283,15 @@ final class Planner {
     return new TreeSet<>(options.applications());
   }
 
+  /** Call it once the planned changes are written. Drafts overrule nothing that is known. */
+  void recordDialects(boolean drafts, Consumer<String> notes) {
+    published.record(dialects, !drafts, notes);
+  }
+
   private void record(Comparison one) {
+    if (one.files().stream().anyMatch(ApplicationFile::isDialectKnown)) {
+      dialects.put(options.target(one.name()), one.merged().dialect());
+    }
     if (hashes) {
       versions.put(one.name(), one.stored().version());
       one.files().forEach(file -> files.add(file.source().path()).add(file.text()));

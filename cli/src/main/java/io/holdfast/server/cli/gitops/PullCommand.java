@@ -152,12 +152,15 @@ public final class PullCommand implements Callable<Integer> {
     ConfigurationFolder folder = new ConfigurationFolder(directory, options);
     SpringPrecedence spring =
         new SpringPrecedence(folder, options.dialectOf(Layer.SHARED, published));
+    published.load(names.stream().map(options::target).toList());
     for (String name : names) {
+      Optional<Dialect> dialect =
+          options.givenDialect().or(published.of(options.target(name))::effective);
       read(store, access, name)
           .ifPresent(
               stored -> {
                 secretKeys = secretKeys(store, stored);
-                pull(folder, stored, options.dialectOf(name, published), spring);
+                pull(folder, stored, dialect, spring);
               });
     }
   }

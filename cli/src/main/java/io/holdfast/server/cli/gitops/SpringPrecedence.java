@@ -128,9 +128,7 @@ final class SpringPrecedence {
     for (String other : folder.applications()) {
       try {
         List<ApplicationFile> files =
-            options.hasApplication(other)
-                ? List.of()
-                : folder.read(folder.files(other), options.dialectOf(other, published));
+            options.hasApplication(other) ? List.of() : folder.read(other, published);
         if (isSpring(files)) {
           changed.stream()
               .distinct()

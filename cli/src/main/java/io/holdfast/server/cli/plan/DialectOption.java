@@ -11,7 +11,7 @@ public final class DialectOption {
       paramLabel = "dialect",
       description =
           "Rules for names, lists and profiles: spring (Spring Boot) or smallrye (MicroProfile, Quarkus)."
-              + " Default: from the application's schema, or else its property names.")
+              + " Default: what the store knows of the application, or what its files show.")
   private Dialect dialect;
 
   public Optional<Dialect> given() {

@@ -1,44 +1,117 @@
 package io.holdfast.server.cli.plan;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Schema;
+import io.holdfast.driver.admin.Schemas;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
+import io.holdfast.formats.schema.SchemaKey;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The dialects that applications have published with their schemas. Thread-safe. */
+/** Asks the store for the dialects of applications, and remembers its answers. Thread-safe. */
 public final class PublishedDialects {
-  private final Connection store;
-  private final Set<String> targets;
-  private final Map<String, Optional<Dialect>> found = new ConcurrentHashMap<>();
+  private static final int BATCH = 100;
 
-  /** For many applications: those without a schema cost no request. */
+  private final Connection store;
+  private final Schemas schemas;
+  private final Map<String, KnownDialect> found = new ConcurrentHashMap<>();
+
   public PublishedDialects(Connection store) {
     this.store = store;
-    targets =
-        Plans.ifAvailable(() -> Administration.of(store).schemas().list()).stream()
+    schemas = Administration.of(store).schemas();
+  }
+
+  /** Asks for many applications at once, so that {@link #of} needs no request for them. */
+  public void load(List<String> targets) {
+    found.putAll(ask(targets).orElseGet(() -> ofSchemas(targets)));
+  }
+
+  public KnownDialect of(String target) {
+    if (!found.containsKey(target)) {
+      load(List.of(target));
+    }
+    return found.get(target);
+  }
+
+  /**
+   * Records the dialects in which files were stored, where the store would presume another. The
+   * keys are written by then, so a failure is only a warning.
+   *
+   * @param used by the applications' targets
+   * @param overrule false to record them only where the store knows nothing
+   */
+  public void record(Map<String, Dialect> used, boolean overrule, Consumer<String> notes) {
+    ask(List.copyOf(used.keySet()))
+        .orElse(Map.of())
+        .forEach(
+            (target, known) -> {
+              if ((overrule ? known.published() : known.effective()).isEmpty()
+                  && known.presumed().orElse(Dialect.SMALLRYE) != used.get(target)
+                  && !ApplicationKeys.of(target).isShared()) {
+                notes.accept(put(target, used.get(target)));
+              }
+            });
+  }
+
+  private String put(String target, Dialect dialect) {
+    String key = SchemaKey.dialectOf(target).key();
+    try {
+      store.put(key, dialect.toString());
+      return "recorded the dialect " + dialect + " for " + target;
+    } catch (HoldfastException failed) {
+      return ("warning: the dialect %s of %s is not recorded, so the console may show other values"
+              + " (%s); have the application's owner run: holdfast put %s %1$s")
+          .formatted(dialect, target, failed.getMessage(), key);
+    }
+  }
+
+  /** Empty for etcd and older members. */
+  private Optional<Map<String, KnownDialect>> ask(List<String> targets) {
+    return Plans.ifAvailable(
+        () -> {
+          Map<String, KnownDialect> all = new TreeMap<>();
+          for (List<String> batch : Lists.partition(targets, BATCH)) {
+            Iterator<String> target = batch.iterator();
+            for (Schemas.ApplicationDialect known : schemas.dialects(batch)) {
+              all.put(target.next(), KnownDialect.of(known.published(), known.presumed()));
+            }
+          }
+          return all;
+        });
+  }
+
+  /** Older members show a dialect only in the documents of schemas. */
+  private Map<String, KnownDialect> ofSchemas(List<String> targets) {
+    Set<String> withSchema =
+        Plans.ifAvailable(schemas::list).stream()
             .flatMap(List::stream)
             .map(Schema::target)
             .collect(Collectors.toSet());
+    return Maps.toMap(
+        targets,
+        target ->
+            withSchema.contains(target)
+                ? new KnownDialect(ofSchema(target), Optional.empty())
+                : KnownDialect.NONE);
   }
 
-  public Optional<Dialect> of(String target) {
-    return targets.contains(target)
-        ? found.computeIfAbsent(target, any -> of(store, target))
-        : Optional.empty();
-  }
-
-  /** That of the newest schema in effect; empty if the user sees none. */
-  public static Optional<Dialect> of(Connection store, String target) {
-    return Plans.ifAvailable(() -> Administration.of(store).schemas().get(target)).stream()
-        .flatMap(List::stream)
+  private Optional<Dialect> ofSchema(String target) {
+    return schemas.get(target).stream()
         .filter(schema -> !schema.id().isEmpty())
         .flatMap(schema -> schema.document().stream())
         .findFirst()

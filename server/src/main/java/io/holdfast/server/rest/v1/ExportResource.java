@@ -119,7 +119,7 @@ public class ExportResource {
 
   private CompletionStage<Void> follow(Optional<Dialect> given) {
     return SchemaDialects.of(exchange, export.schemaTarget().filter(any -> given.isEmpty()))
-        .thenAccept(published -> export.withDialect(given.or(() -> published)));
+        .thenAccept(known -> export.withDialect(given.or(known::effective)));
   }
 
   private long fileBytes(SortedMap<Octets, StoredValue> stored) {

@@ -113,8 +113,8 @@ public class ParseResource {
   private CompletionStage<Parsed> preview(ImportPlan plan, long workingBytes) {
     return SchemaDialects.of(exchange, plan.schemaTarget())
         .thenCompose(
-            published ->
-                published
+            known ->
+                plan.dialectFrom(known)
                     .map(dialect -> exchange.work(workingBytes, () -> follow(plan, dialect)))
                     .orElse(CompletableFuture.completedStage(plan)))
         .thenCompose(this::keepEncrypted)

@@ -31,6 +31,7 @@ import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -64,6 +65,7 @@ import java.util.Optional;
 public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   private static final int PROFILES_MAX = 16;
   private static final int VARIABLES_MAX = 1_000;
+  private static final int DIALECTS_MAX = 1_000;
 
   private final SchemaUseCases schemas;
 
@@ -173,6 +175,10 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
 
   @Override
   public void list(SchemaListRequest request, StreamObserver<SchemaListResponse> observer) {
+    if (request.getDialectsOfCount() > 0) {
+      listDialects(request.getDialectsOfList(), observer);
+      return;
+    }
     Answers.send(
         observer,
         () -> schemas().list(caller(), request.getTarget(), request.getId()),
@@ -182,6 +188,27 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                 .addAllSchemas(listed.schemas().stream().map(SchemasGrpcService::info).toList())
                 .addAllSecrets(listed.secrets().stream().map(SchemasGrpcService::secret).toList())
                 .build());
+  }
+
+  private void listDialects(List<String> targets, StreamObserver<SchemaListResponse> observer) {
+    Answers.send(
+        observer,
+        () -> {
+          if (targets.size() > DIALECTS_MAX) {
+            throw invalid("expected the prefixes of up to 1,000 applications");
+          }
+          return schemas().dialects(caller(), targets);
+        },
+        (header, dialects) -> {
+          SchemaListResponse.Builder response = SchemaListResponse.newBuilder().setHeader(header);
+          for (KnownDialect known : dialects) {
+            response
+                .addDialectsBuilder()
+                .setPublished(known.published().map(Dialect::toString).orElse(""))
+                .setPresumed(known.presumed().map(Dialect::toString).orElse(""));
+          }
+          return response.build();
+        });
   }
 
   private static DeclaredSecret secret(SchemaKey name) {

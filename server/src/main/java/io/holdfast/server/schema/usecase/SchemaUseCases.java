@@ -1,6 +1,7 @@
 package io.holdfast.server.schema.usecase;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
@@ -270,6 +271,12 @@ public record SchemaUseCases(
               listed,
               target.isEmpty() ? TeamSecrets.seenBy(check.store(), check.viewer()) : List.of());
         });
+  }
+
+  /** What the store knows of the dialects of the applications with these targets. */
+  public CompletionStage<Response<List<KnownDialect>>> dialects(
+      Caller caller, List<String> targets) {
+    return read(caller, check -> targets.stream().map(check::dialectOf).toList());
   }
 
   private static boolean maySee(Viewer viewer, SchemaKey name) {
