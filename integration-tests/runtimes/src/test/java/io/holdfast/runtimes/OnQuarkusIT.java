@@ -82,6 +82,11 @@ class OnQuarkusIT extends MappingCases {
         sweep.cron=0 0 2 * * *: refused
         sweep.cron=0 0 2 * * ?: stored
         bare=${UNDEFINED}: refused
+        site.routes.b.url=x: refused
+        site.packaged.a.url=x: stored
+        site.packaged.b.url=x: refused
+        site.regions.a.b.url=x: refused
+        site.chains.b[0].url=x: refused
         quarkus.datasource.db-kind=mysql: fixed
         quarkus.smallrye-health.root-path=alive: fixed
         """;

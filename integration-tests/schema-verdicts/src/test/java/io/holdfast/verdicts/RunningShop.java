@@ -48,7 +48,17 @@ final class RunningShop implements AutoCloseable {
             .withConverter(MemorySize.class, 200, new MemorySizeConverter())
             .withSources(
                 new PropertiesConfigSource(settings, "settings", 400),
-                new EnvConfigSource(Map.of("OF_ENVIRONMENT", "2", "ONLY_IN_ENVIRONMENT", "2"), 300),
+                new EnvConfigSource(
+                    Map.of(
+                        "OF_ENVIRONMENT",
+                        "2",
+                        "ONLY_IN_ENVIRONMENT",
+                        "2",
+                        "POOL_SITES_E_URL",
+                        "2",
+                        "POOL_SITES_E_WEIGHT",
+                        "2"),
+                    300),
                 new PropertiesConfigSource(Shop.class.getResource("shop.properties"), 250));
     if (quarkusDurations) {
       builder.withConverter(Duration.class, 200, new DurationConverter());

@@ -144,6 +144,23 @@ class SameVerdictIT {
     assertNoMismatch();
   }
 
+  @Test
+  void withIncompleteEntries() throws IOException {
+    start("entries", false);
+    String entries =
+        "sites.a sites.b sites.e sites.\"a\" sites.\"e\" sites.\"b.c\" hops[0] hops[1] hops[2] regions.a.b chains.a[0]";
+    for (String entry : entries.split(" ", -1)) {
+      String start = "shop/pool." + entry;
+      Optional<String> value = Optional.of("1");
+      compare(entry, Map.of(start + ".tags[1]", value));
+      compare(entry, Map.of(start + ".url", value));
+      compare(entry, Map.of(start + ".url", value, start + ".weight", value));
+      compare(entry, Map.of(start + ".weight", Optional.empty()));
+      reset();
+    }
+    assertNoMismatch();
+  }
+
   private void tryBorders(PropertySchema property) {
     String key = "shop/" + property.name().replace("[*]", "[0]").replace("*", "a");
     List<String> values = new ArrayList<>(Values.of(property.type()));

@@ -207,6 +207,25 @@ public class Shop {
     List<Server> mirrors();
 
     Map<String, Server> servers();
+
+    /** The file has the entry a, and the environment has e. */
+    Map<String, Route> sites();
+
+    /** The file has two elements. */
+    List<Route> hops();
+
+    Map<String, Map<String, Route>> regions();
+
+    Map<String, List<Route>> chains();
+  }
+
+  /** A group with two required members. */
+  public interface Route {
+    String url();
+
+    int weight();
+
+    Optional<List<String>> tags();
   }
 
   /** A group with a required member. */

@@ -275,6 +275,31 @@ class ApplicationSchemasTest {
     assertContains("must be at least 1", store.refusal(port, "0"));
   }
 
+  private void declareRoutes() {
+    store.set(
+        SHOP,
+        shop(
+            "'provided':['routes.a.url']",
+            "'name':'routes.*.url','type':'string','required':true,'group':'routes.*'",
+            "'name':'routes.*.weight','type':'int','required':true,'group':'routes.*'",
+            "'name':'routes.*.tags','type':'string','list':true,'group':'routes.*'"));
+  }
+
+  @Test
+  void anElementOfAMemberCreatesItsEntry() {
+    declareRoutes();
+    assertContains("routes.b.url is required", store.refusal(SHOP + "routes.b.tags[1]", "x"));
+  }
+
+  @Test
+  void anEntryInTheApplicationsFileNeedsItsStoredMember() {
+    declareRoutes();
+    String weight = SHOP + "routes.a.weight";
+    store.put(weight, "1");
+    assertContains(
+        "routes.a.weight is required", store.refusal(() -> store.txn(deletionOf(weight))));
+  }
+
   @Test
   void whatTheStoreCannotJudgeIsAccepted() {
     store.set(

@@ -194,7 +194,7 @@ final class NeighborSources {
       return Fallback.UNKNOWN;
     }
     if (name.contains("*")) {
-      boolean given = !allListed || hasMatch(name);
+      boolean given = !allListed || hasUnusualMatch(name);
       return given ? Fallback.UNKNOWN : Fallback.of(declared.defaultValue());
     }
     for (ConfigSource source : lower) {
@@ -232,8 +232,17 @@ final class NeighborSources {
             .anyMatch(one -> withoutProfile(one).equals(Optional.of(name)));
   }
 
-  /** Whether a source has a name that this one with wildcards stands for, however it is spelled. */
-  boolean hasMatch(String wildcards) {
+  /**
+   * Whether a source has a name that this one with wildcards stands for, in a spelling that the
+   * store does not find among the schema's names. It finds a plain name and its environment
+   * variable.
+   */
+  boolean hasUnusualMatch(String wildcards) {
+    String variable = wildcards.replaceAll("[^A-Za-z0-9*]", "_").toUpperCase(Locale.ROOT);
+    Predicate<String> usual =
+        Pattern.compile(variable.replace("*", "[A-Z0-9_]+"))
+            .asMatchPredicate()
+            .or(name -> name.contains(".") && !name.contains("\"") && !name.endsWith("]"));
     List<String> parts = new ArrayList<>();
     for (String part : wildcards.split("\\*", -1)) {
       parts.add(letters(part));
@@ -241,7 +250,7 @@ final class NeighborSources {
     Predicate<String> matches =
         Pattern.compile(String.join(".+", parts) + "\\d*").asMatchPredicate();
     return Stream.concat(higherNames.stream(), lowerNames.stream())
-        .filter(name -> !name.contains("*"))
+        .filter(name -> !name.contains("*") && !usual.test(name))
         .map(NeighborSources::letters)
         .anyMatch(matches);
   }

@@ -260,9 +260,11 @@ final class SchemaBuilder {
     if (isMemberOfEntry(name)
         && !optional
         && declared.defaultValue().isEmpty()
-        && surroundings.hasMatch(name)) {
+        && surroundings.hasUnusualMatch(name)) {
       unchecked.add(
-          "whether an entry lacks", name, "another config source sets it for some entries");
+          "whether an entry lacks",
+          name,
+          "another config source sets it with quotes, an index or an unusual name");
     }
     Set<Trait> traits = EnumSet.noneOf(Trait.class);
     Map.of(

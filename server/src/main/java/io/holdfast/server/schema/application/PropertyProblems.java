@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.layers.EffectiveConfig;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the properties that one version of an application would reject. */
 final class PropertyProblems {
@@ -55,6 +57,7 @@ final class PropertyProblems {
   private final Expansion expansion;
   private final boolean complete;
   private final Set<List<String>> checkedGroups = new HashSet<>();
+  private final Set<String> storedLists = new HashSet<>();
   private final Set<Problem> problems = new LinkedHashSet<>();
 
   private PropertyProblems(
@@ -88,6 +91,10 @@ final class PropertyProblems {
     }
     if (complete) {
       stored.stream()
+          .flatMap(name -> ListNames.elements(name).stream())
+          .filter(ListNames.Element::first)
+          .forEach(element -> check.storedLists.add(element.list()));
+      Stream.concat(stored.stream(), declarations.providedInEntries().stream())
           .filter(name -> !declarations.rulesOf(declarations.declaredName(name)).isEmpty())
           .forEach(check::checkGroups);
     }
@@ -179,13 +186,25 @@ final class PropertyProblems {
     }
   }
 
+  private boolean mayBeElsewhere(String name, String group) {
+    return name.contains("*")
+        || declarations.isOverridden(name)
+        || (group.contains("*") && declarations.mayBeProvided(name) && !isReplaced(name));
+  }
+
+  /** A stored list hides the elements in the application's files, but not a mapping's defaults. */
+  private boolean isReplaced(String name) {
+    return declarations.lists(name)
+        && ListNames.elements(name).stream()
+            .map(ListNames.Element::list)
+            .anyMatch(storedLists::contains);
+  }
+
   private void checkMember(String name, String group, String start) {
     WorkMeter.hold(PROBLEM_BYTES + name.length());
-    boolean elsewhere =
-        name.contains("*")
-            || declarations.isOverridden(name)
-            || (group.contains("*") && declarations.mayBeProvided(name));
-    if (!elsewhere && config.winner(name).isEmpty() && config.elementsOf(name).isEmpty()) {
+    if (!mayBeElsewhere(name, group)
+        && config.winner(name).isEmpty()
+        && config.elementsOf(name).isEmpty()) {
       missing(name, "is required when " + start + " is set");
     }
   }

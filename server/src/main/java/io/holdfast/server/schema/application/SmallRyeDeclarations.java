@@ -3,9 +3,11 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.PackedNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,6 +31,7 @@ final class SmallRyeDeclarations extends Declarations {
           Pattern.DOTALL);
 
   private static final Pattern LAST_INDEX = Pattern.compile("\\[\\d{1,9}]$");
+  private static final Pattern PLAIN = Pattern.compile("[^*\"\\[]+");
   private static final Pattern NOT_IN_VARIABLES = Pattern.compile("[^A-Za-z0-9]");
 
   private final ApplicationSchema schema;
@@ -44,6 +47,7 @@ final class SmallRyeDeclarations extends Declarations {
 
   private final Names overridden;
   private final Names provided;
+  private final List<String> providedInEntries;
 
   SmallRyeDeclarations(ApplicationSchema schema) {
     super(schema);
@@ -75,6 +79,18 @@ final class SmallRyeDeclarations extends Declarations {
     }
     overridden = new Names(schema.overridden());
     provided = new Names(schema.provided().orElse(List.of()));
+    providedInEntries =
+        PackedNames.of(
+            provided.sorted().stream()
+                .filter(name -> PLAIN.matcher(name).matches() && !requiredWith(name).isEmpty())
+                .filter(name -> !exact.containsKey(name))
+                .toList());
+    providedInEntries.forEach(name -> WorkMeter.hold(Integer.BYTES + 2L * name.length()));
+  }
+
+  /** The names by which a source below the store creates a map entry with required members. */
+  List<String> providedInEntries() {
+    return providedInEntries;
   }
 
   @Override
@@ -127,7 +143,7 @@ final class SmallRyeDeclarations extends Declarations {
 
   /** The required members of each group that the name is in. */
   List<List<PropertySchema>> requiredWith(String name) {
-    return groups.matching(name);
+    return groups.matching(declaredName(name));
   }
 
   Optional<String> defaultOf(String name) {
@@ -152,6 +168,11 @@ final class SmallRyeDeclarations extends Declarations {
     // The default of a mapping applies to every map key and list index.
     return provided.contains(name)
         || rulesOf(name).stream().anyMatch(rule -> provided.contains(rule.property().name()));
+  }
+
+  /** Whether such a source has exactly this name. */
+  boolean lists(String name) {
+    return provided.contains(name);
   }
 
   /** Whether a source other than the store has a value, or could have one. */
