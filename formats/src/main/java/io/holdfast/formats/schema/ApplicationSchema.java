@@ -58,34 +58,6 @@ public record ApplicationSchema(
     unchecked = List.copyOf(unchecked);
   }
 
-  /** For a MicroProfile application. */
-  public ApplicationSchema(
-      String application,
-      String version,
-      List<String> profiles,
-      boolean documents,
-      List<PropertySchema> properties,
-      List<String> mappings,
-      List<String> overridden,
-      Optional<List<String>> provided,
-      List<String> runtimeProfiles,
-      RuntimeSchema runtime,
-      List<String> unchecked) {
-    this(
-        application,
-        version,
-        profiles,
-        documents,
-        properties,
-        mappings,
-        overridden,
-        provided,
-        runtimeProfiles,
-        runtime,
-        unchecked,
-        Dialect.SMALLRYE);
-  }
-
   /** For an application whose layers follow the profiles of its runtime, without its settings. */
   public ApplicationSchema(
       String application,
@@ -107,7 +79,8 @@ public record ApplicationSchema(
         provided,
         profiles,
         RuntimeSchema.NONE,
-        List.of());
+        List.of(),
+        Dialect.SMALLRYE);
   }
 
   public ApplicationSchema withRuntime(RuntimeSchema other) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.holdfast.formats.schema.SchemaKey.Kind;
@@ -69,7 +70,8 @@ class SchemaJsonTest {
                 Optional.of(List.of()),
                 List.of(),
                 new RuntimeSchema(new TreeMap<>(Map.of("quarkus.http", "{port=int}"))),
-                List.of("any value: a reason")))) {
+                List.of("any value: a reason"),
+                Dialect.SMALLRYE))) {
       assertEquals(Optional.of(schema), SchemaJson.read(SchemaJson.write(schema)));
     }
   }

@@ -1,6 +1,5 @@
 package io.holdfast.server.schema;
 
-import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -14,10 +13,7 @@ import io.holdfast.server.schema.application.ApplicationRule;
 import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.application.Findings;
 import io.holdfast.server.schema.application.LayerIndex;
-import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -84,6 +80,10 @@ final class ApplicationCheck {
     return newest.containsKey(version) ? newest.get(version) : parser.apply(version);
   }
 
+  private ApplicationRule ruleOf(Declarations version, List<String> profiles) {
+    return new ApplicationRule(place, version, profiles, List.copyOf(newest.values()));
+  }
+
   /** Looks beyond the newest versions, which costs too much to do for every unknown name. */
   private boolean isDeclaredByAny(String name) {
     return declared.computeIfAbsent(
@@ -135,7 +135,7 @@ final class ApplicationCheck {
   }
 
   private Set<String> profilesIn(Write write) {
-    Set<String> profiles = profilesIn(KeyState.read(values, List.of()).after(write));
+    Set<String> profiles = profilesIn(KeyState.EMPTY.after(write));
     write.puts().forEach(put -> place.profileOf(put.key().toString()).ifPresent(profiles::add));
     return profiles;
   }
@@ -175,39 +175,10 @@ final class ApplicationCheck {
   List<Finding> ofVersion(Declarations version) {
     List<String> profiles = version.schema().profiles();
     SortedMap<Octets, StoredValue> stored = read(place.layers(profiles)).values();
-    return new ApplicationRule(place, version, profiles, List.copyOf(newest.values()))
+    return ruleOf(version, profiles)
         .check(
             Optional.empty(), layersOf(stored, Set.of()), stored.keySet(), name -> true, findings)
         .all();
-  }
-
-  /** The effective properties, from the layers that the caller may read in full. */
-  PropertyTable table(List<String> active, Optional<Dialect> assumed, boolean maskEncrypted) {
-    Optional<Dialect> dialect =
-        new KnownApplications(store, viewer)
-            .dialectOf(place, catalog, assumed, Map.of())
-            .effective();
-    List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
-    Map<Boolean, List<String>> readable =
-        place.layers(profiles).stream()
-            .collect(Collectors.partitioningBy(layer -> viewer.admits(layer, false)));
-    return PropertyTable.of(
-        new Application(
-                place,
-                read(readable.get(true)).values(),
-                new Application.Context(
-                    readable.get(false)::contains,
-                    maskEncrypted
-                        ? cache.markedSecrets(store, place)
-                        : cache.declaredSecrets(store, place)))
-            .readAs(dialect.orElse(Dialect.SMALLRYE), true),
-        profiles,
-        catalog.versions().stream()
-            .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
-            .map(one -> one.name().id())
-            .toList(),
-        declarationsUnder(profiles),
-        dialect.isPresent());
   }
 
   /** The newest versions, and all that were published with these profiles. */
@@ -250,26 +221,21 @@ final class ApplicationCheck {
     }
 
     private boolean accepts(Map<Octets, Optional<StoredValue>> write) {
-      List<LayerIndex> indexes = new ArrayList<>();
-      for (String layer : layers) {
-        if (!unread.contains(layer)) {
-          Optional<LayerIndex> index = cache.indexAt(store, place, layer);
-          if (index.isEmpty()) {
-            return false;
-          }
-          indexes.add(index.get());
-        } else if (!viewer.readableParts(KeyRange.prefix(layer)).isEmpty()) {
-          return false;
-        }
+      Optional<List<LayerIndex>> indexes =
+          viewer.cached(
+              layers,
+              layer -> !unread.contains(layer),
+              layer -> cache.indexAt(store, place, layer));
+      if (indexes.isEmpty()) {
+        return false;
       }
-      List<Declarations> others = List.copyOf(newest.values());
       List<ApplicationRule> rules =
           Stream.concat(versions.stream(), catalog.previous(profiles).stream())
-              .map(one -> new ApplicationRule(place, declarationsOf(one), profiles, others))
+              .map(version -> ruleOf(declarationsOf(version), profiles))
               .toList();
-      return indexes.stream().mapToLong(LayerIndex::storedBytes).sum() <= KeyState.BYTES_MAX
+      return indexes.get().stream().mapToLong(LayerIndex::storedBytes).sum() <= KeyState.BYTES_MAX
           && new AffectedKeys(
-                  place, unread, indexes, ranges -> KeyState.read(values, ranges).values())
+                  place, unread, indexes.get(), ranges -> KeyState.read(values, ranges).values())
               .accept(write, store.revision() + 1, rules);
     }
 
@@ -330,11 +296,11 @@ final class ApplicationCheck {
     private void run(Optional<Application> before, Application after, Set<Octets> changed) {
       // Parses the documents here, because they outlive the check of each version.
       layers.forEach(after::dependenciesOf);
-      List<Declarations> others = List.copyOf(newest.values());
+
       for (StoredSchema version : versions) {
         WorkMeter.part(
             () ->
-                new ApplicationRule(place, declarationsOf(version), profiles, others)
+                ruleOf(declarationsOf(version), profiles)
                     .check(
                         before, after, changed, ApplicationCheck.this::isDeclaredByAny, findings));
       }

@@ -3,6 +3,7 @@ package io.holdfast.server.schema;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
@@ -16,6 +17,7 @@ import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.json.JsonSchemaRule;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -197,7 +199,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return findings.stream().map(finding -> new Result(finding, mode, sharedLayer)).toList();
   }
 
-  private ApplicationCheck application(Catalog catalog, ApplicationKeys place) {
+  ApplicationCheck application(Catalog catalog, ApplicationKeys place) {
     return new ApplicationCheck(store, viewer, cache, catalog, place);
   }
 
@@ -272,13 +274,46 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
         });
   }
 
-  /** An application's effective properties; {@code profiles} has the strongest first. */
+  /**
+   * An application's properties in the layers that the viewer may read in full; {@code active} has
+   * the strongest profile first.
+   */
   public PropertyTable table(
-      Catalog catalog,
       ApplicationKeys place,
-      List<String> profiles,
+      List<String> active,
       Optional<Dialect> assumed,
       boolean maskEncrypted) {
-    return application(catalog, place).table(profiles, assumed, maskEncrypted);
+    Catalog catalog = catalog(place.target());
+    Optional<Dialect> dialect =
+        new KnownApplications(store, viewer)
+            .dialectOf(place, catalog, assumed, Map.of())
+            .effective();
+    List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
+    List<KeyRange> readable =
+        place.layers(profiles).stream().map(KeyRange::prefix).filter(viewer::mayRead).toList();
+    return PropertyTable.of(
+        model(place, KeyState.read(store, readable).values(), maskEncrypted)
+            .readAs(dialect.orElse(Dialect.SMALLRYE), true),
+        profiles,
+        catalog.versions().stream()
+            .sorted(Comparator.comparing(one -> !one.profiles().equals(profiles)))
+            .map(one -> one.name().id())
+            .toList(),
+        application(catalog, place).declarationsUnder(profiles),
+        dialect.isPresent(),
+        catalog.mode().toString());
+  }
+
+  /** The application with these values, as plans and tables show it to the viewer. */
+  Application model(
+      ApplicationKeys place, SortedMap<Octets, StoredValue> values, boolean maskEncrypted) {
+    return new Application(
+        place,
+        values,
+        new Application.Context(
+            layer -> !viewer.mayRead(KeyRange.prefix(layer)),
+            maskEncrypted
+                ? cache.markedSecrets(store, place)
+                : cache.declaredSecrets(store, place)));
   }
 }

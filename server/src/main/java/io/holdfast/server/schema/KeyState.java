@@ -7,7 +7,6 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +23,7 @@ import java.util.TreeSet;
 /** A copy of some ranges of the store, to which a write can be applied. Immutable. */
 final class KeyState {
   static final long BYTES_MAX = 16 << 20;
+  static final KeyState EMPTY = new KeyState(new TreeMap<>(), 0);
   private static final int BYTES_PER_KEY = 100;
   private static final Octets TYPE_SUFFIX = Octets.of(CompanionKey.suffix());
 
@@ -55,7 +55,8 @@ final class KeyState {
             if (bytes[0] > BYTES_MAX) {
               throw EtcdError.TOO_LARGE_FOR_SCHEMA_CHECK.asException();
             }
-            versions.put(Octets.of(pair.key()), versionOf(pair));
+            versions.put(
+                Octets.of(pair.key()), new Version(Octets.of(pair.value()), pair.modRevision()));
           });
     }
     return new KeyState(versions, store.revision());
@@ -85,10 +86,6 @@ final class KeyState {
     return versions.subMap(Octets.of(range.start()), Octets.of(range.end())).entrySet().stream()
         .mapToLong(one -> BYTES_PER_KEY + one.getKey().length() + one.getValue().value().length())
         .sum();
-  }
-
-  private static Version versionOf(KeyValue pair) {
-    return new Version(Octets.of(pair.value()), pair.modRevision());
   }
 
   /** Takes a write of keys in the ranges. */

@@ -47,7 +47,7 @@ public final class Planner {
   private static final int NOTE_CHARS_MAX = 600;
 
   private final StoreView store;
-  private final SchemaCache cache;
+  private final FullCheck check;
   private final Viewer viewer;
   private final Options options;
   private final KnownApplications known;
@@ -63,10 +63,10 @@ public final class Planner {
   private boolean oversized;
   private boolean schemaFree;
 
-  public Planner(StoreView store, SchemaCache cache, Viewer viewer, Options options) {
-    this.store = store;
-    this.cache = cache;
-    this.viewer = viewer;
+  public Planner(FullCheck check, Options options) {
+    this.check = check;
+    this.store = check.store();
+    this.viewer = check.viewer();
     this.options = options;
     this.known = new KnownApplications(store, viewer);
   }
@@ -104,7 +104,7 @@ public final class Planner {
           for (Octets key : KeyState.differences(before, after)) {
             place.layerOf(key.toString()).ifPresent(layer -> admits(key, () -> layer));
           }
-          Application former = application(place, readable(place, before));
+          Application former = check.model(place, readable(place, before), true);
           return compare(former, former.withValues(readable(place, after)));
         });
     return page(Optional.empty());
@@ -120,7 +120,7 @@ public final class Planner {
 
   private boolean isSchemaFree(Octets key) {
     KeyRange range = KeyRange.single(key.toByteArray());
-    return viewer.mayRead(range) && !cache.index().concerns(range);
+    return viewer.mayRead(range) && !check.cache().index().concerns(range);
   }
 
   private boolean mayRead(Octets key) {
@@ -181,12 +181,13 @@ public final class Planner {
   /** Empty for a key that belongs to no application. */
   public Optional<Layer> layerOf(Octets key) {
     String name = key.toString();
+    SchemaIndex index = check.cache().index();
     return isInternal(name)
         ? Optional.empty()
         : options
             .prefix()
             .flatMap(root -> Layer.of(name, root))
-            .or(() -> cache.index().rootOf(key.toByteArray()).flatMap(root -> Layer.of(name, root)))
+            .or(() -> index.rootOf(key.toByteArray()).flatMap(root -> Layer.of(name, root)))
             .or(() -> Layer.of(name));
   }
 
@@ -257,7 +258,7 @@ public final class Planner {
             .values();
     Map<Octets, Optional<StoredValue>> changes = new HashMap<>();
     place.owners().forEach(owner -> changes.putAll(writes.getOrDefault(owner, Map.of())));
-    Application stored = application(place, before);
+    Application stored = check.model(place, before, true);
     Plan.Application plan = compare(stored, stored.with(changes));
     boolean unused =
         viewer.mayRead(KeyRange.prefix(place.target()))
@@ -270,17 +271,9 @@ public final class Planner {
         plan.problems());
   }
 
-  private Application application(ApplicationKeys place, SortedMap<Octets, StoredValue> values) {
-    return new Application(
-        place,
-        values,
-        new Application.Context(
-            layer -> !viewer.mayRead(KeyRange.prefix(layer)), cache.markedSecrets(store, place)));
-  }
-
   private Plan.Application compare(Application before, Application after) {
     ApplicationKeys place = after.place();
-    Catalog catalog = cache.catalog(store, place.target());
+    Catalog catalog = check.catalog(place.target());
     Set<List<String>> profiles = new LinkedHashSet<>(options.profiles());
     if (viewer.mayRead(KeyRange.prefix(place.target()))) {
       catalog.versions().forEach(version -> profiles.addAll(version.profileLists()));
@@ -297,7 +290,7 @@ public final class Planner {
             before.readAs(dialect, true),
             after.readAs(dialect, true),
             changed,
-            new ApplicationCheck(store, viewer, cache, catalog, place)::declarationsUnder);
+            check.application(catalog, place)::declarationsUnder);
     Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
     comparison.secretKeys().forEach(secretKeys::add);
     place.owners().forEach(unexamined::remove);

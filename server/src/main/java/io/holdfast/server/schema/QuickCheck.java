@@ -9,7 +9,6 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.ApplicationRule;
 import io.holdfast.server.schema.application.Declarations;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +94,11 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
       if (layers.stream().noneMatch(key::startsWith)) {
         continue;
       }
-      Optional<List<Dependencies>> known = dependenciesOf(place, layers, !place.isOwn(key));
+      Optional<List<Dependencies>> known =
+          viewer.cached(
+              layers,
+              layer -> viewer.admits(layer, !place.isOwn(key) && place.isOwn(layer)),
+              layer -> cache.dependenciesIfCurrent(place.target(), layer));
       for (StoredSchema version :
           Iterables.concat(
               environment.getValue(), catalog.previous(environment.getKey()).stream().toList())) {
@@ -109,23 +112,5 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
       }
     }
     return true;
-  }
-
-  /** Of the layers that a full check would read; empty unless all are known. */
-  private Optional<List<Dependencies>> dependenciesOf(
-      ApplicationKeys place, List<String> layers, boolean shared) {
-    List<Dependencies> all = new ArrayList<>();
-    for (String layer : layers) {
-      if (viewer.admits(layer, shared && place.isOwn(layer))) {
-        Optional<Dependencies> known = cache.dependenciesIfCurrent(place.target(), layer);
-        if (known.isEmpty()) {
-          return Optional.empty();
-        }
-        all.add(known.get());
-      } else if (!viewer.readableParts(KeyRange.prefix(layer)).isEmpty()) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(all);
   }
 }

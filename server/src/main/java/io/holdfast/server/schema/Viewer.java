@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -93,6 +95,20 @@ public final class Viewer {
       unreadable.add(foreign ? "the layers of some applications" : layer);
     }
     return readable;
+  }
+
+  /** What is cached of the layers that a full check would read; empty unless that covers them. */
+  <T> Optional<List<T>> cached(
+      List<String> layers, Predicate<String> admitted, Function<String, Optional<T>> cache) {
+    List<T> all = new ArrayList<>();
+    for (String layer : layers) {
+      Optional<T> known = admitted.test(layer) ? cache.apply(layer) : Optional.empty();
+      if (known.isEmpty() && !readableParts(KeyRange.prefix(layer)).isEmpty()) {
+        return Optional.empty();
+      }
+      known.ifPresent(all::add);
+    }
+    return Optional.of(all);
   }
 
   /** Notes keys that were left out for their size. */

@@ -8,7 +8,6 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,28 +118,19 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
         || !deletes.stream().allMatch(KeyRange::isSingle)) {
       return Optional.empty();
     }
-    Map<Octets, Optional<String>> types = new HashMap<>();
     Map<Octets, Optional<StoredValue>> values = new LinkedHashMap<>();
     for (KeyRange deleted : deletes) {
-      CompanionKey.owner(deleted.start())
-          .ifPresentOrElse(
-              owner -> types.put(Octets.of(owner), Optional.empty()),
-              () -> values.put(Octets.of(deleted.start()), Optional.empty()));
-    }
-    for (Command.Put put : puts) {
-      CompanionKey.owner(put.key().bytes())
-          .ifPresent(
-              owner ->
-                  types.put(
-                      Octets.of(owner), Optional.of(Octets.of(put.value()).toString().strip())));
-    }
-    for (Command.Put put : puts) {
-      if (CompanionKey.owner(put.key().bytes()).isEmpty()) {
-        Octets key = Octets.of(put.key().bytes());
-        Optional<String> type = types.getOrDefault(key, Optional.empty());
-        values.put(key, Optional.of(StoredValue.of(Octets.of(put.value()), type)));
+      if (CompanionKey.owner(deleted.start()).isEmpty()) {
+        values.put(Octets.of(deleted.start()), Optional.empty());
       }
     }
-    return values.keySet().containsAll(types.keySet()) ? Optional.of(values) : Optional.empty();
+    KeyState.EMPTY
+        .after(this)
+        .values()
+        .forEach((key, value) -> values.put(key, Optional.of(value)));
+    // A content type that is written alone depends on its stored key.
+    return ranges().allMatch(key -> values.containsKey(Octets.of(key.start())))
+        ? Optional.of(values)
+        : Optional.empty();
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.Constraint;
@@ -148,7 +149,8 @@ final class SchemaBuilder {
         provided,
         surroundings.profiles(),
         runtime,
-        reasons.lines());
+        reasons.lines(),
+        Dialect.SMALLRYE);
   }
 
   private Optional<List<String>> provided() {

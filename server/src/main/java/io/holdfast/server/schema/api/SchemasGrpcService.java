@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.DeclaredSecret;
@@ -56,6 +57,7 @@ import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.application.PropertyTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
+import io.holdfast.server.schema.usecase.SchemaUseCases.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +94,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
     Answers.send(
         observer,
         () -> schemas().set(caller(), request.getTarget(), document, mode(request.getMode())),
-        (header, findings) ->
-            SchemaSetResponse.newBuilder()
-                .setHeader(header)
-                .addAllFindings(findings(findings))
-                .build());
+        SchemasGrpcService::setResponse);
   }
 
   @Override
@@ -104,11 +102,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
     Answers.send(
         observer,
         () -> schemas().setNext(caller(), file(request), request.getTtlSeconds()),
-        (header, findings) ->
-            SchemaSetResponse.newBuilder()
-                .setHeader(header)
-                .addAllFindings(findings(findings))
-                .build());
+        SchemasGrpcService::setResponse);
   }
 
   @Override
@@ -117,12 +111,19 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
     Answers.send(
         observer,
         () -> schemas().checkVersion(caller(), file(request)),
-        (header, findings) ->
-            SchemaCheckResponse.newBuilder()
-                .setHeader(header)
-                .addAllFindings(findings(findings))
-                .setChecked(true)
-                .build());
+        SchemasGrpcService::checkResponse);
+  }
+
+  private static SchemaSetResponse setResponse(ResponseHeader header, List<Finding> found) {
+    return SchemaSetResponse.newBuilder().setHeader(header).addAllFindings(findings(found)).build();
+  }
+
+  private static SchemaCheckResponse checkResponse(ResponseHeader header, Verdict verdict) {
+    return SchemaCheckResponse.newBuilder()
+        .setHeader(header)
+        .addAllFindings(findings(verdict.findings()))
+        .setChecked(verdict.checked())
+        .build();
   }
 
   private static SchemaFile.Request file(SchemaVersionRequest request) {
@@ -251,12 +252,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
             request.getChangesCount() == 0
                 ? schemas().checkStored(caller(), request.getPrefix())
                 : schemas().checkChanges(caller(), changes(request)),
-        (header, verdict) ->
-            SchemaCheckResponse.newBuilder()
-                .setHeader(header)
-                .addAllFindings(findings(verdict.findings()))
-                .setChecked(verdict.checked())
-                .build());
+        SchemasGrpcService::checkResponse);
   }
 
   private static List<Operation> changes(SchemaCheckRequest request) {
@@ -328,16 +324,14 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
         (header, found) ->
             PropertiesResponse.newBuilder()
                 .setHeader(header)
-                .addAllLayers(found.table().layers())
+                .addAllLayers(found.layers())
                 .addAllUnreadableLayers(found.unreadableLayers())
-                .addAllVersions(found.table().versions())
-                .addAllUnchecked(found.table().unchecked())
-                .setDialect(found.table().dialect().map(Dialect::toString).orElse(""))
-                .setMode(found.mode().toString())
+                .addAllVersions(found.versions())
+                .addAllUnchecked(found.unchecked())
+                .setDialect(found.dialect().map(Dialect::toString).orElse(""))
+                .setMode(found.mode())
                 .addAllProperties(
-                    found.table().rows().stream()
-                        .map(row -> property(row, request.getReveal()))
-                        .toList())
+                    found.rows().stream().map(row -> property(row, request.getReveal())).toList())
                 .build());
   }
 

@@ -28,6 +28,8 @@ import java.util.TreeSet;
  */
 public record PropertyTable(
     List<String> layers,
+    List<String> unreadableLayers,
+    String mode,
     List<String> versions,
     List<Row> rows,
     List<String> unchecked,
@@ -72,8 +74,9 @@ public record PropertyTable(
       List<String> profiles,
       List<String> versions,
       List<Declarations> declared,
-      boolean dialectKnown) {
-    return new Builder(stored, profiles, declared).build(versions, dialectKnown);
+      boolean dialectKnown,
+      String mode) {
+    return new Builder(stored, profiles, declared).build(stored, versions, dialectKnown, mode);
   }
 
   private static final class Builder {
@@ -100,7 +103,7 @@ public record PropertyTable(
       }
     }
 
-    PropertyTable build(List<String> ids, boolean dialectKnown) {
+    PropertyTable build(Application stored, List<String> ids, boolean dialectKnown, String mode) {
       Set<String> names = new TreeSet<>(config.names());
       // The comma-separated form of a list repeats its elements.
       names.removeIf(
@@ -118,6 +121,8 @@ public record PropertyTable(
       Set<String> secrets = resolution.secretsAmong(names);
       return new PropertyTable(
           config.layers(),
+          config.layers().stream().filter(stored.context().unread()).toList(),
+          mode,
           ids,
           names.stream().map(name -> row(name, secrets.contains(config.identity(name)))).toList(),
           resolution.versions().stream().findFirst().map(Declarations::unchecked).orElse(List.of()),

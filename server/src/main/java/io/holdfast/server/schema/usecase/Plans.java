@@ -11,6 +11,7 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.Viewer;
@@ -89,15 +90,7 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
       String root, Caller caller, long revision, List<Map<Octets, Optional<StoredValue>>> steps) {
     List<Plan.SecretKeys> pages = new ArrayList<>();
     for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-      Options options =
-          new Options(
-              Optional.of(root),
-              Set.of(),
-              Set.of(),
-              List.of(),
-              false,
-              after.get(),
-              Optional.empty());
+      Options options = under(root, false, after.get());
       Plan page = WorkMeter.part(() -> planner(caller, revision, options).ofChanges(steps));
       pages.add(page.secrets());
       after = page.next();
@@ -136,18 +129,18 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
       SortedMap<Octets, StoredValue> before,
       SortedMap<Octets, StoredValue> after,
       boolean reveal) {
-    Options options =
-        new Options(
-            Optional.of(prefix), Set.of(), Set.of(), List.of(), reveal, "", Optional.empty());
-    return planner(caller, member.store().currentRevision(), options)
+    return planner(caller, member.store().currentRevision(), under(prefix, reveal, ""))
         .between(new ApplicationKeys(prefix, application), before, after);
   }
 
+  private static Options under(String root, boolean reveal, String after) {
+    return new Options(
+        Optional.of(root), Set.of(), Set.of(), List.of(), reveal, after, Optional.empty());
+  }
+
   private Planner planner(Caller caller, long revision, Options options) {
+    PinnedView store = new PinnedView(member.store(), revision, bytes -> {});
     return new Planner(
-        new PinnedView(member.store(), revision, bytes -> {}),
-        cache,
-        new Viewer(member.applier().auth(), caller),
-        options);
+        new FullCheck(store, cache, new Viewer(member.applier().auth(), caller)), options);
   }
 }

@@ -88,9 +88,6 @@ public record SchemaUseCases(
    */
   public record Verdict(List<Finding> findings, boolean checked) {}
 
-  /** An application's properties, without those in the layers that the caller may not read. */
-  public record Properties(PropertyTable table, List<String> unreadableLayers, Mode mode) {}
-
   /** The same, with its work accounted for in the reservation of a call, and ended with it. */
   public SchemaUseCases within(ResponseMemory other) {
     return new SchemaUseCases(member, keyValues, leases, work, cache, others, Optional.of(other));
@@ -171,7 +168,7 @@ public record SchemaUseCases(
   }
 
   /** What would keep a version from starting with the stored keys. */
-  public CompletionStage<Response<List<Finding>>> checkVersion(
+  public CompletionStage<Response<Verdict>> checkVersion(
       Caller caller, SchemaFile.Request request) {
     return withFile(
         caller,
@@ -181,7 +178,9 @@ public record SchemaUseCases(
           for (String layer : file.layers()) {
             member.applier().auth().checkKeys(caller, KeyRange.prefix(layer), AccessKind.READ);
           }
-          return limited(Stream.concat(file.warning().stream(), check.ofVersion(file).stream()));
+          return new Verdict(
+              limited(Stream.concat(file.warning().stream(), check.ofVersion(file).stream())),
+              true);
         });
   }
 
@@ -355,7 +354,7 @@ public record SchemaUseCases(
   }
 
   /** The effective properties; {@code profiles} has the strongest first. */
-  public CompletionStage<Response<Properties>> properties(
+  public CompletionStage<Response<PropertyTable>> properties(
       Caller caller,
       ApplicationKeys place,
       List<String> profiles,
@@ -368,14 +367,7 @@ public record SchemaUseCases(
               .applier()
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
-          Catalog catalog = check.catalog(place.target());
-          PropertyTable table = check.table(catalog, place, profiles, assumed, maskEncrypted);
-          return new Properties(
-              table,
-              table.layers().stream()
-                  .filter(layer -> !check.viewer().mayRead(KeyRange.prefix(layer)))
-                  .toList(),
-              catalog.mode());
+          return check.table(place, profiles, assumed, maskEncrypted);
         });
   }
 
@@ -393,11 +385,7 @@ public record SchemaUseCases(
     return work.admit(
         caller,
         requestBytes,
-        () ->
-            read(
-                caller,
-                check ->
-                    new Planner(check.store(), cache, check.viewer(), options).ofChanges(steps)));
+        () -> read(caller, check -> new Planner(check, options).ofChanges(steps)));
   }
 
   private <T> CompletionStage<Response<T>> read(Caller caller, Function<FullCheck, T> reader) {
