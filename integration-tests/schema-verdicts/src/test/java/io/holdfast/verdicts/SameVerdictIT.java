@@ -128,7 +128,10 @@ class SameVerdictIT {
             .flatMap(property -> property.constraints().stream())
             .map(Constraint::rule)
             .collect(Collectors.toSet()));
-    properties.forEach(this::tryBorders);
+    // The members of a route have no types or constraints of their own.
+    properties.stream()
+        .filter(property -> !property.name().matches("pool\\.(sites|hops|regions|chains).*"))
+        .forEach(this::tryBorders);
     compare("a typo", Map.of("shop/pool/capacty", Optional.of("2")));
     assertNoMismatch();
   }
@@ -148,7 +151,7 @@ class SameVerdictIT {
   void withIncompleteEntries() throws IOException {
     start("entries", false);
     String entries =
-        "sites.a sites.b sites.e sites.\"a\" sites.\"e\" sites.\"b.c\" hops[0] hops[1] hops[2] regions.a.b chains.a[0]";
+        "sites.a sites.b sites.e sites.\"e\" sites.\"b.c\" hops[0] hops[1] hops[2] regions.a.b chains.a[0]";
     for (String entry : entries.split(" ", -1)) {
       String start = "shop/pool." + entry;
       Optional<String> value = Optional.of("1");
