@@ -125,6 +125,7 @@ final class GeneratedRequests {
       case "revision" -> isFor("history.*rollback|planrollback") ? anyOf("1", "5", "20") : "";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
       case "message" -> isFor("reject") ? "no" : "";
+      case "dialectsof" -> anyOf("", any(PREFIXES));
       case "as" -> "owner";
       case "status" -> "firing";
       case "currentpassword", "newpassword" -> "not-the-password";
@@ -151,7 +152,9 @@ final class GeneratedRequests {
   }
 
   private boolean flag(String field) {
-    return random.nextInt(field.matches("ignore.*|.*_only|deleted|conditional") ? 8 : 2) == 0;
+    // With fewer flags, a generated start is more likely to be valid.
+    boolean rare = field.matches("ignore.*|.*_only|deleted|conditional") || isFor("/start");
+    return random.nextInt(rare ? 8 : 2) == 0;
   }
 
   JsonObject message(Descriptor type, int depth) {
