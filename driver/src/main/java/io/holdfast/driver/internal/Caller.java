@@ -220,6 +220,16 @@ final class Caller {
     }
   }
 
+  /**
+   * Forgets the token after a timeout. A wiped or restored etcd does not refuse a token of its
+   * predecessor: it waits until it has reached the Raft index in it.
+   */
+  synchronized void doubtToken() {
+    if (token != null && token.isDone()) {
+      token = null;
+    }
+  }
+
   static HoldfastException connectionClosed() {
     return new HoldfastException(ErrorState.CONNECTION_CLOSED, "the connection is closed");
   }

@@ -40,6 +40,7 @@ final class EndpointPool {
   private final TargetServerType target;
   private final boolean inTurn;
   private final boolean sticky;
+  private final Clusters clusters = new Clusters();
   private final AtomicInteger turn = new AtomicInteger();
   private final List<Endpoint> left = new ArrayList<>();
   private List<SrvRecord> given;
@@ -64,12 +65,14 @@ final class EndpointPool {
    */
   private record Candidate(Endpoint endpoint, SrvRecord given, boolean isMember) {
     /** Lower ones are better. */
-    int rank(TargetServerType target, long nowNanos) {
+    int rank(TargetServerType target, Clusters clusters, long nowNanos) {
       int untried = given != null || endpoint.hasAnswered() ? 0 : 1;
       int stranger = isMember ? 0 : 1;
       int priority = given == null ? 0 : given.priority();
       int late = endpoint.hasTimedOut(nowNanos) ? 1 : 0;
-      int kind = untried * ROLES + target.rank(endpoint.role());
+      int kind =
+          (untried * Clusters.RANKS + clusters.rank(endpoint)) * ROLES
+              + target.rank(endpoint.role());
       return ((kind * 2 + late) * 2 + stranger) * PRIORITIES + priority;
     }
 
@@ -127,6 +130,7 @@ final class EndpointPool {
     left.removeIf(Endpoint::isGone);
     before.keySet().removeAll(wanted.keySet());
     before.values().forEach(Endpoint::leave);
+    before.values().forEach(clusters::forget);
     left.addAll(before.values());
   }
 
@@ -164,7 +168,7 @@ final class EndpointPool {
     boolean alike = true;
     for (Candidate candidate : present) {
       if (candidate.endpoint().waitNanos(nowNanos) <= 0) {
-        int rank = candidate.rank(target, nowNanos);
+        int rank = candidate.rank(target, clusters, nowNanos);
         if (rank < best) {
           best = rank;
           weight = 0;
@@ -189,7 +193,7 @@ final class EndpointPool {
     Endpoint chosen = null;
     for (Candidate candidate : present) {
       if (candidate.endpoint().waitNanos(nowNanos) <= 0
-          && candidate.rank(target, nowNanos) == best) {
+          && candidate.rank(target, clusters, nowNanos) == best) {
         chosen = candidate.endpoint();
         passed -= alike ? 1 : candidate.weight();
         if (passed < 0) {
@@ -213,7 +217,7 @@ final class EndpointPool {
   private int rankOf(Endpoint endpoint, long nowNanos) {
     for (Candidate candidate : candidates) {
       if (candidate.endpoint().equals(endpoint)) {
-        return candidate.rank(target, nowNanos);
+        return candidate.rank(target, clusters, nowNanos);
       }
     }
     return Integer.MAX_VALUE;
@@ -232,7 +236,7 @@ final class EndpointPool {
             .noneMatch(
                 other ->
                     other.endpoint().waitNanos(nowNanos) <= 0
-                        && other.rank(target, nowNanos) < rank);
+                        && other.rank(target, clusters, nowNanos) < rank);
   }
 
   private Choice soonest(List<Candidate> present, long nowNanos) {
@@ -270,6 +274,10 @@ final class EndpointPool {
   /** Those that may be chosen at present. */
   List<Endpoint> all() {
     return candidates.stream().map(Candidate::endpoint).toList();
+  }
+
+  Clusters clusters() {
+    return clusters;
   }
 
   int size() {

@@ -3,6 +3,7 @@ package io.holdfast.driver.internal;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.driver.Consistency;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -22,6 +23,7 @@ import io.holdfast.driver.internal.wire.RangeMerger;
 import io.holdfast.driver.internal.wire.StreamProgress;
 import io.holdfast.driver.internal.wire.WatchMessage;
 import io.holdfast.driver.internal.wire.Wire;
+import io.holdfast.driver.shared.internal.ClusterListener;
 import io.holdfast.driver.shared.internal.Failures;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,6 +95,7 @@ final class ManagedWatch implements Watch {
   private boolean storeReplaced;
   private int failures;
   private int refusals;
+  private int timeouts;
 
   // Both null with a single range.
   private RangeMerger merger;
@@ -120,6 +123,9 @@ final class ManagedWatch implements Watch {
   }
 
   void start() {
+    if (listener instanceof ClusterListener) {
+      caller.endpoints().clusters().stayWithOne();
+    }
     post(this::begin);
   }
 
@@ -215,10 +221,14 @@ final class ManagedWatch implements Watch {
             });
   }
 
-  /** A compaction, or a lagging member, between two pages is no outage. */
+  /** A compaction, a lagging member or another cluster between two pages is no outage. */
   private void listingFailed(HoldfastException failure, int retries) {
     ErrorState state = failure.errorState();
     if (retries < LISTING_RETRIES
+        && listener instanceof ClusterListener
+        && (state == ErrorState.STORE_REPLACED || state == ErrorState.FUTURE_REVISION)) {
+      requests.learnClusters(request.range(), () -> post(() -> list(retries + 1)));
+    } else if (retries < LISTING_RETRIES
         && (state == ErrorState.COMPACTED || state == ErrorState.FUTURE_REVISION)) {
       list(retries + 1);
     } else {
@@ -240,6 +250,9 @@ final class ManagedWatch implements Watch {
     storeReplaced = false;
     interrupted = false;
     nextRevision = listing.revision() + 1;
+    if (listener instanceof ClusterListener choosing) {
+      choosing.onCluster(caller.endpoints().clusters().cluster(listing.clusterId()));
+    }
     listener.onResync(resync);
     openStream();
   }
@@ -299,6 +312,7 @@ final class ManagedWatch implements Watch {
     if (from != stream) {
       return;
     }
+    caller.endpoints().clusters().note(from.endpoint(), message.header().getClusterId());
     if (knownStore.isOther(message.header())) {
       replaced(from);
     } else if (message.isCancelled()) {
@@ -405,6 +419,7 @@ final class ManagedWatch implements Watch {
     interrupted = false;
     stood = true;
     refusals = 0;
+    timeouts = 0;
     listener.onConnected(from.endpoint().name());
     from.requestNext();
     if (merging != null) {
@@ -443,15 +458,7 @@ final class ManagedWatch implements Watch {
       return;
     }
     KeyRange range = merging == null ? request.range() : merging.rangeOf(message);
-    over(from, cancelStatus(message.cancelReason()), range);
-  }
-
-  /** A watch is refused in words alone; they may stand behind a code that is spelled out. */
-  private static Status cancelStatus(String reason) {
-    int text = reason.indexOf("etcdserver: ");
-    String description = text < 0 ? reason : reason.substring(text);
-    Failure meaning = Failure.of(Status.UNKNOWN.withDescription(description));
-    return Status.fromCode(meaning.codes().get(0)).withDescription(description);
+    over(from, WatchStream.cancelStatus(message.cancelReason()), range);
   }
 
   /** A stream ended by itself. */
@@ -463,7 +470,16 @@ final class ManagedWatch implements Watch {
     if (from.livedLong()) {
       failures = 0;
     }
+    countTimeout(from.hasTimedOut());
     over(from, status, request.range());
+  }
+
+  /** Other clients keep their token: they may read without the quorum that a sign-in needs. */
+  private void countTimeout(boolean late) {
+    if (late && listener instanceof ClusterListener && ++timeouts >= caller.endpoints().size()) {
+      timeouts = 0;
+      caller.doubtToken();
+    }
   }
 
   private void over(WatchStream from, Status status, KeyRange range) {
@@ -495,6 +511,7 @@ final class ManagedWatch implements Watch {
   /** Tries again after a pause, unless trying again cannot help. */
   private void failed(HoldfastException cause, Runnable retry) {
     interrupted = true;
+    countTimeout(cause.reason() == ErrorReason.SLOW_RESPONSE);
     if (isHopeless(cause.errorState())) {
       end(Optional.of(cause));
       return;

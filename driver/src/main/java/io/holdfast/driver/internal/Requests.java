@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Every request of the protocol that the driver makes; answers complete on transport threads. */
 final class Requests {
@@ -141,6 +142,17 @@ final class Requests {
                   : CompletableFuture.completedFuture(pages);
             },
             pageExecutor);
+  }
+
+  /** Sends as many reads as there are endpoints, since an error does not name its cluster. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The next step meets the same failure.
+  void learnClusters(KeyRange readable, Runnable next) {
+    RangeRequest request = RangeRequest.of(readable).countOnly();
+    CompletableFuture.allOf(
+            Stream.generate(() -> range(request))
+                .limit(caller.endpoints().size())
+                .toArray(CompletableFuture<?>[]::new))
+        .whenComplete((done, failure) -> next.run());
   }
 
   CompletableFuture<PutResult> put(PutRequest request) {

@@ -14,6 +14,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.observe.Answer;
 import io.holdfast.driver.internal.wire.PreviewMessages;
+import io.holdfast.driver.internal.wire.RawRangeResponse;
 import io.holdfast.driver.shared.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -478,6 +479,9 @@ final class UnaryCall<Q, A> {
       }
       if (status.isOk() && answer != null) {
         endpoint.succeeded();
+        if (answer instanceof RawRangeResponse read && caller.endpoints().size() > 1) {
+          caller.endpoints().clusters().note(endpoint, read.clusterId());
+        }
         result.complete(answer, endpoint.name());
       } else if (status.isOk()) {
         failed(

@@ -66,6 +66,11 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
     return endpoint;
   }
 
+  /** Whether the member did not create the watcher in time. */
+  boolean hasTimedOut() {
+    return givenUp;
+  }
+
   Optional<String> token() {
     return token;
   }
@@ -226,6 +231,14 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
       endpoint.failed(System.nanoTime());
     }
     watch.post(() -> watch.broken(this, reason));
+  }
+
+  /** A watch is refused in words alone; they may stand behind a code that is spelled out. */
+  static Status cancelStatus(String reason) {
+    int text = reason.indexOf("etcdserver: ");
+    String description = text < 0 ? reason : reason.substring(text);
+    Failure meaning = Failure.of(Status.UNKNOWN.withDescription(description));
+    return Status.fromCode(meaning.codes().get(0)).withDescription(description);
   }
 
   /** Hands a message over as it is, without reading it. */

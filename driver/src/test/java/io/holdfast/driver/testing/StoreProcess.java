@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -221,6 +222,28 @@ public final class StoreProcess implements AutoCloseable {
   public void replace() {
     deleteAll(directory.resolve("data"));
     restart();
+  }
+
+  /** Copies the data of the killed member, for {@link #restore}. */
+  public void backUp() {
+    copyAll(directory.resolve("data"), directory.resolve("backup"));
+  }
+
+  /** Starts it again with the data of {@link #backUp}. */
+  public void restore() {
+    deleteAll(directory.resolve("data"));
+    copyAll(directory.resolve("backup"), directory.resolve("data"));
+    restart();
+  }
+
+  private static void copyAll(Path from, Path to) {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private void launch() {

@@ -76,6 +76,22 @@ public final class RawRangeResponse {
     this.content = content;
   }
 
+  /** The cluster ID in the header that servers send first; 0 if there is none. */
+  public long clusterId() {
+    FieldReader in = new FieldReader(content);
+    try {
+      return in.nextField() == HEADER ? header(in).getClusterId() : 0;
+    } catch (IOException reportedByPage) {
+      return 0;
+    }
+  }
+
+  private static ResponseHeader header(FieldReader in) throws IOException {
+    in.open();
+    int length = in.rest();
+    return ResponseHeader.parser().parseFrom(in.window(), in.position() - length, length);
+  }
+
   byte[] content() {
     return content;
   }
@@ -113,11 +129,7 @@ public final class RawRangeResponse {
     long count = 0;
     for (int field = in.nextField(); field != 0; field = in.nextField()) {
       switch (field) {
-        case HEADER -> {
-          in.open();
-          int length = in.rest();
-          header = ResponseHeader.parser().parseFrom(in.window(), in.position() - length, length);
-        }
+        case HEADER -> header = header(in);
         case KEYS -> {
           in.open();
           keyValues.add(keys.read());
