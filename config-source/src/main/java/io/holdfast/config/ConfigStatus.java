@@ -9,7 +9,8 @@ import org.eclipse.microprofile.config.Config;
  *
  * @param store the store's endpoints
  * @param revision the revision of the current values; 0 if the store has never provided any
- * @param current whether the store is connected, so that every change arrives
+ * @param current whether the store is connected, so that every change arrives, and no value is
+ *     retained from a store that was replaced
  * @param since when this status began
  */
 public record ConfigStatus(String store, long revision, boolean current, Instant since) {

@@ -2,6 +2,7 @@ package io.holdfast.config.core;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.keys.Overlays;
+import io.holdfast.config.core.keys.SourceKeys;
 import io.holdfast.config.core.keys.StoredKeys;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.rollout.Candidate;
@@ -18,18 +19,17 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.WatchBatch;
-import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -44,17 +44,20 @@ import java.util.stream.Stream;
  */
 public abstract class LiveStore implements AutoCloseable {
   private static final System.Logger LOG = Loggers.named("LiveStore");
-  private static final long REOPEN_SECONDS = 15;
 
   private final SourceSettings settings;
   private final Connection connection;
   private final String endpoints;
 
-  /** Guards itself and the next two fields, and is taken before this object's own lock. */
+  /** Guards itself and the next three fields, and is taken before this object's own lock. */
   private final StoredKeys keys;
 
   private final Overlays overlays;
   private long keysRevision;
+  private SourceKeys source = SourceKeys.NONE;
+
+  /** Why the store is ignored, while it lacks the expected name. */
+  private volatile Optional<String> wrongStore = Optional.empty();
 
   private final CountDownLatch loaded = new CountDownLatch(1);
   private final CountDownLatch loadedOrRefused = new CountDownLatch(1);
@@ -164,10 +167,11 @@ public abstract class LiveStore implements AutoCloseable {
         settings.layers().profiles(),
         settings.layers());
     saved = saver.flatMap(ValueSaver::read);
+    saved.ifPresent(file -> contact.savedAt(file.at()));
     if (saved.isPresent() && container) {
       saver.ifPresent(ValueSaver::awaitFollower);
     }
-    watch();
+    new StoreWatch(connection, settings, new SnapshotKeeper()).open();
     try {
       boolean answered =
           loadedOrRefused.await(settings.startupTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -277,7 +281,6 @@ public abstract class LiveStore implements AutoCloseable {
     }
     snapshot = saved.get().snapshot();
     told = snapshot;
-    contact.savedAt(saved.get().at());
     contact.missingAtStart();
     LOG.log(
         System.Logger.Level.WARNING,
@@ -287,7 +290,7 @@ public abstract class LiveStore implements AutoCloseable {
         Long.toString(snapshot.revision()),
         saved.get().at(),
         lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(""),
-        StatusTracker.describe(lastFailure));
+        wrongStore.isPresent() ? "is ignored" : StatusTracker.describe(lastFailure));
     return true;
   }
 
@@ -313,10 +316,6 @@ public abstract class LiveStore implements AutoCloseable {
         "{0}; starting without them, they will be loaded when the store is available{1}",
         reason,
         advice().orElse(""));
-  }
-
-  private void watch() {
-    connection.watchAll(settings.layers().ranges(), new SnapshotKeeper());
   }
 
   /** The remedy, if the store has refused the credentials or denied a layer. */
@@ -354,7 +353,7 @@ public abstract class LiveStore implements AutoCloseable {
   }
 
   public StoreStatus status() {
-    return contact.status(endpoints, snapshot.revision());
+    return contact.status(endpoints, snapshot, wrongStore.isPresent());
   }
 
   @Override
@@ -374,8 +373,11 @@ public abstract class LiveStore implements AutoCloseable {
    */
   private List<String> swap() {
     overlays.reached(keysRevision);
+    if (wrongStore.isPresent()) {
+      return keepStored(Map.of(ConfigSetting.STORE_NAME.key(), wrongStore.get()));
+    }
     boolean fits = keys.size() <= settings.keysMax();
-    contact.takesOver(fits);
+    contact.takesOver(fits && source.retained().isEmpty());
     if (fits) {
       return takeOver();
     }
@@ -392,11 +394,15 @@ public abstract class LiveStore implements AutoCloseable {
             + snapshot.revision();
     LOG.log(System.Logger.Level.ERROR, tooMany);
     lastFailure = Optional.of(new IllegalStateException(tooMany));
+    return keepStored(tooManyKeys());
+  }
+
+  private List<String> keepStored(Map<String, String> reasons) {
     if (snapshot.beneath().isPresent()) {
-      // A rollback must not have to wait until the keys fit again.
-      return replace(snapshot.stored(), Set.of(), true, tooManyKeys());
+      // A rollback must not have to wait until the store is followed again.
+      return replace(snapshot.stored(), Set.of(), true, reasons);
     }
-    reject(tooManyKeys());
+    reject(reasons);
     return List.of();
   }
 
@@ -415,7 +421,7 @@ public abstract class LiveStore implements AutoCloseable {
     Map<String, String> present = fits ? overlays.problems() : tooManyKeys();
     // Under the lock, since the saved values may become the snapshot until the first listing.
     synchronized (this) {
-      ConfigSnapshot next = snapshot.stored().with(keysRevision, updates);
+      ConfigSnapshot next = snapshot.stored().with(keysRevision, updates).from(source);
       if (fits && !overlays.isEmpty()) {
         boolean same = snapshot.beneath().isPresent() && !otherOverlays && updates.isEmpty();
         next = same ? snapshot.above(next) : overlays.onTopOf(next);
@@ -448,6 +454,8 @@ public abstract class LiveStore implements AutoCloseable {
       saver.ifPresent(file -> file.save(next));
     } else if (first || changed) {
       saver.ifPresent(file -> file.offer(next));
+    } else if (present.isEmpty()) {
+      saver.ifPresent(file -> file.refresh(next.stored()));
     }
     if (changed && readers().findAny().isPresent()) {
       changing(former, next, names, otherOverlays);
@@ -498,7 +506,9 @@ public abstract class LiveStore implements AutoCloseable {
     @Override
     public Set<String> overlay(String run, List<KeyChange> changes) {
       synchronized (keys) {
-        overlays.add(run, changes);
+        if (wrongStore.isEmpty()) {
+          overlays.add(run, changes);
+        }
         return Set.copyOf(swap());
       }
     }
@@ -540,42 +550,59 @@ public abstract class LiveStore implements AutoCloseable {
     }
   }
 
-  private final class SnapshotKeeper implements WatchListener {
+  private final class SnapshotKeeper implements StoreWatch.Receiver {
+    private SourceKeys announced = SourceKeys.NONE;
+
     @Override
-    public void onResync(WatchResync resync) {
-      ConfigSnapshot lastGood = ConfigSnapshot.EMPTY;
-      if (resync.storeReplaced()) {
-        publisher.ifPresent(SchemaPublisher::storeReplaced);
-      } else if (loaded.getCount() > 0) {
-        lastGood = saved.map(SavedValues.Saved::snapshot).orElse(lastGood);
-      }
+    public void onSource(SourceKeys next) {
+      announced = next;
+    }
+
+    @Override
+    public ConfigSnapshot stored() {
+      return loaded.getCount() == 0
+          ? snapshot.stored()
+          : saved.map(SavedValues.Saved::snapshot).orElse(ConfigSnapshot.EMPTY);
+    }
+
+    @Override
+    public void onWrongStore(String reason) {
+      lastFailure = Optional.of(new IllegalStateException(reason));
+      contact.refused();
       synchronized (keys) {
-        replaceKeys(resync, lastGood);
+        wrongStore = Optional.of(reason);
         swap();
-      }
-      report.ifPresent(instance -> instance.runs(snapshot.revision()));
-      if (resync.storeReplaced()) {
-        report.ifPresent(InstanceReport::storeReplaced);
       }
       loadedOrRefused.countDown();
     }
 
-    private void replaceKeys(WatchResync resync, ConfigSnapshot lastGood) {
-      if (resync.storeReplaced()) {
-        keys.forget();
-        overlays.storeReplaced();
+    @Override
+    public void onResync(WatchResync resync) {
+      boolean replaced = resync.storeReplaced() && loadedOrRefused.getCount() == 0;
+      if (replaced) {
+        publisher.ifPresent(SchemaPublisher::storeReplaced);
       }
-      keys.replaceAll(resync.keyValues(), snapshot.stored().properties().keySet(), lastGood);
-      keysRevision = resync.revision();
-      if (resync.storeReplaced()) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "the store at {0} was replaced or restored; replacing all previous values with"
-                + " its {1} keys of revision {2}",
-            endpoints,
-            Integer.toString(keys.size()),
-            Long.toString(resync.revision()));
+      // An unreadable key finds its former properties there.
+      ConfigSnapshot lastGood =
+          loaded.getCount() > 0 || !announced.retained().isEmpty()
+              ? stored()
+              : ConfigSnapshot.EMPTY;
+      synchronized (keys) {
+        if (replaced) {
+          keys.forget();
+          overlays.storeReplaced();
+        }
+        keys.replaceAll(resync.keyValues(), stored().properties().keySet(), lastGood);
+        keysRevision = resync.revision();
+        source = announced;
+        wrongStore = Optional.empty();
+        swap();
       }
+      report.ifPresent(instance -> instance.runs(snapshot.revision()));
+      if (replaced) {
+        report.ifPresent(InstanceReport::storeReplaced);
+      }
+      loadedOrRefused.countDown();
     }
 
     @Override
@@ -583,6 +610,7 @@ public abstract class LiveStore implements AutoCloseable {
       synchronized (keys) {
         keys.apply(batch.events());
         keysRevision = batch.revision();
+        source = announced;
         swap();
       }
       if (snapshot.revision() == batch.revision()) {
@@ -624,23 +652,11 @@ public abstract class LiveStore implements AutoCloseable {
       LOG.log(
           System.Logger.Level.ERROR,
           "the configuration store rejected the watch; retrying every "
-              + REOPEN_SECONDS
+              + StoreWatch.REJECTED_SECONDS
               + " s"
               + advice().orElse(""),
           cause.get());
       loadedOrRefused.countDown();
-      CompletableFuture.delayedExecutor(REOPEN_SECONDS, TimeUnit.SECONDS)
-          .execute(LiveStore.this::reopen);
-    }
-  }
-
-  private void reopen() {
-    if (!closed) {
-      try {
-        watch();
-      } catch (HoldfastException closedMeanwhile) {
-        LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
-      }
     }
   }
 }

@@ -2,49 +2,39 @@ package io.holdfast.config.core;
 
 import io.holdfast.api.internal.PlatformFiles;
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.SourceKeys;
+import io.holdfast.config.core.log.Loggers;
 import io.holdfast.formats.keys.StoredProperty;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.holdfast.formats.saved.SavedFile;
+import io.holdfast.formats.saved.SavedFile.UnusableException;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The last good values in a file, for a start without the store.
- *
- * <p>The file begins with {@code holdfast-config}, a byte for the format's version and one for
- * whether the rest is encrypted. The rest is sealed, see {@link SavedValuesEnvelope}, and holds
- * whose values they are, when they were saved, their revision and each property with its
- * visibility. It is replaced as a whole, and only its owner may read it.
+ * The last good values in a {@link SavedFile}, for a start without the store, and the values from
+ * before the last accidents in files beside it. Each is replaced as a whole, and only its owner may
+ * read it.
  */
 final class SavedValues {
-  private static final byte[] MARK = "holdfast-config".getBytes(StandardCharsets.US_ASCII);
-  private static final int VERSION = 3;
+  private static final System.Logger LOG = Loggers.named("SavedValues");
 
-  /** Format 2 has no literal values. It is written while there are none. */
-  private static final int VERSION_WITHOUT_LITERALS = 2;
+  /** The suffixes of the previous files, the newest first. */
+  private static final List<String> PREVIOUS = List.of(".previous", ".previous-2", ".previous-3");
 
-  /** Format 1 has no visibility: each property is listed. */
-  private static final int VERSION_WITHOUT_VISIBILITY = 1;
-
-  /** By the byte that stands for each in the file. */
-  private static final List<StoredProperty.Visibility> VISIBILITIES =
-      List.of(
-          StoredProperty.Visibility.LISTED,
-          StoredProperty.Visibility.UNLISTED,
-          StoredProperty.Visibility.EVENTS_ONLY);
+  /** For this long, a further loss may be part of the same accident or of its repair. */
+  private static final Duration AFTERMATH = Duration.ofHours(1);
 
   private final Path file;
   private final String owner;
@@ -62,130 +52,104 @@ final class SavedValues {
   /** What a file holds. */
   record Saved(ConfigSnapshot snapshot, Instant at) {}
 
-  /** The file cannot be used, and why. */
-  static final class UnusableException extends Exception {
-    private static final long serialVersionUID = 1;
-
-    UnusableException(String reason) {
-      super(reason);
-    }
-  }
-
   /**
    * What was saved last; empty if nothing was.
    *
    * @throws UnusableException if the file is damaged, another's, or encrypted with another key
    */
   Optional<Saved> read() throws IOException, UnusableException {
-    if (!Files.exists(file)) {
+    return read(file);
+  }
+
+  private Optional<Saved> read(Path from) throws IOException, UnusableException {
+    if (!Files.exists(from)) {
       return Optional.empty();
     }
-    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
-      byte[] mark = in.readNBytes(MARK.length);
-      if (!Arrays.equals(mark, MARK)) {
-        throw new UnusableException("not a saved values file");
+    try (InputStream in = Files.newInputStream(from)) {
+      SavedFile saved = SavedFile.read(in, seal);
+      if (!saved.layers().equals(owner)) {
+        throw new UnusableException("the file belongs to " + saved.layers());
       }
-      int version = in.read();
-      if (version < VERSION_WITHOUT_VISIBILITY || version > VERSION) {
-        throw new UnusableException(
-            "unsupported format version " + version + "; supported versions are 1 to " + VERSION);
-      }
-      int encrypted = in.read();
-      if (encrypted != 0 && encrypted != 1) {
-        throw new UnusableException("the file is corrupt");
-      }
-      return Optional.of(parse(seal.open(in.readAllBytes(), encrypted == 1), version));
-    }
-  }
-
-  private Saved parse(byte[] content, int version) throws IOException, UnusableException {
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(content))) {
-      String savedOwner = readText(in);
-      if (!savedOwner.equals(owner)) {
-        throw new UnusableException("the file belongs to " + savedOwner);
-      }
-      Instant at = Instant.ofEpochMilli(in.readLong());
-      long revision = in.readLong();
-      int count = in.readInt();
       Map<String, Optional<StoredProperty>> properties = new HashMap<>();
-      for (int index = 0; index < count; index++) {
-        String name = readText(in);
-        StoredProperty property = new StoredProperty(readText(in), readText(in), in.readLong());
-        if (version == VERSION && in.readBoolean()) {
-          property = property.asLiteral(readText(in));
-        }
-        properties.put(
-            name,
-            Optional.of(
-                version == VERSION_WITHOUT_VISIBILITY
-                    ? property
-                    : property.with(VISIBILITIES.get(in.readByte()))));
-      }
-      return new Saved(ConfigSnapshot.EMPTY.with(revision, properties), at);
+      saved.properties().forEach((name, property) -> properties.put(name, Optional.of(property)));
+      ConfigSnapshot snapshot = ConfigSnapshot.EMPTY.with(saved.revision(), properties);
+      return Optional.of(new Saved(snapshot.from(SourceKeys.of(saved)), saved.at()));
     }
   }
 
-  private static String readText(DataInputStream in) throws IOException {
-    return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+  /** Keeps the values from before an accident as the newest previous file. */
+  void keepPrevious(ConfigSnapshot before, ConfigSnapshot after) throws IOException {
+    if (isAftermath(before.source(), after.source())) {
+      return;
+    }
+    // Only up to the first gap, so that a write that fails again and again displaces nothing.
+    int gap = 0;
+    while (gap < PREVIOUS.size() - 1 && Files.exists(previous(gap))) {
+      gap++;
+    }
+    for (int index = gap; index > 0; index--) {
+      PlatformFiles.move(previous(index - 1), previous(index));
+    }
+    write(before, previous(0));
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "the previous values are kept in {0}; `holdfast import --saved-values` writes them back",
+        previous(0));
+  }
+
+  /** Whether a recent previous file has all that is lost now, or at least twice as many keys. */
+  private boolean isAftermath(SourceKeys before, SourceKeys after) throws IOException {
+    try {
+      return read(previous(0))
+          .filter(kept -> kept.at().plus(AFTERMATH).isAfter(Instant.now()))
+          .map(kept -> kept.snapshot().source())
+          .filter(
+              kept ->
+                  kept.keys().size() >= 2 * before.keys().size()
+                      || before.lostIn(after).allMatch(kept::holds))
+          .isPresent();
+    } catch (UnusableException unusable) {
+      LOG.log(System.Logger.Level.INFO, "rotating {0}: {1}", previous(0), unusable.getMessage());
+      return false;
+    }
+  }
+
+  private Path previous(int index) {
+    return file.resolveSibling(file.getFileName() + PREVIOUS.get(index));
   }
 
   /** Takes the place of what was saved before, or leaves it as it is. */
   void write(ConfigSnapshot snapshot) throws IOException {
-    int version =
-        snapshot.properties().values().stream().anyMatch(StoredProperty::isLiteral)
-            ? VERSION
-            : VERSION_WITHOUT_LITERALS;
-    byte[] sealed = seal.close(content(snapshot, version));
+    write(snapshot, file);
+  }
+
+  private void write(ConfigSnapshot snapshot, Path target) throws IOException {
+    SourceKeys source = snapshot.source();
+    SavedFile content =
+        new SavedFile(
+            owner,
+            Instant.now(),
+            snapshot.revision(),
+            snapshot.properties(),
+            source.clusterId(),
+            source.toSaved(),
+            source.retained());
+    ByteBuffer buffer = ByteBuffer.wrap(content.toBytes(seal));
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     Path next =
         PlatformFiles.createPrivateTempFile(directory, file.getFileName().toString(), ".next");
     try {
       try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.write(MARK);
-        all.write(version);
-        all.write(seal.encrypts() ? 1 : 0);
-        all.write(sealed);
-        ByteBuffer buffer = ByteBuffer.wrap(all.toByteArray());
         while (buffer.hasRemaining()) {
           channel.write(buffer);
         }
         channel.force(true);
       }
-      PlatformFiles.move(next, file);
+      PlatformFiles.move(next, target);
     } finally {
       Files.deleteIfExists(next);
     }
-  }
-
-  private byte[] content(ConfigSnapshot snapshot, int version) throws IOException {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    DataOutputStream out = new DataOutputStream(content);
-    writeText(out, owner);
-    out.writeLong(System.currentTimeMillis());
-    out.writeLong(snapshot.revision());
-    out.writeInt(snapshot.properties().size());
-    for (Map.Entry<String, StoredProperty> entry : snapshot.properties().entrySet()) {
-      writeText(out, entry.getKey());
-      writeText(out, entry.getValue().value());
-      writeText(out, entry.getValue().key());
-      out.writeLong(entry.getValue().modRevision());
-      if (version == VERSION) {
-        out.writeBoolean(entry.getValue().isLiteral());
-        if (entry.getValue().isLiteral()) {
-          writeText(out, entry.getValue().text());
-        }
-      }
-      out.writeByte(VISIBILITIES.indexOf(entry.getValue().visibility()));
-    }
-    return content.toByteArray();
-  }
-
-  private static void writeText(DataOutputStream out, String text) throws IOException {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    out.writeInt(bytes.length);
-    out.write(bytes);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ final class StatusTracker {
 
   private boolean missingAtStart;
 
-  /** False while the store has more keys than may be held. */
+  /** False while the store has more keys than may be held, or while values are retained. */
   private boolean takingOver = true;
 
   /** When the values in force were last known to be the store's, while they are not. */
@@ -72,8 +73,9 @@ final class StatusTracker {
     if (away) {
       LOG.log(
           System.Logger.Level.INFO,
-          "reconnected to the configuration store at {0}; values are live again",
-          endpoint);
+          "reconnected to the configuration store at {0}{1}",
+          endpoint,
+          snapshot.source().retained().isEmpty() ? "; values are live again" : "");
     } else if (!foundBefore) {
       LOG.log(
           System.Logger.Level.INFO,
@@ -160,7 +162,9 @@ final class StatusTracker {
     }
   }
 
-  synchronized StoreStatus status(String endpoints, long revision) {
-    return new StoreStatus(endpoints, revision, there, since);
+  synchronized StoreStatus status(String endpoints, ConfigSnapshot snapshot, boolean wrongStore) {
+    List<String> retained =
+        wrongStore ? snapshot.listedNames().stream().sorted().toList() : snapshot.retainedNames();
+    return new StoreStatus(endpoints, snapshot.revision(), there, since, wrongStore, retained);
   }
 }

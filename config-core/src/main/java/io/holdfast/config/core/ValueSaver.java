@@ -1,7 +1,9 @@
 package io.holdfast.config.core;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.SourceKeys;
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.formats.saved.SavedFile.UnusableException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,20 +45,34 @@ public final class ValueSaver implements AutoCloseable {
   /** The values that were last found good. */
   private Optional<ConfigSnapshot> lastGood = Optional.empty();
 
+  /** The values that the file has, or is about to get. */
+  private ConfigSnapshot filed = ConfigSnapshot.EMPTY;
+
+  /** The latest snapshot, if it has changed keys but no property. */
+  private Optional<ConfigSnapshot> refreshed = Optional.empty();
+
+  /** The values from before an accident, until the next write. */
+  private Optional<ConfigSnapshot> previous = Optional.empty();
+
   private long savedAtNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** So that a full disk is told of once. Guarded by {@link #writing}. */
   private boolean failing;
+
+  /** Previous values that must be written before the file is. Guarded by {@link #writing}. */
+  private Optional<ConfigSnapshot> unkept = Optional.empty();
 
   ValueSaver(SavedValues file) {
     this.file = file;
   }
 
   /** What there is from before; what cannot be used is told of and counts as nothing. */
-  Optional<SavedValues.Saved> read() {
+  synchronized Optional<SavedValues.Saved> read() {
     try {
-      return file.read();
-    } catch (SavedValues.UnusableException | IOException unusable) {
+      Optional<SavedValues.Saved> saved = file.read();
+      saved.ifPresent(found -> filed = found.snapshot());
+      return saved;
+    } catch (UnusableException | IOException unusable) {
       LOG.log(
           System.Logger.Level.WARNING,
           "ignoring the saved values in {0}: {1}",
@@ -92,6 +108,7 @@ public final class ValueSaver implements AutoCloseable {
 
   /** The store has these values, of which nobody knows yet whether they can be used. */
   synchronized void offer(ConfigSnapshot snapshot) {
+    refreshed = Optional.empty();
     if (judge == Judge.NOBODY) {
       save(snapshot);
     } else if (judge == Judge.FOLLOWER_TO_COME) {
@@ -99,13 +116,37 @@ public final class ValueSaver implements AutoCloseable {
     }
   }
 
+  /** Keys have changed but no property has, so they are as good as the properties are. */
+  synchronized void refresh(ConfigSnapshot stored) {
+    refreshed = Optional.of(stored);
+    lastGood.filter(good -> hasSameValues(good, stored)).ifPresent(this::save);
+  }
+
+  private static boolean hasSameValues(ConfigSnapshot first, ConfigSnapshot second) {
+    return first.differences(second).stream().noneMatch(name -> first.differsIn(name, second));
+  }
+
   /** These values are good. The changes of a rollout are left out: it may still be rolled back. */
   public synchronized void save(ConfigSnapshot inEffect) {
-    ConfigSnapshot snapshot = inEffect.stored();
+    ConfigSnapshot snapshot =
+        refreshed
+            .filter(later -> hasSameValues(inEffect.stored(), later))
+            .orElse(inEffect.stored());
     if (inEffect.beneath().isPresent() && hidesUntriedValue(inEffect)) {
       return;
     }
     lastGood = Optional.of(snapshot);
+    SourceKeys source = snapshot.source();
+    if (!source.retained().isEmpty() && source.hasContentOf(filed.source())) {
+      // The file may be the last copy, and its age is that of the values.
+      return;
+    }
+    if (source.accidents() > filed.source().accidents()
+        && previous.isEmpty()
+        && !filed.properties().isEmpty()) {
+      previous = Optional.of(filed);
+    }
+    filed = snapshot;
     if (unsaved.isEmpty()) {
       long pause = Math.max(0, savedAtNanos + PAUSE_NANOS - System.nanoTime());
       CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS).execute(this::write);
@@ -131,19 +172,26 @@ public final class ValueSaver implements AutoCloseable {
   /** Writes at once what waits to be saved; this one does wait for the disk. */
   public void write() {
     synchronized (writing) {
-      takeUnsaved().ifPresent(this::writeFile);
+      Optional<ConfigSnapshot> taken;
+      Optional<ConfigSnapshot> before;
+      synchronized (this) {
+        taken = unsaved;
+        before = previous;
+        unsaved = Optional.empty();
+        previous = Optional.empty();
+        savedAtNanos = System.nanoTime();
+      }
+      unkept = unkept.or(() -> before);
+      taken.ifPresent(this::writeFile);
     }
-  }
-
-  private synchronized Optional<ConfigSnapshot> takeUnsaved() {
-    Optional<ConfigSnapshot> taken = unsaved;
-    unsaved = Optional.empty();
-    savedAtNanos = System.nanoTime();
-    return taken;
   }
 
   private void writeFile(ConfigSnapshot snapshot) {
     try {
+      if (unkept.isPresent()) {
+        file.keepPrevious(unkept.get(), snapshot);
+        unkept = Optional.empty();
+      }
       file.write(snapshot);
       failing = false;
     } catch (IOException unwritable) {

@@ -1,22 +1,37 @@
 package io.holdfast.config.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.core.keys.Retention;
+import io.holdfast.config.core.keys.SourceKeys;
+import io.holdfast.config.core.keys.StoredKeys;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.WatchResync;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.saved.SavedFile.UnusableException;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -36,6 +51,9 @@ class SavedValuesFileTest {
               Optional.of(new StoredProperty("grün", "config/demo/greeting", 5)),
               "db.password",
               Optional.of(new StoredProperty("canary", "config/demo/db/password", 7))));
+
+  private static final Layers LAYERS =
+      Layers.of("config/", Optional.of("demo"), List.of("prod"), List.of("prod"));
 
   @TempDir private Path directory;
 
@@ -78,11 +96,9 @@ class SavedValuesFileTest {
       byte[] damaged = whole.clone();
       damaged[position] ^= 0x20;
       Files.write(written, damaged);
-      assertThrows(
-          SavedValues.UnusableException.class, () -> file("demo", key).read(), "at " + position);
+      assertThrows(UnusableException.class, () -> file("demo", key).read(), "at " + position);
       Files.write(written, Arrays.copyOf(whole, position));
-      assertThrows(
-          SavedValues.UnusableException.class, () -> file("demo", key).read(), "to " + position);
+      assertThrows(UnusableException.class, () -> file("demo", key).read(), "to " + position);
     }
   }
 
@@ -98,6 +114,82 @@ class SavedValuesFileTest {
                     + "L3Bhc3N3b3JkAAAAAAAAAAcAAAAIZ3JlZXRpbmcAAAAFZ3LDvG4AAAAUY29uZmlnL2RlbW8vZ3JlZXRp"
                     + "bmcAAAAAAAAABQ=="));
     assertEquals(SNAPSHOT, file("demo", "").read().orElseThrow().snapshot());
+  }
+
+  @Test
+  void keysThatAreDerivedFromAnEarlierFileGiveTheSameValues() throws Exception {
+    ConfigSnapshot original =
+        snapshotOf(
+            Map.of(
+                "config/demo/application.yaml", "own: [1, 2]\ntext: |\n  line\n",
+                "config/application/application.yaml", "shared: {hosts: [a, b], port: 1}",
+                "config/demo/%prod.mode", "fast",
+                "config/demo/list[0]", "x",
+                "config/demo/mail", "{\"host\": \"post\"}",
+                "config/demo/mail\0content-type", "application/json",
+                "config/demo/password", "a$$b\n",
+                "config/demo/password\0content-type", StoredValue.LITERAL));
+    SavedValues file = file(LAYERS.toString(), "");
+    file.write(original.from(SourceKeys.NONE));
+    // Removes the empty section of the keys, and renews the checksum.
+    Path path = directory.resolve("new/config.saved");
+    byte[] whole = Files.readAllBytes(path);
+    byte[] content = Arrays.copyOfRange(whole, 17 + 32, whole.length - 17);
+    byte[] sum = MessageDigest.getInstance("SHA-256").digest(content);
+    Files.write(
+        path,
+        ByteBuffer.allocate(whole.length - 17).put(whole, 0, 17).put(sum).put(content).array());
+
+    ConfigSnapshot derived =
+        snapshotOf(List.copyOf(file.read().orElseThrow().snapshot().source().keys().values()));
+    assertEquals(original.listedNames(), derived.listedNames());
+    original.listedNames().forEach(name -> assertFalse(original.differsIn(name, derived), name));
+  }
+
+  @Test
+  void threePreviousFilesAreKeptAndProtectedLikeTheCache() throws Exception {
+    SavedValues file = file("demo", "");
+    for (int accident = 0; accident < 4; accident++) {
+      file.keepPrevious(snapshotOf(Map.of("config/demo/a", "canary" + accident)), SNAPSHOT);
+    }
+    Map<String, String> kept = new HashMap<>();
+    try (Stream<Path> files = Files.list(directory.resolve("new"))) {
+      for (Path path : files.toList()) {
+        SavedValues previous =
+            new SavedValues(path, "demo", new SavedValuesEnvelope(Optional.empty()));
+        kept.put(
+            path.getFileName().toString(),
+            previous.read().orElseThrow().snapshot().properties().get("a").value());
+        if (!OS.WINDOWS.isCurrentOs()) {
+          assertEquals(
+              "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+        }
+      }
+    }
+    assertEquals(
+        Map.of(
+            "config.saved.previous",
+            "canary3",
+            "config.saved.previous-2",
+            "canary2",
+            "config.saved.previous-3",
+            "canary1"),
+        kept);
+  }
+
+  private static ConfigSnapshot snapshotOf(Map<String, String> keys) {
+    return snapshotOf(
+        keys.keySet().stream()
+            .map(key -> new KeyValue(Bytes.utf8(key), Bytes.utf8(keys.get(key)), 2, 2, 1, 0))
+            .toList());
+  }
+
+  private static ConfigSnapshot snapshotOf(List<KeyValue> listing) {
+    Retention retention = new Retention(LAYERS, true, ConfigSnapshot.EMPTY);
+    retention.listed(new WatchResync(2, true, listing, List.of(), true), 1, Map.of());
+    StoredKeys keys = new StoredKeys(LAYERS, true);
+    keys.replaceAll(listing, List.of(), ConfigSnapshot.EMPTY);
+    return ConfigSnapshot.EMPTY.with(2, keys.takeUpdates()).from(retention.known());
   }
 
   @Test
@@ -124,8 +216,7 @@ class SavedValuesFileTest {
   }
 
   private String refusal(String owner, String key) {
-    return assertThrows(SavedValues.UnusableException.class, () -> file(owner, key).read())
-        .getMessage();
+    return assertThrows(UnusableException.class, () -> file(owner, key).read()).getMessage();
   }
 
   /** The file is kept waiting by its seal, whose key is derived under a lock. */

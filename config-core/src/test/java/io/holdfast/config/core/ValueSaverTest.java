@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

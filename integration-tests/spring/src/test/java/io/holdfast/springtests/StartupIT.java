@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.harness.Ports;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -160,6 +162,29 @@ class StartupIT extends WithStore {
       await(() -> report().contains("\"id\":"));
       assertFalse(report().contains("\"test\""), this::report);
     }
+  }
+
+  /** An unused namespace is like a wiped store with the same cluster ID and a later revision. */
+  @Test
+  void savedValuesAreRetainedUntilAnEmptyStoreIsRefilled(@TempDir Path folder) {
+    settings.put("holdfast.config.saved-values", folder.resolve("saved").toString());
+    change("title=saved");
+    start();
+    context.close();
+    settings.put("holdfast.config.driver.namespace", name);
+    start(Complete.class);
+    assertEquals("saved", property("title"));
+    Object health =
+        ReflectionTestUtils.invokeMethod(context.getBean("holdfastHealthIndicator"), "health");
+    assertTrue(
+        health.toString().matches("UP .*store replaced, .*retained=.*title.*"), health::toString);
+    Gauge retained = bean(MeterRegistry.class).get("holdfast.config.retained").gauge();
+    double before = retained.value();
+    STORE.put(name + "/config/" + name + "/title", "refilled");
+    await(() -> "refilled".equals(property("title")));
+    assertEquals(before - 1, retained.value());
+    await(() -> Files.exists(folder.resolve("saved.previous")));
+    context.close();
   }
 
   @Test

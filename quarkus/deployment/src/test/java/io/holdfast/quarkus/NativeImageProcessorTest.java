@@ -32,7 +32,7 @@ class NativeImageProcessorTest {
 
     for (String name :
         List.of(
-            "internal.core.SavedValuesEnvelope",
+            "shaded.formats.saved.SavedValuesEnvelope",
             "HoldfastConfigSource",
             "shaded.grpc.internal.RetriableStream",
             "shaded.google.protobuf.UnsafeUtil",

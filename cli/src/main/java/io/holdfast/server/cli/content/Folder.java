@@ -12,6 +12,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.reserved.CompanionKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,32 +69,37 @@ public record Folder(String path, KeyRange range) {
    * @param revision at which they did; 0 for now
    */
   public SortedMap<Bytes, KeyContent> read(Connection store, long revision) {
-    RangeRequest request = RangeRequest.of(range);
+    try (Stream<KeyValue> keyValues = store.stream(at(range, revision))) {
+      if (!range.isSingle()) {
+        return contents(keyValues);
+      }
+      List<KeyValue> withType = new ArrayList<>(keyValues.toList());
+      withType.addAll(store.range(at(KeyRange.single(typeKey(range.key())), revision)).keyValues());
+      return contents(withType.stream());
+    }
+  }
+
+  private static RangeRequest at(KeyRange keys, long revision) {
+    return revision > 0 ? RangeRequest.of(keys).atRevision(revision) : RangeRequest.of(keys);
+  }
+
+  /** The same for keys of this folder that have been read, with those of their content types. */
+  SortedMap<Bytes, KeyContent> contents(Stream<KeyValue> keyValues) {
     Map<Bytes, KeyValue> types = new TreeMap<>();
     SortedMap<Bytes, KeyContent> found = new TreeMap<>();
     int common = Bytes.utf8(path).length();
-    try (Stream<KeyValue> keyValues =
-        store.stream(revision > 0 ? request.atRevision(revision) : request)) {
-      keyValues.forEach(
-          keyValue -> {
-            if (isInternal(keyValue.key())) {
-              return;
-            }
-            Optional<byte[]> owner = CompanionKey.owner(keyValue.key().toByteArray());
-            if (owner.isPresent()) {
-              types.put(Bytes.of(owner.get()).dropFirst(common), keyValue);
-            } else {
-              found.put(keyValue.key().dropFirst(common), held(keyValue));
-            }
-          });
-    }
-    if (range.isSingle()) {
-      RangeRequest ofType = RangeRequest.of(KeyRange.single(typeKey(Bytes.utf8(path))));
-      store
-          .range(revision > 0 ? ofType.atRevision(revision) : ofType)
-          .keyValues()
-          .forEach(type -> types.put(Bytes.EMPTY, type));
-    }
+    keyValues.forEach(
+        keyValue -> {
+          if (isInternal(keyValue.key())) {
+            return;
+          }
+          Optional<byte[]> owner = CompanionKey.owner(keyValue.key().toByteArray());
+          if (owner.isPresent()) {
+            types.put(Bytes.of(owner.get()).dropFirst(common), keyValue);
+          } else {
+            found.put(keyValue.key().dropFirst(common), held(keyValue));
+          }
+        });
     types.forEach(
         (name, type) ->
             found.computeIfPresent(

@@ -72,6 +72,13 @@ public final class ImportCommand implements Comparison {
       description = "Like --replace, but also in the layers of the file's profile sections.")
   private boolean replaceProfiles;
 
+  @Option(
+      names = "--saved-values",
+      description =
+          "FILE is an application's cache file: write back its keys that are in FOLDER, such as"
+              + " config. The passphrase is read from HOLDFAST_CONFIG_SAVED_VALUES_KEY.")
+  private boolean savedValues;
+
   @Override
   public ApplyOptions undertaking() {
     return undertaking;
@@ -81,6 +88,9 @@ public final class ImportCommand implements Comparison {
   public Integer call() {
     // First, since standard input may begin with the password.
     Access access = connection.access();
+    if (savedValues) {
+      return importSavedValues(access);
+    }
     ImportPlan plan =
         ImportedFile.read(
             file,
@@ -119,6 +129,23 @@ public final class ImportCommand implements Comparison {
             target ->
                 dialects.record(
                     Map.of(target, Dialect.SPRING), false, note -> Notes.print(spec, note)));
+  }
+
+  private int importSavedValues(Access access) {
+    if (replace
+        || replaceProfiles
+        || spec.mixins().get("fileOptions").options().stream()
+            .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+      throw CommandFailure.usage(
+          "--saved-values writes keys back as they were stored",
+          "Omit --replace, --replace-profiles and the options for reading a file.");
+    }
+    SavedValuesImport saved = new SavedValuesImport(file, Folder.of(folder));
+    return undertaking.runInSteps(
+        inSteps,
+        access,
+        writing(saved.targets()),
+        store -> saved.changes(store, note -> Notes.print(spec, note)));
   }
 
   /** What the plan changes in the store as it is now. */

@@ -52,7 +52,7 @@ public final class ImportedFile {
     return plan;
   }
 
-  private static byte[] content(String file) throws IOException {
+  static byte[] content(String file) throws IOException {
     if (file.equals(STANDARD_INPUT)) {
       return bounded(System.in);
     }

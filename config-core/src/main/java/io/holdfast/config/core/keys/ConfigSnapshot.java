@@ -2,8 +2,10 @@ package io.holdfast.config.core.keys;
 
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.saved.SavedFile;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,14 +17,17 @@ import java.util.Set;
  * @param properties the properties by name
  * @param firstElements for each list, how many properties make up its element 0
  * @param beneath what the stored keys alone give, if a rollout's changes are on top of them
+ * @param source the stored keys
  */
 public record ConfigSnapshot(
     long revision,
     PersistentMap<StoredProperty> properties,
     PersistentMap<Integer> firstElements,
-    Optional<ConfigSnapshot> beneath) {
+    Optional<ConfigSnapshot> beneath,
+    SourceKeys source) {
   public static final ConfigSnapshot EMPTY =
-      new ConfigSnapshot(0, PersistentMap.empty(), PersistentMap.empty(), Optional.empty());
+      new ConfigSnapshot(
+          0, PersistentMap.empty(), PersistentMap.empty(), Optional.empty(), SourceKeys.NONE);
 
   /** What the store has after further changes: each property, or nothing where it is gone. */
   public ConfigSnapshot with(long newRevision, Map<String, Optional<StoredProperty>> changes) {
@@ -44,12 +49,32 @@ public record ConfigSnapshot(
         newRevision,
         properties.with(changes),
         counts.isEmpty() ? firstElements : firstElements.with(counts),
-        beneath);
+        beneath,
+        source);
+  }
+
+  /** The same properties as the result of these keys. */
+  public ConfigSnapshot from(SourceKeys keys) {
+    return new ConfigSnapshot(revision, properties, firstElements, beneath, keys);
+  }
+
+  /** The sorted names of the properties that are retained from a store that was replaced. */
+  public List<String> retainedNames() {
+    if (source.retained().isEmpty()) {
+      return List.of();
+    }
+    return listedNames().stream()
+        .filter(
+            name ->
+                !name.equals(SavedFile.STORE_NAME) && source.retains(properties.get(name).key()))
+        .sorted()
+        .toList();
   }
 
   /** These properties as the result of a rollout's changes to those of {@code stored}. */
   public ConfigSnapshot above(ConfigSnapshot stored) {
-    return new ConfigSnapshot(stored.revision, properties, firstElements, Optional.of(stored));
+    return new ConfigSnapshot(
+        stored.revision, properties, firstElements, Optional.of(stored), stored.source);
   }
 
   /** This snapshot without the changes of rollouts. */

@@ -40,7 +40,7 @@ final class KeyReader {
     }
   }
 
-  private static boolean isType(Bytes key) {
+  static boolean isType(Bytes key) {
     int length = key.length() - TYPE_OF.length();
     return length > 0 && key.byteAt(length) == 0 && key.dropFirst(length).equals(TYPE_OF);
   }

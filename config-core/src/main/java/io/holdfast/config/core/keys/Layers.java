@@ -5,6 +5,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.saved.SavedFile;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,6 +56,11 @@ public record Layers(
   /** The range of each layer. */
   public List<KeyRange> ranges() {
     return prefixes.stream().distinct().map(KeyRange::prefix).toList();
+  }
+
+  /** The key that names the store. It is in the shared layer, which every instance may read. */
+  public Bytes storeNameKey() {
+    return prefixes.get(prefixes.size() - 1).concat(Bytes.utf8(SavedFile.STORE_NAME));
   }
 
   /** What to do when reading a layer is denied. */

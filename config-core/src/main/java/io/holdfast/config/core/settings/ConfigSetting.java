@@ -49,6 +49,19 @@ public enum ConfigSetting {
       "Behavior when the store is unreachable at startup. `fail`: startup fails with a"
           + " message that lists the endpoints. `start-empty`: the application starts without"
           + " the store's values and loads them once it connects."),
+  /** What to do with a store that has lost the keys. */
+  ON_REPLACED(
+      "holdfast.config.on-replaced",
+      "retain",
+      "Behavior when a [replaced store](../operations/accidents.md) has no keys in a layer."
+          + " `retain`: the layer keeps its last known values until it is refilled. `follow`: its"
+          + " values are dropped."),
+  /** Pins the store. */
+  STORE_NAME(
+      "holdfast.config.store-name",
+      "",
+      "If set, the application [ignores a store](../operations/accidents.md#pin-the-store) unless"
+          + " the key `holdfast-store-name` in the shared layer has this value."),
   /** How long to wait at the start. */
   STARTUP_TIMEOUT(
       "holdfast.config.startup-timeout",

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * @param documents whether the entries of documents become properties
  * @param startEmpty whether to start without a store that does not answer
  * @param startupTimeout how long to wait for it
+ * @param retains whether a layer keeps its values if a replaced store has no keys in it
+ * @param storeName the name that the store must have, if it is pinned
  * @param savedValues where the last good values are kept, if they are
  * @param savedValuesKey what encrypts them, if they are encrypted
  * @param ordinal the rank among the sources
@@ -39,6 +41,8 @@ public record SourceSettings(
     boolean documents,
     boolean startEmpty,
     Duration startupTimeout,
+    boolean retains,
+    Optional<String> storeName,
     Optional<Path> savedValues,
     Optional<String> savedValuesKey,
     int ordinal,
@@ -85,6 +89,8 @@ public record SourceSettings(
             settings.flag(ConfigSetting.DOCUMENTS),
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
+            settings.choice(ConfigSetting.ON_REPLACED, "retain", "follow").equals("retain"),
+            settings.given(ConfigSetting.STORE_NAME.key()),
             settings.path(ConfigSetting.SAVED_VALUES),
             settings
                 .given(ConfigSetting.SAVED_VALUES_KEY.key())

@@ -26,6 +26,11 @@ public final class HealthData {
     stores.forEach(status -> data.put(status.store(), state(status, outcome, settled.isPresent())));
     data.put("age-seconds", following.age().toSeconds());
     data.put("lag-seconds", following.lag().toSeconds());
+    List<String> retained =
+        stores.stream().flatMap(status -> status.retained().stream()).limit(ENTRIES_MAX).toList();
+    if (!retained.isEmpty()) {
+      data.put("retained", String.join(",", retained));
+    }
     if (!outcome.restartRequired().isEmpty()) {
       data.put(
           "restart-required",
@@ -56,12 +61,18 @@ public final class HealthData {
 
   private static String state(StoreStatus status, Outcome outcome, boolean settled) {
     List<String> parts = new ArrayList<>();
-    if (!status.current()) {
+    if (!status.connected()) {
       parts.add(
-          "unreachable for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s");
+          (status.wrongStore() ? "wrong store for " : "unreachable for ")
+              + Duration.between(status.since(), Instant.now()).toSeconds()
+              + " s");
       parts.add("values of revision " + status.revision());
     } else {
       parts.add((settled ? "revision " : "applying revision ") + status.revision());
+    }
+    if (!status.retained().isEmpty()) {
+      parts.add(
+          (status.wrongStore() ? "" : "store replaced, ") + status.retained().size() + " retained");
     }
     if (!outcome.rejected().isEmpty()) {
       parts.add(outcome.rejected().size() + " rejected");

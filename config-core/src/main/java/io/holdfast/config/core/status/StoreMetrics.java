@@ -46,6 +46,13 @@ public final class StoreMetrics {
                 following,
                 StoreMetrics::revision),
             gauge(
+                "holdfast.config.retained",
+                "Number of properties that keep their values because the store was replaced",
+                "",
+                following,
+                from ->
+                    from.connections().stream().mapToInt(status -> status.retained().size()).sum()),
+            gauge(
                 "holdfast.config.rejected",
                 "Number of fields, mappings and beans whose new value was rejected",
                 "",
@@ -70,7 +77,7 @@ public final class StoreMetrics {
 
   private static double secondsAway(ApplicationStatus following) {
     return following.connections().stream()
-        .filter(status -> !status.current())
+        .filter(status -> !status.connected())
         .mapToDouble(status -> Duration.between(status.since(), Instant.now()).toMillis() / 1000.0)
         .max()
         .orElse(0);

@@ -1,12 +1,26 @@
 package io.holdfast.config.core.status;
 
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The status of the connection to a store.
  *
  * @param store its endpoints
- * @param current whether it is connected, so that every change arrives
+ * @param connected whether it is connected, so that every change arrives
  * @param since when this status began
+ * @param wrongStore whether a store responds, but lacks the expected name
+ * @param retained the properties that keep the values of a store that was replaced
  */
-public record StoreStatus(String store, long revision, boolean current, Instant since) {}
+public record StoreStatus(
+    String store,
+    long revision,
+    boolean connected,
+    Instant since,
+    boolean wrongStore,
+    List<String> retained) {
+  /** Whether all values are those of the store. */
+  public boolean current() {
+    return connected && retained.isEmpty();
+  }
+}

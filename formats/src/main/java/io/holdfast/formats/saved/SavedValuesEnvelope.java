@@ -1,6 +1,6 @@
-package io.holdfast.config.core;
+package io.holdfast.formats.saved;
 
-import io.holdfast.config.core.SavedValues.UnusableException;
+import io.holdfast.formats.saved.SavedFile.UnusableException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -20,7 +20,7 @@ import javax.crypto.spec.SecretKeySpec;
  * SHA-256 sum stands before them; with one a salt and a nonce, and they are encrypted by AES-256 in
  * GCM mode. Thread-safe.
  */
-final class SavedValuesEnvelope {
+public final class SavedValuesEnvelope {
   private static final int SUM_BYTES = 32;
   private static final int SALT_BYTES = 16;
   private static final int NONCE_BYTES = 12;
@@ -39,7 +39,7 @@ final class SavedValuesEnvelope {
 
   private record Derived(byte[] salt, SecretKey key) {}
 
-  SavedValuesEnvelope(Optional<String> passphrase) {
+  public SavedValuesEnvelope(Optional<String> passphrase) {
     this.passphrase = passphrase;
   }
 

@@ -1,0 +1,112 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Retention.Accident;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.driver.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Logs what an accident of the store does to the properties, without values. Not thread-safe. */
+final class AccidentLog {
+  private static final System.Logger LOG = Loggers.named("AccidentLog");
+  private static final int NAMES_MAX = 100;
+
+  private final String store;
+
+  // What was logged last, so that it is not repeated.
+  private Set<String> retained = Set.of();
+  private final Set<Long> wrongClusters = new HashSet<>();
+
+  AccidentLog(String endpoints) {
+    this.store = "the configuration store at " + endpoints;
+  }
+
+  /** Logs the step between two snapshots if it is an accident, and what is retained after it. */
+  void followed(Optional<Accident> accident, ConfigSnapshot before, ConfigSnapshot after) {
+    wrongClusters.clear();
+    accident.ifPresent(kind -> logAccident(kind, before, after));
+    if (retained.equals(after.source().retained())) {
+      return;
+    }
+    retained = after.source().retained();
+    if (retained.isEmpty()) {
+      LOG.log(System.Logger.Level.INFO, "all values come from " + store + " again");
+    } else {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          store
+              + " has no keys under "
+              + String.join(" and ", new TreeSet<>(retained))
+              + ", and no record of their deletion"
+              + clause("retaining the last known values", after.retainedNames())
+              + ". Restore a backup, or write the cache back with `holdfast import --saved-values`");
+    }
+  }
+
+  private void logAccident(Accident accident, ConfigSnapshot before, ConfigSnapshot after) {
+    Map<String, List<String>> names = new TreeMap<>();
+    for (String name : new TreeSet<>(before.differences(after))) {
+      if (before.differsIn(name, after)) {
+        String present = before.property(name).isPresent() ? "changed" : "added";
+        String kind = after.property(name).isPresent() ? present : "removed";
+        names.computeIfAbsent(kind, absent -> new ArrayList<>()).add(name);
+      }
+    }
+    if (names.isEmpty() && accident != Accident.REPLACED) {
+      return;
+    }
+    StringBuilder message =
+        new StringBuilder(
+            switch (accident) {
+              case REPLACED ->
+                  store
+                      + " was replaced or restored "
+                      + clusters(before.source().clusterId(), after.source().clusterId());
+              case REFILLED -> store + " was refilled";
+              case DELETED -> "a whole layer or most keys were deleted from " + store;
+            });
+    message.append("; going from revision " + before.revision() + " to " + after.revision());
+    names.forEach((kind, properties) -> message.append(clause(kind, properties)));
+    LOG.log(System.Logger.Level.WARNING, message.toString());
+  }
+
+  /** Logs that a cluster lacks the expected name, and returns that as a reason. */
+  String wrongStore(String expected, Bytes nameKey, long formerId, long clusterId) {
+    String reason =
+        "the store "
+            + clusters(formerId, clusterId)
+            + " is not named "
+            + expected
+            + ", as "
+            + ConfigSetting.STORE_NAME.key()
+            + " requires; if it is the right store, put that name into the key "
+            + nameKey;
+    if (wrongClusters.add(clusterId)) {
+      LOG.log(System.Logger.Level.WARNING, "ignoring " + store + ": " + reason);
+    }
+    return reason;
+  }
+
+  private static String clusters(long formerId, long id) {
+    return "(cluster ID "
+        + Long.toHexString(id)
+        + (formerId == 0 || formerId == id ? "" : ", previously " + Long.toHexString(formerId))
+        + ")";
+  }
+
+  private static String clause(String label, List<String> names) {
+    int shown = Math.min(names.size(), NAMES_MAX);
+    return "; "
+        + label
+        + (names.isEmpty() ? "" : ": " + String.join(", ", names.subList(0, shown)))
+        + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
+  }
+}

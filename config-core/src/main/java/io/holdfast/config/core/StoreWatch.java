@@ -1,0 +1,280 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Retention;
+import io.holdfast.config.core.keys.Retention.Accident;
+import io.holdfast.config.core.keys.Retention.Past;
+import io.holdfast.config.core.keys.SourceKeys;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Consistency;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.Watch;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.ClusterListener;
+import io.holdfast.driver.shared.internal.Failures;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Watches the layers, and shields the application from accidents of the store: it passes on nothing
+ * from a store with the wrong name, and adds the keys that {@link Retention} keeps. Thread-safe;
+ * the receiver is called with this object's lock.
+ */
+final class StoreWatch {
+  private static final System.Logger LOG = Loggers.named("StoreWatch");
+  static final long REJECTED_SECONDS = 15;
+  private static final long RETRY_MILLIS_MIN = 2000;
+
+  /** Gets the keys in effect. */
+  interface Receiver extends WatchListener {
+    /** Precedes each listing and batch, with the keys that result from it. */
+    void onSource(SourceKeys source);
+
+    /** The store lacks the expected name. A listing follows once a store has it. */
+    void onWrongStore(String reason);
+
+    /** The properties of the keys that were passed on, or else those of the cache. */
+    ConfigSnapshot stored();
+  }
+
+  private final Connection connection;
+  private final SourceSettings settings;
+  private final Receiver receiver;
+  private final Retention retention;
+  private final AccidentLog log;
+  private final Bytes nameKey;
+
+  /** How many listings in a row came from a store without the expected name. */
+  private int wrongListings;
+
+  StoreWatch(Connection connection, SourceSettings settings, Receiver receiver) {
+    this.connection = connection;
+    this.settings = settings;
+    this.receiver = receiver;
+    this.retention = new Retention(settings.layers(), settings.retains(), receiver.stored());
+    this.log = new AccidentLog(String.join(", ", connection.endpoints()));
+    this.nameKey = settings.layers().storeNameKey();
+  }
+
+  /** Watches until the connection is closed. */
+  synchronized void open() {
+    Attempt attempt = new Attempt();
+    attempt.watch = connection.watchAll(settings.layers().ranges(), attempt);
+  }
+
+  private void reopenAfter(long millis) {
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              try {
+                open();
+              } catch (HoldfastException closedMeanwhile) {
+                LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
+              }
+            });
+  }
+
+  private static long retryMillis() {
+    return ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MIN, 2 * RETRY_MILLIS_MIN);
+  }
+
+  private boolean isExpectedName(KeyValue key) {
+    return key.key().equals(nameKey)
+        && settings.storeName().equals(Optional.of(key.value().asUtf8().strip()));
+  }
+
+  /** Asks whether a layer had keys in this store when a store was last seen. */
+  private CompletableFuture<Past> past(String layer) {
+    AtomicBoolean hadKeys = new AtomicBoolean();
+    RangeRequest request =
+        RangeRequest.of(KeyRange.prefix(layer))
+            .atRevision(retention.revision())
+            .keysOnly()
+            .consistency(Consistency.LINEARIZABLE);
+    return connection
+        .async()
+        .forEachPage(
+            request,
+            page -> hadKeys.compareAndSet(false, page.stream().anyMatch(retention::isContent)))
+        .thenApply(revision -> hadKeys.get() ? Past.HAD_KEYS : Past.HAD_NONE)
+        .exceptionally(
+            failure ->
+                switch (Failures.known(failure).errorState()) {
+                  case FUTURE_REVISION -> Past.HAD_NONE;
+                  case COMPACTED -> Past.COMPACTED;
+                  default -> throw Failures.known(failure);
+                })
+        .toCompletableFuture();
+  }
+
+  /** One watch of the driver. Its fields are guarded by the lock of the outer object. */
+  private final class Attempt implements ClusterListener {
+    /** A listener must not block, so calls wait here while the store's history is read. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    private Watch watch;
+    private Cluster cluster;
+    private boolean asking;
+    private boolean ended;
+
+    private void inOrder(Runnable call) {
+      synchronized (StoreWatch.this) {
+        waiting.add(call);
+        drain();
+      }
+    }
+
+    private void drain() {
+      while (!asking && !ended && !waiting.isEmpty()) {
+        waiting.remove().run();
+      }
+    }
+
+    private void end(long reopenMillis) {
+      ended = true;
+      watch.close();
+      reopenAfter(reopenMillis);
+    }
+
+    @Override
+    public void onCluster(Cluster listed) {
+      inOrder(() -> cluster = listed);
+    }
+
+    @Override
+    public void onResync(WatchResync listing) {
+      inOrder(() -> examine(listing));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both outcomes.
+    private void examine(WatchResync listing) {
+      if (settings.storeName().isPresent()
+          && listing.keyValues().stream().noneMatch(StoreWatch.this::isExpectedName)) {
+        leaveWrongStore();
+        return;
+      }
+      cluster.prefer();
+      Map<String, CompletableFuture<Past>> asked = new HashMap<>();
+      retention.vanishedIn(listing.keyValues()).forEach(layer -> asked.put(layer, past(layer)));
+      asking = true;
+      CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+          .whenComplete((done, failure) -> answered(listing, asked, failure));
+    }
+
+    private void answered(
+        WatchResync listing, Map<String, CompletableFuture<Past>> asked, Throwable failure) {
+      synchronized (StoreWatch.this) {
+        asking = false;
+        if (ended) {
+          return;
+        }
+        if (failure != null) {
+          end(retryMillis());
+          receiver.onDisconnected(Failures.known(failure));
+          return;
+        }
+        Map<String, Past> pasts = new HashMap<>();
+        asked.forEach((layer, past) -> pasts.put(layer, past.join()));
+        try {
+          passOn(listing, pasts);
+          drain();
+        } catch (RuntimeException | Error thrown) {
+          onClosed(Optional.of(thrown));
+        }
+      }
+    }
+
+    private void passOn(WatchResync listing, Map<String, Past> pasts) {
+      ConfigSnapshot before = receiver.stored();
+      Retention.Step<KeyValue> step = retention.listed(listing, cluster.id(), pasts);
+      // Reports and schemas may have gone to the wrong store meanwhile.
+      boolean replaced =
+          wrongListings > 0 || step.accident().equals(Optional.of(Accident.REPLACED));
+      wrongListings = 0;
+      receiver.onSource(retention.known());
+      receiver.onResync(
+          new WatchResync(
+              listing.revision(), listing.initial(), step.items(), List.of(), false, replaced));
+      log.followed(step.accident(), before, receiver.stored());
+    }
+
+    /** Tries the other endpoints at once, and then again and again. */
+    private void leaveWrongStore() {
+      cluster.avoid();
+      wrongListings++;
+      boolean triedAll = wrongListings >= connection.endpoints().size();
+      end(triedAll ? retryMillis() : 0);
+      if (triedAll) {
+        receiver.onWrongStore(
+            log.wrongStore(
+                settings.storeName().orElseThrow(),
+                nameKey,
+                retention.known().clusterId(),
+                cluster.id()));
+      }
+    }
+
+    @Override
+    public void onEvents(WatchBatch batch) {
+      inOrder(() -> apply(batch));
+    }
+
+    private void apply(WatchBatch batch) {
+      if (settings.storeName().isPresent()
+          && batch.events().stream()
+              .map(WatchEvent::keyValue)
+              .anyMatch(key -> key.key().equals(nameKey) && !isExpectedName(key))) {
+        leaveWrongStore();
+        return;
+      }
+      ConfigSnapshot before = receiver.stored();
+      Retention.Step<WatchEvent> step = retention.changed(batch);
+      receiver.onSource(retention.known());
+      receiver.onEvents(new WatchBatch(batch.revision(), step.items()));
+      log.followed(step.accident(), before, receiver.stored());
+    }
+
+    @Override
+    public void onConnected(String endpoint) {
+      inOrder(() -> receiver.onConnected(endpoint));
+    }
+
+    @Override
+    public void onDisconnected(HoldfastException cause) {
+      inOrder(() -> receiver.onDisconnected(cause));
+    }
+
+    @Override
+    public void onRetryFailed(HoldfastException cause) {
+      inOrder(() -> receiver.onRetryFailed(cause));
+    }
+
+    @Override
+    public void onClosed(Optional<Throwable> cause) {
+      synchronized (StoreWatch.this) {
+        if (!ended && cause.isPresent()) {
+          end(TimeUnit.SECONDS.toMillis(REJECTED_SECONDS));
+          receiver.onClosed(cause);
+        }
+        ended = true;
+      }
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchResync;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which keys are in effect: those of the store, and those of each layer that has become
+ * empty without evidence of a deletion. Such a layer is retained until the store has a key in it.
+ *
+ * <p>Neither the cluster ID nor the revision proves that a store is the same: one that bootstraps
+ * with the same flags has the same ID, and soon as many revisions. The evidence of a deletion is
+ * its event, or the layer's keys in the store's history. After a compaction, it is another key of
+ * the application that has survived. Not thread-safe.
+ */
+public final class Retention {
+  /** What the store says about a layer at {@link #revision}. */
+  public enum Past {
+    HAD_KEYS,
+    /** The layer was empty, or the store has not reached that revision. */
+    HAD_NONE,
+    COMPACTED
+  }
+
+  /** Why many values may change at once. */
+  public enum Accident {
+    REPLACED,
+    REFILLED,
+    DELETED
+  }
+
+  /** What to apply in place of what the store has sent. */
+  public record Step<T>(List<T> items, Optional<Accident> accident) {}
+
+  private final Layers layers;
+  private final List<String> prefixes;
+  private final Bytes nameKey;
+  private final boolean retains;
+  private SourceKeys known;
+  private long revision;
+
+  /** For each layer that has any, the number of keys that give properties. */
+  private Map<String, Integer> sizes;
+
+  /**
+   * Begins with the keys of a snapshot.
+   *
+   * @param retains false to follow an empty store too
+   */
+  public Retention(Layers layers, boolean retains, ConfigSnapshot start) {
+    this.layers = layers;
+    this.prefixes = layers.prefixes().stream().map(Bytes::asUtf8).toList();
+    this.nameKey = layers.storeNameKey();
+    this.retains = retains;
+    this.known = start.source();
+    this.revision = start.revision();
+    this.sizes = count(known.keys().values());
+  }
+
+  public SourceKeys known() {
+    return known;
+  }
+
+  /** The revision at which the store was last seen. */
+  public long revision() {
+    return revision;
+  }
+
+  /** The layers that have keys here, and none in a listing. */
+  public Set<String> vanishedIn(List<KeyValue> listing) {
+    Set<String> vanished = new HashSet<>(sizes.keySet());
+    vanished.removeAll(count(listing).keySet());
+    return vanished;
+  }
+
+  /**
+   * Takes a listing.
+   *
+   * @param pasts an entry for each layer of {@link #vanishedIn}
+   */
+  public Step<KeyValue> listed(WatchResync listing, long clusterId, Map<String, Past> pasts) {
+    boolean contradicted =
+        listing.storeReplaced()
+            || listing.revision() < revision
+            || (known.clusterId() != 0 && clusterId != known.clusterId())
+            || listing.keyValues().stream().anyMatch(this::contradicts);
+    boolean continuous = !contradicted && listing.keyValues().stream().anyMatch(this::hasSurvived);
+    Set<String> lost = new HashSet<>();
+    pasts.forEach(
+        (layer, past) -> {
+          boolean deleted =
+              past == Past.HAD_KEYS
+                  || (past == Past.COMPACTED && continuous && !known.retained().contains(layer));
+          if (!deleted) {
+            lost.add(layer);
+          }
+        });
+    Set<String> retained = retains ? Set.copyOf(lost) : Set.of();
+    Map<Bytes, KeyValue> merged = new LinkedHashMap<>();
+    listing.keyValues().forEach(key -> merged.put(key.key(), key));
+    keysIn(retained).forEach(key -> merged.put(key.key(), key));
+    List<KeyValue> all = List.copyOf(merged.values());
+    Map<String, Integer> nextSizes = count(all);
+    Optional<Accident> accident =
+        contradicted || !known.retained().containsAll(lost)
+            ? Optional.of(Accident.REPLACED)
+            : accident(retained, nextSizes);
+    advance(SourceKeys.byName(all), clusterId, retained, accident);
+    sizes = nextSizes;
+    revision = listing.revision();
+    return new Step<>(all, accident);
+  }
+
+  /** Takes events. The first key in a retained layer deletes the keys that were retained there. */
+  public Step<WatchEvent> changed(WatchBatch batch) {
+    Set<String> refilled = new HashSet<>();
+    batch.events().forEach(event -> layerOf(event.keyValue()).ifPresent(refilled::add));
+    refilled.retainAll(known.retained());
+    List<WatchEvent> events = new ArrayList<>();
+    for (KeyValue key : keysIn(refilled)) {
+      KeyValue gone = new KeyValue(key.key(), Bytes.EMPTY, 0, batch.revision(), 0, 0);
+      events.add(new WatchEvent(WatchEvent.Type.DELETE, gone, Optional.empty()));
+    }
+    events.addAll(batch.events());
+    Map<String, Optional<KeyValue>> changes = new HashMap<>();
+    for (WatchEvent event : events) {
+      Optional<KeyValue> after =
+          event.type() == WatchEvent.Type.PUT ? Optional.of(event.keyValue()) : Optional.empty();
+      SourceKeys.name(event.keyValue()).ifPresent(name -> changes.put(name, after));
+    }
+    Map<String, Integer> nextSizes = new HashMap<>(sizes);
+    changes.forEach(
+        (name, after) -> {
+          Optional.ofNullable(known.keys().get(name)).ifPresent(key -> add(nextSizes, key, -1));
+          after.ifPresent(key -> add(nextSizes, key, 1));
+        });
+    nextSizes.values().removeIf(size -> size == 0);
+    Set<String> retained = new HashSet<>(known.retained());
+    retained.removeAll(refilled);
+    Optional<Accident> accident = accident(retained, nextSizes);
+    advance(known.keys().with(changes), known.clusterId(), Set.copyOf(retained), accident);
+    sizes = nextSizes;
+    revision = batch.revision();
+    return new Step<>(events, accident);
+  }
+
+  /** A deletion counts if it empties a layer, or takes more than half of the keys. */
+  private Optional<Accident> accident(Set<String> retained, Map<String, Integer> nextSizes) {
+    if (!retained.containsAll(known.retained())) {
+      return Optional.of(Accident.REFILLED);
+    }
+    return !nextSizes.keySet().containsAll(sizes.keySet()) || 2 * sum(nextSizes) < sum(sizes)
+        ? Optional.of(Accident.DELETED)
+        : Optional.empty();
+  }
+
+  private void advance(
+      PersistentMap<KeyValue> keys,
+      long clusterId,
+      Set<String> retained,
+      Optional<Accident> accident) {
+    SourceKeys next = new SourceKeys(keys, clusterId, retained, known.accidents());
+    boolean loses =
+        accident.isPresent() && known.lostIn(next).anyMatch(key -> layerOf(key).isPresent());
+    known = loses ? new SourceKeys(keys, clusterId, retained, known.accidents() + 1) : next;
+  }
+
+  /** Whether a key claims to be unchanged since the store was last seen, but was different then. */
+  private boolean contradicts(KeyValue key) {
+    if (key.modRevision() > revision || layerOf(key).isEmpty()) {
+      return false;
+    }
+    // Keys that are derived from an earlier release's file are neither complete nor exact.
+    return known.clusterId() == 0
+        ? seen(key).filter(former -> former.modRevision() > key.modRevision()).isPresent()
+        : SourceKeys.name(key).isPresent() && !(isUnmodified(key) && known.holds(key));
+  }
+
+  /** Shared keys do not count: the store may have them, and nothing for this application. */
+  private boolean hasSurvived(KeyValue key) {
+    return layerOf(key)
+            .filter(layer -> prefixes.indexOf(layer) <= layers.profiles().size())
+            .isPresent()
+        && (isUnmodified(key)
+            || seen(key)
+                .filter(former -> former.createRevision() == key.createRevision())
+                .isPresent());
+  }
+
+  private boolean isUnmodified(KeyValue key) {
+    return seen(key).filter(former -> former.modRevision() == key.modRevision()).isPresent();
+  }
+
+  /** The same key as the store had it when it was last seen. */
+  private Optional<KeyValue> seen(KeyValue key) {
+    return SourceKeys.name(key).filter(name -> !known.retains(name)).map(known.keys()::get);
+  }
+
+  /** The known keys of some layers. The name belongs to the store, and is never retained. */
+  private List<KeyValue> keysIn(Set<String> some) {
+    if (some.isEmpty()) {
+      return List.of();
+    }
+    return known.keys().values().stream()
+        .filter(key -> some.stream().anyMatch(key.key().asUtf8()::startsWith))
+        .filter(key -> !key.key().equals(nameKey))
+        .toList();
+  }
+
+  /** Whether a key counts as content: the store's name, content types and folders do not. */
+  public boolean isContent(KeyValue key) {
+    Bytes name = key.key();
+    return !name.equals(nameKey)
+        && !KeyReader.isType(name)
+        && name.byteAt(name.length() - 1) != '/';
+  }
+
+  private Optional<String> layerOf(KeyValue key) {
+    return isContent(key)
+        ? layers.place(key.key()).map(place -> prefixes.get(place.layer()))
+        : Optional.empty();
+  }
+
+  private Map<String, Integer> count(Collection<KeyValue> keys) {
+    Map<String, Integer> counts = new HashMap<>();
+    keys.stream()
+        .filter(key -> SourceKeys.name(key).isPresent())
+        .forEach(key -> add(counts, key, 1));
+    return counts;
+  }
+
+  private void add(Map<String, Integer> counts, KeyValue key, int difference) {
+    layerOf(key).ifPresent(layer -> counts.merge(layer, difference, Integer::sum));
+  }
+
+  private static int sum(Map<String, Integer> counts) {
+    return counts.values().stream().mapToInt(Integer::intValue).sum();
+  }
+}

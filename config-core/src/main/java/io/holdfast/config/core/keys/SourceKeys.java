@@ -1,0 +1,90 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.formats.saved.SavedFile;
+import io.holdfast.formats.text.Octets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The keys that the properties of a snapshot come from. Immutable.
+ *
+ * @param clusterId the cluster that was listed last; 0 if it is unknown
+ * @param retained the layers that are empty in the store, and whose former keys are still here
+ * @param accidents how often values were lost in an accident since this instance started
+ */
+public record SourceKeys(
+    PersistentMap<KeyValue> keys, long clusterId, Set<String> retained, int accidents) {
+  public static final SourceKeys NONE = new SourceKeys(PersistentMap.empty(), 0, Set.of(), 0);
+
+  public static SourceKeys of(SavedFile file) {
+    List<KeyValue> keys =
+        file.keys().stream()
+            .map(
+                key ->
+                    new KeyValue(
+                        Bytes.utf8(key.name()),
+                        Bytes.of(key.value().toByteArray()),
+                        key.createRevision(),
+                        key.modRevision(),
+                        1,
+                        key.leaseId()))
+            .toList();
+    return new SourceKeys(byName(keys), file.clusterId(), Set.copyOf(file.retained()), 0);
+  }
+
+  static PersistentMap<KeyValue> byName(List<KeyValue> keys) {
+    Map<String, Optional<KeyValue>> named = new HashMap<>();
+    keys.forEach(key -> name(key).ifPresent(name -> named.put(name, Optional.of(key))));
+    return NONE.keys.with(named);
+  }
+
+  /** Empty for a key that is not UTF-8, which gives no property. */
+  static Optional<String> name(KeyValue key) {
+    return Octets.of(key.key().toByteArray()).text();
+  }
+
+  public List<SavedFile.Key> toSaved() {
+    return keys.values().stream()
+        .map(
+            key ->
+                new SavedFile.Key(
+                    key.key().asUtf8(),
+                    Octets.of(key.value().toByteArray()),
+                    key.createRevision(),
+                    key.modRevision(),
+                    key.leaseId()))
+        .toList();
+  }
+
+  /** Whether this key is here with the same value. */
+  public boolean holds(KeyValue key) {
+    KeyValue own = keys.get(key.key().asUtf8());
+    return own != null && own.value().equals(key.value());
+  }
+
+  /** The keys that are missing in a later state, or have other values there. */
+  public Stream<KeyValue> lostIn(SourceKeys later) {
+    return keys.values().stream().filter(key -> !later.holds(key));
+  }
+
+  /** Whether both have the same keys with the same values. */
+  public boolean hasContentOf(SourceKeys other) {
+    return keys.size() == other.keys.size() && keys.values().stream().allMatch(other::holds);
+  }
+
+  boolean retains(String key) {
+    return retained.stream().anyMatch(key::startsWith);
+  }
+
+  /** Omits the values, which may be secrets. */
+  @Override
+  public String toString() {
+    return keys.size() + " keys";
+  }
+}

@@ -1,0 +1,215 @@
+package io.holdfast.formats.saved;
+
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.text.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The content of an application's cache file.
+ *
+ * <p>The file begins with {@code holdfast-config}, a byte for the format's version and one for
+ * whether the rest is encrypted. The rest is sealed, see {@link SavedValuesEnvelope}, and holds
+ * whose values they are, when they were saved, their revision and each property with its
+ * visibility. The keys follow in a section with a version of its own. Earlier releases stop reading
+ * before it, so an application that is rolled back keeps its cache.
+ *
+ * @param layers the application's layers, the strongest first, with {@code " > "} between them
+ * @param clusterId 0 if it is unknown, as in the file of an earlier release
+ * @param keys the keys of the layers, including overridden ones and those with content types
+ * @param retained the layers whose keys come from a store that was replaced
+ */
+public record SavedFile(
+    String layers,
+    Instant at,
+    long revision,
+    Map<String, StoredProperty> properties,
+    long clusterId,
+    List<Key> keys,
+    Set<String> retained) {
+  /** The key in the shared layer whose value names the store. */
+  public static final String STORE_NAME = "holdfast-store-name";
+
+  private static final byte[] MARK = "holdfast-config".getBytes(StandardCharsets.US_ASCII);
+  private static final int VERSION = 3;
+
+  /** Format 2 has no literal values. It is written while there are none. */
+  private static final int VERSION_WITHOUT_LITERALS = 2;
+
+  /** Format 1 has no visibility: each property is listed. */
+  private static final int VERSION_WITHOUT_VISIBILITY = 1;
+
+  private static final int KEYS_VERSION = 1;
+
+  /** By the byte that stands for each in the file. */
+  private static final List<StoredProperty.Visibility> VISIBILITIES =
+      List.of(
+          StoredProperty.Visibility.LISTED,
+          StoredProperty.Visibility.UNLISTED,
+          StoredProperty.Visibility.EVENTS_ONLY);
+
+  /** A key as the store had it. */
+  public record Key(
+      String name, Octets value, long createRevision, long modRevision, long leaseId) {
+    /** Omits the value, which may be a secret. */
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  /** The file cannot be used, and why. */
+  public static final class UnusableException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    public UnusableException(String reason) {
+      super(reason);
+    }
+  }
+
+  /** The prefix of each layer, the strongest first. */
+  public List<String> prefixes() {
+    return prefixes(layers);
+  }
+
+  private static List<String> prefixes(String layers) {
+    return List.of(layers.split("(?<=/) > ", -1));
+  }
+
+  /**
+   * Reads a file of any release.
+   *
+   * @throws UnusableException if the file is corrupt, or encrypted with another key
+   */
+  public static SavedFile read(InputStream in, SavedValuesEnvelope seal)
+      throws IOException, UnusableException {
+    if (!Arrays.equals(in.readNBytes(MARK.length), MARK)) {
+      throw new UnusableException("not a saved values file");
+    }
+    int version = in.read();
+    if (version < VERSION_WITHOUT_VISIBILITY || version > VERSION) {
+      throw new UnusableException(
+          "unsupported format version " + version + "; supported versions are 1 to " + VERSION);
+    }
+    int encrypted = in.read();
+    if (encrypted != 0 && encrypted != 1) {
+      throw new UnusableException("the file is corrupt");
+    }
+    byte[] content = seal.open(in.readAllBytes(), encrypted == 1);
+    return parse(new DataInputStream(new ByteArrayInputStream(content)), version);
+  }
+
+  private static SavedFile parse(DataInputStream in, int version) throws IOException {
+    String layers = readText(in);
+    Instant at = Instant.ofEpochMilli(in.readLong());
+    long revision = in.readLong();
+    Map<String, StoredProperty> properties = new HashMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      String name = readText(in);
+      StoredProperty property = new StoredProperty(readText(in), readText(in), in.readLong());
+      if (version == VERSION && in.readBoolean()) {
+        property = property.asLiteral(readText(in));
+      }
+      properties.put(
+          name,
+          version == VERSION_WITHOUT_VISIBILITY
+              ? property
+              : property.with(VISIBILITIES.get(in.readByte())));
+    }
+    if (in.read() != KEYS_VERSION) {
+      List<Key> derived = DerivedKeys.of(prefixes(layers), properties);
+      return new SavedFile(layers, at, revision, properties, 0, derived, Set.of());
+    }
+    long clusterId = in.readLong();
+    List<Key> keys = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      String name = readText(in);
+      Octets value = Octets.of(in.readNBytes(in.readInt()));
+      keys.add(new Key(name, value, in.readLong(), in.readLong(), in.readLong()));
+    }
+    Set<String> retained = new HashSet<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      retained.add(readText(in));
+    }
+    return new SavedFile(layers, at, revision, properties, clusterId, keys, retained);
+  }
+
+  private static String readText(DataInputStream in) throws IOException {
+    return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+  }
+
+  /** The bytes of the whole file. */
+  public byte[] toBytes(SavedValuesEnvelope seal) throws IOException {
+    int version =
+        properties.values().stream().anyMatch(StoredProperty::isLiteral)
+            ? VERSION
+            : VERSION_WITHOUT_LITERALS;
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(content);
+    writeProperties(out, version);
+    writeKeys(out);
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    all.write(MARK);
+    all.write(version);
+    all.write(seal.encrypts() ? 1 : 0);
+    all.write(seal.close(content.toByteArray()));
+    return all.toByteArray();
+  }
+
+  private void writeProperties(DataOutputStream out, int version) throws IOException {
+    writeText(out, layers);
+    out.writeLong(at.toEpochMilli());
+    out.writeLong(revision);
+    out.writeInt(properties.size());
+    for (Map.Entry<String, StoredProperty> entry : properties.entrySet()) {
+      writeText(out, entry.getKey());
+      writeText(out, entry.getValue().value());
+      writeText(out, entry.getValue().key());
+      out.writeLong(entry.getValue().modRevision());
+      if (version == VERSION) {
+        out.writeBoolean(entry.getValue().isLiteral());
+        if (entry.getValue().isLiteral()) {
+          writeText(out, entry.getValue().text());
+        }
+      }
+      out.writeByte(VISIBILITIES.indexOf(entry.getValue().visibility()));
+    }
+  }
+
+  private void writeKeys(DataOutputStream out) throws IOException {
+    out.writeByte(KEYS_VERSION);
+    out.writeLong(clusterId);
+    out.writeInt(keys.size());
+    for (Key key : keys) {
+      writeText(out, key.name());
+      out.writeInt(key.value().length());
+      out.write(key.value().toByteArray());
+      out.writeLong(key.createRevision());
+      out.writeLong(key.modRevision());
+      out.writeLong(key.leaseId());
+    }
+    out.writeInt(retained.size());
+    for (String layer : retained) {
+      writeText(out, layer);
+    }
+  }
+
+  private static void writeText(DataOutputStream out, String text) throws IOException {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    out.writeInt(bytes.length);
+    out.write(bytes);
+  }
+}
