@@ -28,6 +28,8 @@ await play({
     await see('host, quarkus.http.port', page.getByRole('row', {name: /mail-1.*restart required/}));
     await see('0 of 2 current');
     await look('applications-rejected');
+    await report('mail-1', revision, {startFallback: ['host', 'workers']});
+    await see('host, workers', page.getByRole('row', {name: /mail-1.*last good start/}));
     await report('mail-0', revision);
     await report('mail-1', revision);
     await see('2 of 2 current');

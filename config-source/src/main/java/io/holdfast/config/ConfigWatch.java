@@ -4,6 +4,7 @@ import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.ChangeTeller;
 import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ConfigSetting;
@@ -180,6 +181,16 @@ public final class ConfigWatch implements AutoCloseable {
     return teller.lag();
   }
 
+  /**
+   * Declares that a program without a container has started. With {@code
+   * holdfast.config.on-failed-start=last-good}, its values become those of the last good start, or
+   * it gets the current ones after a fallback. Otherwise this does nothing. It does not block.
+   */
+  public static void started(Config config) {
+    HoldfastConfigSource.among(config)
+        .forEach(source -> source.store().attempt().ifPresent(StartAttempt::started));
+  }
+
   /** Returns whether a Config has a store, and can therefore change. */
   public static boolean isPossible(Config config) {
     return !HoldfastConfigSource.among(config).isEmpty();
@@ -199,6 +210,7 @@ public final class ConfigWatch implements AutoCloseable {
    */
   public void closeWithStores() {
     close();
+    sources.forEach(source -> source.store().attempt().ifPresent(StartAttempt::stop));
     sources.forEach(source -> source.store().rollouts().leave(true));
     sources.forEach(HoldfastConfigSource::close);
   }

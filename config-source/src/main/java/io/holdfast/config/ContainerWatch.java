@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeApplier;
+import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.rollout.ReadinessCheck;
@@ -68,8 +69,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
 
   @Override
   public void startupEnded() {
-    stores().forEach(store -> store.reads().started());
-    stores().forEach(store -> store.rollouts().started());
+    stores().forEach(MicroProfileStore::startupEnded);
   }
 
   @Override
@@ -132,6 +132,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     // Quarkus has a class loader like a server's, but ends its application by itself.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
+    stores().forEach(store -> store.attempt().ifPresent(StartAttempt::stop));
     stores().forEach(store -> store.rollouts().leave(undeployed));
     if (withStores) {
       sources.forEach(HoldfastConfigSource::close);

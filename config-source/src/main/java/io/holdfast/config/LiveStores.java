@@ -1,6 +1,8 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.RolloutMembership;
+import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.settings.SourceSettings;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,23 +40,38 @@ final class LiveStores {
               .filter(open -> open.getKey().takesPartWithKeysOf(settings))
               .map(open -> open.getValue().store.rollouts())
               .min(Comparator.comparing(one -> one.pendingStart().isDone()));
-      shared = new Shared(MicroProfileStore.opened(settings, earlier));
+      shared = new Shared(MicroProfileStore.opened(settings, earlier, sameStart(settings)));
       for (Map.Entry<SourceSettings, Shared> open : ofLoader.entrySet()) {
         if (open.getKey().layers().equals(settings.layers())) {
           shared.store.reads().inherit(open.getValue().store.reads());
         }
       }
       ofLoader.put(settings, shared);
-      keepWhileStarting(shared);
+      keepUntil(shared, shared.store.rollouts().pendingStart());
+      if (shared.store.attempt().isPresent()) {
+        keepUntil(shared, shared.store.attempt().get().reported());
+      }
     }
     shared.users++;
     return shared.store;
   }
 
-  /** A runtime may release one Config before it builds the next; that must not cost a place. */
+  /** A server may build Configs for several class loaders of one application. */
+  private static Optional<LiveStore> sameStart(SourceSettings settings) {
+    return STORES.values().stream()
+        .flatMap(ofLoader -> ofLoader.entrySet().stream())
+        .filter(open -> open.getKey().startsWithKeysOf(settings))
+        .<LiveStore>map(open -> open.getValue().store)
+        .filter(store -> store.attempt().filter(StartAttempt::isStopped).isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * A runtime may release one Config before it builds the next; that must not cost a place, or end
+   * an attempt to start.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the release.
-  private static void keepWhileStarting(Shared shared) {
-    CompletableFuture<Void> start = shared.store.rollouts().pendingStart();
+  private static void keepUntil(Shared shared, CompletableFuture<Void> start) {
     if (!start.isDone()) {
       shared.users++;
       start.thenRunAsync(() -> release(shared.store));

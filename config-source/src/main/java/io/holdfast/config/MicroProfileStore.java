@@ -8,6 +8,7 @@ import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.formats.rollout.Evidence;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
 
 /** A store whose readers are config sources. Thread-safe. */
 final class MicroProfileStore extends LiveStore {
+  /** A server starts servlets and enterprise beans after the startup event of CDI. */
+  private static final Duration REST_OF_DEPLOYMENT = Duration.ofSeconds(5);
+
   /** Weak, or the connection's threads would keep an application alive that is gone. */
   private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
 
@@ -29,14 +33,25 @@ final class MicroProfileStore extends LiveStore {
   }
 
   /** See {@link LiveStore#open}. */
-  static MicroProfileStore opened(SourceSettings settings, Optional<RolloutMembership> earlier) {
+  static MicroProfileStore opened(
+      SourceSettings settings, Optional<RolloutMembership> earlier, Optional<LiveStore> sameStart) {
     MicroProfileStore store = new MicroProfileStore(settings);
-    store.open(earlier, RuntimeKind.hasCdi());
+    store.open(earlier, sameStart, RuntimeKind.hasCdi());
     return store;
   }
 
   Reads reads() {
     return reads;
+  }
+
+  /**
+   * The container has run its startup observers. Only Quarkus shows when the rest has succeeded.
+   */
+  void startupEnded() {
+    reads.started();
+    rollouts().started();
+    Duration rest = RuntimeKind.isQuarkus() ? Duration.ZERO : REST_OF_DEPLOYMENT;
+    attempt().ifPresent(own -> own.startedAfter(rest, this::hasStarted));
   }
 
   private void renewOutcome() {

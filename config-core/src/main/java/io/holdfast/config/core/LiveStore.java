@@ -15,9 +15,7 @@ import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.rollout.KeyChange;
@@ -28,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +45,8 @@ public abstract class LiveStore implements AutoCloseable {
   private final SourceSettings settings;
   private final Connection connection;
   private final String endpoints;
+  private final SavedValuesEnvelope seal;
+  private final StartHold hold;
 
   /** Guards itself and the next three fields, and is taken before this object's own lock. */
   private final StoredKeys keys;
@@ -92,26 +91,9 @@ public abstract class LiveStore implements AutoCloseable {
     this.settings = settings;
     this.keys = new StoredKeys(settings.layers(), settings.documents());
     this.overlays = new Overlays(keys, settings.layers(), settings.documents());
-    Properties properties = new Properties();
-    // Short, so that a start without a store can soon say why there is none; the URL may differ.
-    properties.setProperty("requestTimeout", "2s");
-    // Thousands of applications may lose a store together, and must not return together.
-    // The listeners of the watches never wait.
-    properties.setProperty("callbackThreads", "1");
-    properties.setProperty("watchReturn", "3s");
-    properties.setProperty("backoffMin", "1s");
-    properties.setProperty("backoffMax", "10s");
-    if (settings.report().isPresent()) {
-      // Each instance renews a lease, and there may be thousands.
-      properties.setProperty("batchRenewals", "true");
-      properties.setProperty("stickyHost", "true");
-      // The watches must leave a frozen member within a rollout's report timeout. The renewals
-      // keep the connection active, so it is hardly ever pinged.
-      properties.setProperty("keepAliveTime", "10s");
-      properties.setProperty("keepAliveTimeout", "5s");
-    }
-    settings.driverProperties().forEach(properties::setProperty);
-    this.connection = connect(settings, properties);
+    this.connection = SourceConnection.open(settings);
+    this.hold = new StartHold(settings.lastGoodStart().isPresent());
+    this.seal = new SavedValuesEnvelope(settings.savedValuesKey());
     this.endpoints = String.join(", ", connection.endpoints());
     this.report =
         settings
@@ -123,43 +105,25 @@ public abstract class LiveStore implements AutoCloseable {
                         names,
                         settings.layers(),
                         this::hasApplied,
-                        this::recentEvidence));
+                        this::recentEvidence,
+                        () -> hold.between(snapshot)));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
     this.saver =
         settings
             .savedValues()
-            .map(
-                file ->
-                    new ValueSaver(
-                        new SavedValues(
-                            file,
-                            settings.layers().toString(),
-                            new SavedValuesEnvelope(settings.savedValuesKey()))));
-  }
-
-  private static Connection connect(SourceSettings settings, Properties properties) {
-    try {
-      return Drivers.connect(settings.url(), properties);
-    } catch (InvalidUrlException unusable) {
-      String ofDriver = unusable.nearestProperty().map(ConfigSetting::driverKey).orElse("");
-      throw new IllegalArgumentException(
-          "invalid "
-              + ConfigSetting.URL.key()
-              + ": "
-              + unusable.getMessage()
-              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
-          unusable);
-    }
+            .map(file -> new ValueSaver(new SavedValues(file, settings.layers().toString(), seal)));
   }
 
   /**
    * Connects and waits for the first snapshot.
    *
    * @param earlier see {@link RolloutMembership#joinAtStart}
+   * @param sameStart the store of an earlier Config of this application, whose attempt is shared
    * @param container whether a container may start, and then calls {@link #replay}
    * @throws IllegalStateException if the store does not answer, unless the settings allow for that
    */
-  protected final void open(Optional<RolloutMembership> earlier, boolean container) {
+  protected final void open(
+      Optional<RolloutMembership> earlier, Optional<LiveStore> sameStart, boolean container) {
     LOG.log(
         System.Logger.Level.INFO,
         "Holdfast config source: store {0}, profiles {1}, layers {2}",
@@ -187,13 +151,58 @@ public abstract class LiveStore implements AutoCloseable {
     if (loaded.getCount() == 0) {
       rollouts.joinAtStart(earlier, settings.startupTimeout());
     }
+    beginAttempt(sameStart);
     if (container) {
       synchronized (this) {
         initial = Optional.of(snapshot);
       }
     } else {
+      attempt().ifPresent(StartAttempt::runsWithoutContainer);
       rollouts.startedWithoutContainer();
     }
+  }
+
+  /** A start with the changes of a rollout says nothing about the stored values. */
+  @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the end of the attempt.
+  private void beginAttempt(Optional<LiveStore> sameStart) {
+    Optional<StartAttempt> attempt = Optional.empty();
+    if (hold.isPending() && rollouts.pendingStart().isDone()) {
+      boolean ofStore = loaded.getCount() == 0 && snapshot.source().retained().isEmpty();
+      attempt =
+          sameStart.isPresent()
+              ? sameStart.get().attempt()
+              : new StartChooser(connection, settings, seal).begin(snapshot, ofStore);
+    }
+    if (attempt.isEmpty()) {
+      hold.end();
+      return;
+    }
+    synchronized (this) {
+      snapshot = hold.begin(attempt.get(), snapshot);
+      told = snapshot;
+    }
+    attempt.get().ended().thenRun(this::endAttempt);
+  }
+
+  /** Gives the application the current values as a live change. */
+  private synchronized void endAttempt() {
+    ConfigSnapshot current = hold.withheld().orElseThrow();
+    ConfigSnapshot former = snapshot;
+    if (!closed && loaded.getCount() == 0) {
+      replace(current, former.differences(current), false, problems);
+    } else if (!closed) {
+      // These are the saved values, which must not pass for a listing of the store.
+      snapshot = current;
+      tellReaders(
+          Change.between(this, former, current, former.differences(current), System.nanoTime()));
+      told = current;
+    }
+    hold.end();
+  }
+
+  /** The attempt to start, unless the instance starts as it would without a last good start. */
+  public Optional<StartAttempt> attempt() {
+    return hold.attempt();
   }
 
   /** What receives the changes at present. */
@@ -258,7 +267,7 @@ public abstract class LiveStore implements AutoCloseable {
 
   /** Saves values that have proved usable, unless they are the saved ones or there are none. */
   void saveIfLive(ConfigSnapshot usable) {
-    if (loaded.getCount() == 0 && usable.revision() > 0) {
+    if (loaded.getCount() == 0 && usable.revision() > 0 && hold.maySave(usable)) {
       saver.ifPresent(file -> file.save(usable));
     }
   }
@@ -266,6 +275,7 @@ public abstract class LiveStore implements AutoCloseable {
   /** The report may ask before the subclass is constructed. */
   private boolean hasApplied() {
     return loadedOrRefused.getCount() == 0
+        && !hold.isPending()
         && hasTold()
         && readers().allMatch(ChangeListener::hasApplied);
   }
@@ -329,7 +339,7 @@ public abstract class LiveStore implements AutoCloseable {
 
   /** The values in force, unless they are saved ones, or there are none yet. */
   public synchronized Optional<ConfigSnapshot> given() {
-    return loaded.getCount() == 0 ? Optional.of(snapshot) : Optional.empty();
+    return loaded.getCount() == 0 ? Optional.of(snapshot).filter(hold::maySave) : Optional.empty();
   }
 
   public Optional<SchemaPublisher> publisher() {
@@ -353,7 +363,7 @@ public abstract class LiveStore implements AutoCloseable {
   }
 
   public StoreStatus status() {
-    return contact.status(endpoints, snapshot, wrongStore.isPresent());
+    return contact.status(endpoints, snapshot, wrongStore.isPresent(), hold.between(snapshot));
   }
 
   @Override
@@ -421,13 +431,23 @@ public abstract class LiveStore implements AutoCloseable {
     Map<String, String> present = fits ? overlays.problems() : tooManyKeys();
     // Under the lock, since the saved values may become the snapshot until the first listing.
     synchronized (this) {
-      ConfigSnapshot next = snapshot.stored().with(keysRevision, updates).from(source);
+      ConfigSnapshot next = ofKeys().with(keysRevision, updates).from(source);
+      if (hold.withholds(next)) {
+        loaded.countDown();
+        reject(present);
+        return List.of();
+      }
       if (fits && !overlays.isEmpty()) {
         boolean same = snapshot.beneath().isPresent() && !otherOverlays && updates.isEmpty();
         next = same ? snapshot.above(next) : overlays.onTopOf(next);
       }
       return replace(next, updates.keySet(), otherOverlays, present);
     }
+  }
+
+  /** What the stored keys gave when they were last taken over. */
+  private ConfigSnapshot ofKeys() {
+    return hold.withheld().orElseGet(() -> snapshot.stored());
   }
 
   /**
@@ -561,7 +581,7 @@ public abstract class LiveStore implements AutoCloseable {
     @Override
     public ConfigSnapshot stored() {
       return loaded.getCount() == 0
-          ? snapshot.stored()
+          ? ofKeys()
           : saved.map(SavedValues.Saved::snapshot).orElse(ConfigSnapshot.EMPTY);
     }
 
@@ -598,7 +618,7 @@ public abstract class LiveStore implements AutoCloseable {
         wrongStore = Optional.empty();
         swap();
       }
-      report.ifPresent(instance -> instance.runs(snapshot.revision()));
+      report.ifPresent(instance -> instance.runs(ofKeys().revision()));
       if (replaced) {
         report.ifPresent(InstanceReport::storeReplaced);
       }
@@ -613,7 +633,7 @@ public abstract class LiveStore implements AutoCloseable {
         source = announced;
         swap();
       }
-      if (snapshot.revision() == batch.revision()) {
+      if (ofKeys().revision() == batch.revision()) {
         report.ifPresent(instance -> instance.tookOver(batch));
       }
     }

@@ -134,7 +134,12 @@ final class SavedValues {
             source.clusterId(),
             source.toSaved(),
             source.retained());
-    ByteBuffer buffer = ByteBuffer.wrap(content.toBytes(seal));
+    replace(target, content.toBytes(seal));
+  }
+
+  /** Replaces a file as a whole, with one that only its owner may read. */
+  static void replace(Path file, byte[] content) throws IOException {
+    ByteBuffer buffer = ByteBuffer.wrap(content);
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     Path next =
@@ -146,7 +151,7 @@ final class SavedValues {
         }
         channel.force(true);
       }
-      PlatformFiles.move(next, target);
+      PlatformFiles.move(next, file);
     } finally {
       Files.deleteIfExists(next);
     }

@@ -162,9 +162,11 @@ final class StatusTracker {
     }
   }
 
-  synchronized StoreStatus status(String endpoints, ConfigSnapshot snapshot, boolean wrongStore) {
+  synchronized StoreStatus status(
+      String endpoints, ConfigSnapshot snapshot, boolean wrongStore, List<String> startFallback) {
     List<String> retained =
         wrongStore ? snapshot.listedNames().stream().sorted().toList() : snapshot.retainedNames();
-    return new StoreStatus(endpoints, snapshot.revision(), there, since, wrongStore, retained);
+    return new StoreStatus(
+        endpoints, snapshot.revision(), there, since, wrongStore, retained, startFallback);
   }
 }

@@ -16,14 +16,17 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.formats.saved.SavedValuesEnvelope;
+import io.holdfast.formats.saved.StartRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,13 +37,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Takes an instance and its cache file through outages, wipes, restores, compactions, deletions and
  * restarts. The store is a model that always has the same cluster ID, and the driver never reports
- * that it was replaced.
+ * that it was replaced. New instances start in between, and meet bad values, crashes and unrelated
+ * failures.
  */
 @Tag("simulation")
 class AccidentSimulationTest {
   private static final Layers LAYERS =
       Layers.of("config/", Optional.of("shop"), List.of(), List.of());
   private static final List<String> PREFIXES = List.of("config/shop/", "config/application/");
+
+  /** What happens to a start apart from its values. */
+  private enum Fate {
+    KILLED_BEFORE_IT_BEGINS,
+    KILLED_AFTER_THE_DECISION,
+    DATABASE_DOWN,
+    KILLED_BEFORE_IT_IS_RECORDED,
+    UNDISTURBED
+  }
 
   @TempDir private Path directory;
 
@@ -59,6 +72,15 @@ class AccidentSimulationTest {
   private StoredKeys keys;
   private ConfigSnapshot snapshot = ConfigSnapshot.EMPTY;
 
+  /** The values of the last start that was recorded as good. */
+  private Optional<Map<Bytes, Bytes>> lastGood = Optional.empty();
+
+  /** How many starts in a row have failed because of their values. */
+  private int stoppedByValues;
+
+  private boolean mayFallBack;
+  private long attempts;
+
   static LongStream seeds() {
     Long given = Long.getLong("holdfast.seed");
     return given == null ? LongStream.range(0, 20) : LongStream.of(given);
@@ -66,7 +88,7 @@ class AccidentSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void noLayerDisappearsWithoutADeletion(long seed) throws Exception {
+  void noLayerDisappearsWithoutADeletionAndNoValueStopsThreeStarts(long seed) throws Exception {
     Random random = new Random(seed);
     restart();
     for (int step = 0; step < 200; step++) {
@@ -83,9 +105,47 @@ class AccidentSimulationTest {
         case 8 -> delete(random.nextBoolean() ? "config/" : PREFIXES.get(layer));
         case 9, 10 -> IntStream.range(0, random.nextInt(30)).forEach(other -> history.add(now()));
         case 11, 12, 13, 14 -> connect();
-        default -> put(key);
+        default -> put(key, random.nextInt(4) == 0 ? "bad" : "v");
+      }
+      if (random.nextInt(5) == 0) {
+        attemptToStart(Fate.values()[Math.min(random.nextInt(10), Fate.UNDISTURBED.ordinal())]);
       }
     }
+  }
+
+  private void attemptToStart(Fate fate) throws Exception {
+    if (fate == Fate.KILLED_BEFORE_IT_BEGINS) {
+      return;
+    }
+    StartJournal journal =
+        new FileJournal(
+            directory.resolve("saved"),
+            new SavedValuesEnvelope(Optional.empty()),
+            "1.0",
+            attempts++,
+            snapshot);
+    StartJournal.Choice choice = journal.begin();
+    boolean fallsBack = choice.verdict() == StartRecord.Verdict.FALL_BACK;
+    Map<Bytes, Bytes> values = content(choice.keys());
+    assertEquals(
+        fallsBack ? lastGood.orElseThrow() : content(snapshot.source().keys().values()), values);
+    assertTrue(mayFallBack || !fallsBack, "old values are pinned");
+    mayFallBack = choice.verdict() == StartRecord.Verdict.TRY_CURRENT;
+    if (values.values().stream().anyMatch(value -> value.asUtf8().startsWith("bad"))) {
+      stoppedByValues++;
+      assertTrue(lastGood.isEmpty() || stoppedByValues < 3, "values have stopped three starts");
+      return;
+    }
+    stoppedByValues = 0;
+    if (fate == Fate.UNDISTURBED && choice.verdict() == StartRecord.Verdict.TRY_CURRENT) {
+      journal.started();
+      lastGood = Optional.of(values);
+      mayFallBack = false;
+    }
+  }
+
+  private static Map<Bytes, Bytes> content(Collection<KeyValue> stored) {
+    return stored.stream().collect(Collectors.toMap(KeyValue::key, KeyValue::value));
   }
 
   private Map<String, KeyValue> now() {
@@ -112,11 +172,11 @@ class AccidentSimulationTest {
     connected = false;
   }
 
-  private void put(String key) {
+  private void put(String key, String kind) {
     long revision = history.size() + 1L;
     long created = now().containsKey(key) ? now().get(key).createRevision() : revision;
     KeyValue value =
-        new KeyValue(Bytes.utf8(key), Bytes.utf8("v" + written++), created, revision, 1, 0);
+        new KeyValue(Bytes.utf8(key), Bytes.utf8(kind + written++), created, revision, 1, 0);
     commit(WatchEvent.Type.PUT, List.of(value));
   }
 

@@ -27,6 +27,7 @@ import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.internal.thread.BlockingCalls;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.internal.wire.Wire;
+import io.holdfast.driver.shared.internal.StartCalls;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -189,6 +190,11 @@ public final class StoreConnection implements Connection {
 
   @Override
   public <T> T unwrap(Class<T> type) {
+    if (type == StartCalls.class) {
+      return type.cast(
+          new StoreStarts(
+              new AdministrativeCalls(caller, requests, waiting), settings.namespace()));
+    }
     return type == Administration.class
         ? type.cast(new StoreAdministration(caller, requests, waiting))
         : Connection.super.unwrap(type);

@@ -43,11 +43,11 @@ public final class SavedValuesEnvelope {
     this.passphrase = passphrase;
   }
 
-  boolean encrypts() {
+  public boolean encrypts() {
     return passphrase.isPresent();
   }
 
-  byte[] close(byte[] content) {
+  public byte[] close(byte[] content) {
     try {
       if (passphrase.isEmpty()) {
         return joined(sum(content), content);
@@ -62,7 +62,7 @@ public final class SavedValuesEnvelope {
     }
   }
 
-  byte[] open(byte[] sealed, boolean encrypted) throws UnusableException {
+  public byte[] open(byte[] sealed, boolean encrypted) throws UnusableException {
     if (encrypted != encrypts()) {
       throw new UnusableException(
           encrypted
@@ -108,6 +108,9 @@ public final class SavedValuesEnvelope {
   }
 
   private synchronized Derived derive(byte[] salt) throws GeneralSecurityException {
+    if (derived.isPresent() && Arrays.equals(derived.get().salt(), salt)) {
+      return derived.get();
+    }
     PBEKeySpec spec =
         new PBEKeySpec(passphrase.orElseThrow().toCharArray(), salt, ROUNDS, KEY_BITS);
     byte[] key =

@@ -19,6 +19,11 @@ final class ShopProcess implements AutoCloseable {
 
   /** With variables that replace or add to the usual ones. */
   ShopProcess(Path folder, String endpoints, Map<String, String> variables) throws IOException {
+    this(folder, endpoints, variables, Shop.class);
+  }
+
+  ShopProcess(Path folder, String endpoints, Map<String, String> variables, Class<?> main)
+      throws IOException {
     this.folder = Files.createDirectories(folder);
     ProcessBuilder command =
         new ProcessBuilder(
@@ -28,7 +33,7 @@ final class ShopProcess implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
-            Shop.class.getName());
+            main.getName());
     command
         .environment()
         .putAll(

@@ -30,7 +30,7 @@ public final class MetricFamilies {
 
   private final List<MetricFamilySamples> families = new ArrayList<>(64);
 
-  List<MetricFamilySamples> list() {
+  public List<MetricFamilySamples> list() {
     return families;
   }
 

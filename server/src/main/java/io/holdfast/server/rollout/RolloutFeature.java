@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
+import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.grpc.GrpcFeature;
@@ -19,6 +20,7 @@ import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.rollout.api.AlertsGrpcService;
 import io.holdfast.server.rollout.api.PreviewsGrpcService;
 import io.holdfast.server.rollout.api.RolloutsGrpcService;
+import io.holdfast.server.rollout.api.StartsGrpcService;
 import io.holdfast.server.rollout.usecase.ApprovalCheck;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.service.Exemption;
@@ -45,6 +47,8 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(BindableService.class, new AlertsGrpcService(rollouts.alerts()));
     context.add(
         BindableService.class, WriteHeaders.around(new PreviewsGrpcService(rollouts.previews())));
+    context.add(BindableService.class, new StartsGrpcService(rollouts.starts()));
+    context.add(MetricSource.class, rollouts.starts()::addTo);
     context.add(RolloutUseCases.class, rollouts);
     context.add(ApplicationRecords.class, rollouts.records());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
@@ -87,6 +91,7 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/overlay", RolloutsGrpc.getOverlayMethod(), Trait.READ_ONLY),
         Rpc.forUsers("preview", PreviewsGrpc.getPreviewMethod(), Trait.READ_ONLY),
         Rpc.forUsers("preview/parts", PreviewsGrpc.getPreviewInPartsMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("start/report", StartsGrpc.getReportMethod()),
         Rpc.forUsers("alert/report", AlertsGrpc.getReportMethod()),
         Rpc.forUsers("alert/clear", AlertsGrpc.getClearMethod()),
         Rpc.forUsers("alert/list", AlertsGrpc.getListMethod(), Trait.READ_ONLY),

@@ -14,6 +14,7 @@ public enum Exemption {
   LARGE("the server has assembled the transaction from requests that were within the size limit"),
   URGENT("a rollback must not wait behind the writes of clients"),
   RESERVE("a bad change must be undone even if the store is full"),
+  START("starting instances have a part of the reserve, and cannot use up that of rollbacks"),
   IMPLICIT_LEASE(
       "the lease belongs to a write that has been checked",
       WritePhase.RATE_LIMIT,

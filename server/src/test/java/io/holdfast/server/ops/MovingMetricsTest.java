@@ -109,6 +109,10 @@ class MovingMetricsTest {
           Map.entry("etcd_server_learner_promote_failures", PROMOTION),
           Map.entry("holdfast_drafts", ROLLOUT),
           Map.entry(
+              "holdfast_start_fallback",
+              new Shown(
+                  TESTS + "rollout/StartsTest.java", "aFallbackIsShownUntilTheCurrentValuesStart")),
+          Map.entry(
               "holdfast_drafts_awaiting_approval",
               new Shown(TESTS + "rollout/ApproversTest.java", "draftsAreCountedWhileTheyWait")),
           Map.entry("holdfast_rollouts_running", ROLLOUT),

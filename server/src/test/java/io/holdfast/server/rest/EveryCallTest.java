@@ -19,6 +19,7 @@ import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.RolesGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.api.v3lockpb.LockGrpc;
@@ -76,6 +77,7 @@ class EveryCallTest {
           RolloutsGrpc.getServiceDescriptor(),
           PreviewsGrpc.getServiceDescriptor(),
           AlertsGrpc.getServiceDescriptor(),
+          StartsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
           ErasureGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());

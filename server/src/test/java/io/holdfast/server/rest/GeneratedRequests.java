@@ -105,7 +105,8 @@ final class GeneratedRequests {
               ? any(SharedStore.DOCUMENTS)
               : anyOf("${mail.token}", any(SharedStore.VALUES), any(SharedStore.VALUES));
       case "prefix" ->
-          isFor("propert|alerts|application-history|history/(list|planrollback|purge)|grants")
+          isFor(
+                  "properties|alerts|application-history|history/(list|planrollback|purge)|grants|starts?/report")
               ? "config/"
               : isFor("tree") ? anyOf("config/shop", "config/application") : any(PREFIXES);
       case "target" ->

@@ -277,6 +277,7 @@ final class SampleRequests {
     add(service, "{\"draft_id\":\"1\"}", "Overlay");
     add(service, "{\"prefix\":\"none/\"}", "SetApprovalRule", "DeleteApprovalRule");
     add(service, "{}", "ListApprovalRules");
+    add("holdfastpb.Starts", "{\"application\":\"own\"}", "Report");
     add("holdfastpb.Alerts", ALERT, "Report");
     add("holdfastpb.Alerts", "{}", "List");
     add("holdfastpb.Alerts/Clear", "", () -> List.of(alertOfRoot()));

@@ -19,7 +19,9 @@ public enum Feature {
   /** A leader below the level could not continue such a rollout. */
   ROLLOUT_OPTIONS(FeatureLevel.ROLLOUT_OPTIONS, FeatureLevel.ROLLOUT_OPTIONS.features()),
   /** Members below the level cannot read the commands. */
-  SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features());
+  SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features()),
+  /** A purge on a member below the level would leave the values of starts. */
+  STARTS(FeatureLevel.RESERVE, "the last good start");
 
   private final FeatureLevel level;
   private final String title;

@@ -11,6 +11,7 @@ import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.text.Warnings;
+import io.holdfast.server.cli.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,12 @@ record Instances(List<Report> reports) {
    *
    * @param rejected the targets and reasons of its rejections, which name the properties
    */
-  record Report(String name, long revision, List<String> rejected, List<String> restartRequired) {}
+  record Report(
+      String name,
+      long revision,
+      List<String> rejected,
+      List<String> restartRequired,
+      List<String> startFallback) {}
 
   static Instances read(
       Connection store, String application, List<String> layers, Consumer<String> warnings) {
@@ -49,6 +55,16 @@ record Instances(List<Report> reports) {
       }
       warnings.accept("warning: instances are left out: no permission to read " + folder);
     }
+    for (Report report : reports) {
+      if (!report.startFallback.isEmpty()) {
+        warnings.accept(
+            TerminalText.line(
+                "warning: "
+                    + report.name
+                    + " started with the last good values; changed since then: "
+                    + String.join(", ", report.startFallback)));
+      }
+    }
     return new Instances(reports);
   }
 
@@ -64,7 +80,8 @@ record Instances(List<Report> reports) {
                     json.text("instance").orElse(""),
                     Long.parseLong(json.text("revision").orElse("")),
                     texts(json.get("rejected")),
-                    texts(json.get("restartRequired"))));
+                    texts(json.get("restartRequired")),
+                    texts(json.get("startFallback"))));
   }
 
   /** The strings anywhere in a value. */

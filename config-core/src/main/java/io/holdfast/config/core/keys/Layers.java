@@ -53,6 +53,11 @@ public record Layers(
     return new Layers(prefixes, profiles, runtimeProfiles, other);
   }
 
+  /** The application, whose own layer follows those of its profiles. */
+  public ApplicationKeys application() {
+    return ApplicationKeys.of(prefixes.get(profiles.size()).asUtf8());
+  }
+
   /** The range of each layer. */
   public List<KeyRange> ranges() {
     return prefixes.stream().distinct().map(KeyRange::prefix).toList();
@@ -73,8 +78,7 @@ public record Layers(
 
   /** The command that grants all that an instance needs. */
   public String grantCommand() {
-    // The application's own layer follows those of its profiles.
-    ApplicationKeys own = ApplicationKeys.of(prefixes.get(profiles.size()).asUtf8());
+    ApplicationKeys own = application();
     return "`holdfast role grant-application ROLE "
         + own.application()
         + " --as instance"

@@ -38,6 +38,10 @@ public record SourceKeys(
     return new SourceKeys(byName(keys), file.clusterId(), Set.copyOf(file.retained()), 0);
   }
 
+  public static SourceKeys of(List<KeyValue> keys) {
+    return new SourceKeys(byName(keys), 0, Set.of(), 0);
+  }
+
   static PersistentMap<KeyValue> byName(List<KeyValue> keys) {
     Map<String, Optional<KeyValue>> named = new HashMap<>();
     keys.forEach(key -> name(key).ifPresent(name -> named.put(name, Optional.of(key))));

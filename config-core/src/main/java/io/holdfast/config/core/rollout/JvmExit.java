@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /** Tells whether the JVM is shutting down, and why. */
-final class JvmExit {
+public final class JvmExit {
   /** The JVM runs each signal's handler on a new thread of this name. */
   private static final Pattern SIGNAL_THREAD = Pattern.compile("SIG(TERM|INT|HUP) handler");
 
@@ -34,7 +34,7 @@ final class JvmExit {
   }
 
   /** Has the hook run at the shutdown, or now if that has begun. */
-  static void add(Thread hook) {
+  public static void add(Thread hook) {
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
@@ -43,7 +43,7 @@ final class JvmExit {
   }
 
   /** Withdraws a hook, unless it has been started. */
-  static void remove(Thread hook) {
+  public static void remove(Thread hook) {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {

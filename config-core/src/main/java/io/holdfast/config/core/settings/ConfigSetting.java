@@ -56,6 +56,21 @@ public enum ConfigSetting {
       "Behavior when a [replaced store](../operations/accidents.md) has no keys in a layer."
           + " `retain`: the layer keeps its last known values until it is refilled. `follow`: its"
           + " values are dropped."),
+  /** What to do after a start has failed. */
+  ON_FAILED_START(
+      "holdfast.config.on-failed-start",
+      "current",
+      "Behavior after an instance has failed to start. `current`: the next one tries the current"
+          + " values again. `last-good`: it starts with the values of the"
+          + " [last good start](../operations/last-good-start.md), and then applies the current"
+          + " ones."),
+  /** When a start is good. */
+  STARTED_AFTER(
+      "holdfast.config.started-after",
+      "",
+      "With `last-good`, how long an application must keep running until it"
+          + " [counts as started](../operations/last-good-start.md#what-counts-as-started). The"
+          + " default depends on the runtime."),
   /** Pins the store. */
   STORE_NAME(
       "holdfast.config.store-name",
@@ -141,7 +156,8 @@ public enum ConfigSetting {
   VERSION(
       "holdfast.config.version",
       "",
-      "Application version in the schema. Defaults to `quarkus.application.version`."),
+      "Application version, for the schema and the last good start. Defaults to"
+          + " `quarkus.application.version`."),
   /** Selects the values that only some versions read. */
   VARIANT(
       "holdfast.config.variant",

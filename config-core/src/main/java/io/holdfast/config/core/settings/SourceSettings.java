@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param startupTimeout how long to wait for it
  * @param retains whether a layer keeps its values if a replaced store has no keys in it
  * @param storeName the name that the store must have, if it is pinned
+ * @param lastGoodStart present if an instance may start with the values of the last good start
  * @param savedValues where the last good values are kept, if they are
  * @param savedValuesKey what encrypts them, if they are encrypted
  * @param ordinal the rank among the sources
@@ -43,6 +44,7 @@ public record SourceSettings(
     Duration startupTimeout,
     boolean retains,
     Optional<String> storeName,
+    Optional<StartSettings> lastGoodStart,
     Optional<Path> savedValues,
     Optional<String> savedValuesKey,
     int ordinal,
@@ -91,6 +93,7 @@ public record SourceSettings(
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
             settings.choice(ConfigSetting.ON_REPLACED, "retain", "follow").equals("retain"),
             settings.given(ConfigSetting.STORE_NAME.key()),
+            lastGoodStart(settings, layers),
             settings.path(ConfigSetting.SAVED_VALUES),
             settings
                 .given(ConfigSetting.SAVED_VALUES_KEY.key())
@@ -122,6 +125,21 @@ public record SourceSettings(
                       settings, layers(settings, runtimeProfiles, profiles).readAs(dialect)),
                   variant(settings));
             });
+  }
+
+  private static Optional<StartSettings> lastGoodStart(SettingReader settings, Layers layers) {
+    if (settings.choice(ConfigSetting.ON_FAILED_START, "current", "last-good").equals("current")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StartSettings(
+            String.join(
+                "%",
+                firstGiven(settings, VERSION_KEYS).orElse(""),
+                String.join(",", layers.runtimeProfiles())),
+            settings
+                .given(ConfigSetting.STARTED_AFTER.key())
+                .map(given -> settings.duration(ConfigSetting.STARTED_AFTER))));
   }
 
   /** Empty without a name: the shared layer belongs to no single application. */
@@ -217,6 +235,14 @@ public record SourceSettings(
   /** Whether this source takes part in rollouts, and reads the same keys as the other one. */
   public boolean takesPartWithKeysOf(SourceSettings other) {
     return report.isPresent() && rollouts && url.equals(other.url) && layers.equals(other.layers);
+  }
+
+  /** Whether both sources keep the last good start of the same keys. */
+  public boolean startsWithKeysOf(SourceSettings other) {
+    return lastGoodStart.isPresent()
+        && other.lastGoodStart.isPresent()
+        && url.equals(other.url)
+        && layers.equals(other.layers);
   }
 
   /** Shows neither the URL nor the driver's properties: a password might stand in either. */

@@ -31,6 +31,14 @@ public final class HealthData {
     if (!retained.isEmpty()) {
       data.put("retained", String.join(",", retained));
     }
+    List<String> fallback =
+        stores.stream()
+            .flatMap(status -> status.startFallback().stream())
+            .limit(ENTRIES_MAX)
+            .toList();
+    if (!fallback.isEmpty()) {
+      data.put("start-fallback", String.join(",", fallback));
+    }
     if (!outcome.restartRequired().isEmpty()) {
       data.put(
           "restart-required",
@@ -73,6 +81,9 @@ public final class HealthData {
     if (!status.retained().isEmpty()) {
       parts.add(
           (status.wrongStore() ? "" : "store replaced, ") + status.retained().size() + " retained");
+    }
+    if (!status.startFallback().isEmpty()) {
+      parts.add("started with last good values");
     }
     if (!outcome.rejected().isEmpty()) {
       parts.add(outcome.rejected().size() + " rejected");

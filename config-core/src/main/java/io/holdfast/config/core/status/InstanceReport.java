@@ -88,7 +88,8 @@ public final class InstanceReport implements AutoCloseable {
    */
   private record Applied(Outcome outcome, Optional<Running> heldAt) {}
 
-  private record State(Running running, Outcome outcome, List<Evidence> evidence) {}
+  private record State(
+      Running running, Outcome outcome, List<Evidence> evidence, List<String> startFallback) {}
 
   private record Content(State state, Participation participation) {}
 
@@ -101,6 +102,7 @@ public final class InstanceReport implements AutoCloseable {
   private volatile Participation participation =
       new Participation(Optional.empty(), Phase.RUNNING, List.of());
   private final BooleanSupplier settled;
+  private final Supplier<List<String>> startFallback;
   private final Supplier<List<Evidence>> evidence;
 
   // The writer's own.
@@ -126,7 +128,9 @@ public final class InstanceReport implements AutoCloseable {
       Names names,
       Layers layers,
       BooleanSupplier settled,
-      Supplier<List<Evidence>> evidence) {
+      Supplier<List<Evidence>> evidence,
+      Supplier<List<String>> startFallback) {
+    this.startFallback = startFallback;
     this.evidence = evidence;
     this.settled = settled;
     this.connection = connection;
@@ -260,7 +264,12 @@ public final class InstanceReport implements AutoCloseable {
       Applied last = applied;
       lastSettled =
           seen.map(
-              latest -> new State(last.heldAt().orElse(latest), last.outcome(), evidence.get()));
+              latest ->
+                  new State(
+                      last.heldAt().orElse(latest),
+                      last.outcome(),
+                      evidence.get(),
+                      startFallback.get()));
     }
     return lastSettled.map(state -> new Content(state, participation));
   }
@@ -328,6 +337,7 @@ public final class InstanceReport implements AutoCloseable {
     }
     putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
     putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
+    putArray(json, "startFallback", now.startFallback(), InstanceReport::shortened);
     if (!now.evidence().isEmpty()) {
       putEvidence(json, now.evidence());
     }

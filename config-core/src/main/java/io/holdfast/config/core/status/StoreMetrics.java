@@ -53,6 +53,15 @@ public final class StoreMetrics {
                 from ->
                     from.connections().stream().mapToInt(status -> status.retained().size()).sum()),
             gauge(
+                "holdfast.config.start.fallback",
+                "Number of properties for which the instance fell back to the last good start",
+                "",
+                following,
+                from ->
+                    from.connections().stream()
+                        .mapToInt(status -> status.startFallback().size())
+                        .sum()),
+            gauge(
                 "holdfast.config.rejected",
                 "Number of fields, mappings and beans whose new value was rejected",
                 "",

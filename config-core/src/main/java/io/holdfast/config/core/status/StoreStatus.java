@@ -11,6 +11,7 @@ import java.util.List;
  * @param since when this status began
  * @param wrongStore whether a store responds, but lacks the expected name
  * @param retained the properties that keep the values of a store that was replaced
+ * @param startFallback the properties for which the instance fell back to the last good start
  */
 public record StoreStatus(
     String store,
@@ -18,7 +19,8 @@ public record StoreStatus(
     boolean connected,
     Instant since,
     boolean wrongStore,
-    List<String> retained) {
+    List<String> retained,
+    List<String> startFallback) {
   /** Whether all values are those of the store. */
   public boolean current() {
     return connected && retained.isEmpty();

@@ -16,6 +16,7 @@ import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.StartCalls;
 import io.holdfast.harness.Authority;
 import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.fault.Link;
@@ -132,6 +133,19 @@ class AlertDrillsIT {
     shell.put("NEW_CERTIFICATE", renewed.certificate().toString());
     shell.put("NEW_KEY", renewed.key().toString());
     runbook.mitigate(shell);
+  }
+
+  @Drill("HoldfastStartFallback")
+  void anInstanceFallsBackToTheLastGoodStart() throws IOException {
+    StartCalls starts = site.store().unwrap(StartCalls.class);
+    StartCalls.Attempt attempt = new StartCalls.Attempt("config/", "kiosk", List.of(), "1", 1);
+    starts.begin(attempt, 0, false);
+    starts.started(attempt);
+    site.store().put("config/kiosk/workers", "many");
+    starts.fellBack(attempt, List.of("workers"));
+    fires("HoldfastStartFallback", site.first(), "workers");
+    site.store().delete("config/kiosk/workers");
+    starts.begin(attempt, 0, false);
   }
 
   @Drill("HoldfastApprovalPending")

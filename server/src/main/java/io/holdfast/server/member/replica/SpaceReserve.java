@@ -3,18 +3,21 @@ package io.holdfast.server.member.replica;
 import io.holdfast.server.apply.SpaceCost;
 import io.holdfast.server.member.opening.DiskSpace;
 import io.holdfast.server.service.Exemption;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The room that a member gives to undo changes while the store is full. Aborts have their own part,
- * so that other writes cannot keep a rollout from ending. Thread-safe.
+ * so that other writes cannot keep a rollout from ending, and so do the records of starts.
+ * Thread-safe.
  */
 final class SpaceReserve {
   private static final long PART_BYTES = 1 << 20;
   private static final long WRITE_BYTES_MAX = 256 << 10;
 
   private final DiskSpace disk;
-  private long urgentBytes;
-  private long otherBytes;
+  private final Map<Exemption, Long> usedBytes = new EnumMap<>(Exemption.class);
 
   SpaceReserve(DiskSpace disk) {
     this.disk = disk;
@@ -23,19 +26,21 @@ final class SpaceReserve {
   /** Returns whether the write fits, and counts it if so. */
   synchronized boolean take(WriteRequest write) {
     long cost = SpaceCost.bytes(write.command());
-    boolean urgent = write.requester().has(Exemption.URGENT);
+    Exemption part =
+        Stream.of(Exemption.URGENT, Exemption.START)
+            .filter(write.requester()::has)
+            .findFirst()
+            .orElse(Exemption.RESERVE);
     if (cost > WRITE_BYTES_MAX
-        || cost + (urgent ? urgentBytes : otherBytes) > PART_BYTES
+        || cost + usedBytes.getOrDefault(part, 0L) > PART_BYTES
         || disk.usableBytes() < disk.watermarkBytes() / 2) {
       return false;
     }
-    urgentBytes += urgent ? cost : 0;
-    otherBytes += urgent ? 0 : cost;
+    usedBytes.merge(part, cost, Long::sum);
     return true;
   }
 
   synchronized void refill() {
-    urgentBytes = 0;
-    otherBytes = 0;
+    usedBytes.clear();
   }
 }

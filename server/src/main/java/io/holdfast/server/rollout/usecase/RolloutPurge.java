@@ -18,6 +18,7 @@ import io.holdfast.server.rollout.RolloutJson;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.StartScope;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
@@ -31,9 +32,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Deletes the drafts, rollouts, uploads and expired alerts of an application that is purged. It
- * keeps, and names, what others still rely on: rollouts in progress, drafts that can start, firing
- * alerts and the reports of instances.
+ * Deletes the drafts, rollouts, uploads, starts and expired alerts of an application that is
+ * purged. It keeps, and names, what others still rely on: rollouts in progress, drafts that can
+ * start, firing alerts and the reports of instances.
  */
 record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   private static final int LINES_MAX = 100;
@@ -89,11 +90,14 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
         .orElse(false);
   }
 
-  /** For a part of a draft or upload, or a key that a mirror has written. */
+  /** For a part of a draft, an upload or a start, or a key that a mirror has written. */
   private static boolean belongsTo(KeyValue part, ApplicationKeys application) {
     String key = Key.of(part.key()).toString();
     if (key.startsWith(MirroredKeys.PREFIX + RolloutKeys.RECORDS)) {
       return isRecordOf(part, application);
+    } else if (key.startsWith(StartScope.PREFIX)
+        || key.startsWith(MirroredKeys.PREFIX + StartScope.PREFIX)) {
+      return StartScope.concerns(key, application);
     } else if (key.startsWith(MIRRORED_ALERTS)) {
       return contains(application, key.substring(MIRRORED_ALERTS.length()));
     }
@@ -121,6 +125,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     private final List<String> notes = new ArrayList<>();
     private final List<String> remaining = new ArrayList<>();
     private int drafts;
+    private boolean starts;
 
     Search(StepRunner steps, RolloutReader reader, ApplicationKeys application) {
       this.steps = steps;
@@ -139,6 +144,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
       reader
           .keys(KeyRange.prefix(RolloutKeys.INSTANCES + application.readers()))
           .forEach(this::checkReport);
+      if (starts) {
+        notes.add("deleted the last good starts; no instance can fall back until one has started");
+      }
       if (drafts > 0) {
         notes.add(
             0, "deleted " + drafts + (drafts == 1 ? " draft or rollout" : " drafts and rollouts"));
@@ -204,7 +212,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
           || !reader.conflicts(reader.changes(rollout.draft())).isEmpty();
     }
 
-    /** Those of uploads and mirrors, and of drafts whose record was deleted as a plain key. */
+    /**
+     * Those of uploads, starts and mirrors, and of drafts whose record was deleted as a plain key.
+     */
     private void deletePartsWithoutRecord(Set<String> draftIds) {
       reader
           .view()
@@ -215,7 +225,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
                 Key key = Key.of(part.key());
                 String id = key.toString().substring(RolloutKeys.DATA.length()).split("/", 2)[0];
                 if (!draftIds.contains(id) && belongsToApplication(part)) {
-                  transaction.deleteIfPresent(key);
+                  // A start that succeeds meanwhile may add parts.
+                  transaction.replace(key, Optional.empty());
+                  starts |= key.toString().startsWith(StartScope.VALUES);
                 }
               });
     }

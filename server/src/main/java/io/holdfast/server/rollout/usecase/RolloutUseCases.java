@@ -141,6 +141,10 @@ public final class RolloutUseCases {
     return new AlertUseCases(steps, workers.calls);
   }
 
+  public StartUseCases starts() {
+    return new StartUseCases(steps);
+  }
+
   public Previews previews() {
     return new Previews(steps, extensions);
   }

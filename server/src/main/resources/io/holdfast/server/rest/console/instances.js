@@ -7,7 +7,7 @@ import {Sorting} from './sorting.js';
 import {shownName} from './text.js';
 
 export const REPORTS = 'holdfast/instances/';
-const MOODS = {rejected: 'bad', 'restart required': 'warn', behind: 'warn', unknown: '', current: 'good'};
+const MOODS = {'last good start': 'bad', rejected: 'bad', 'restart required': 'warn', behind: 'warn', unknown: '', current: 'good'};
 
 /** Where the user may read the reports of one application, or of all. */
 export function reportScopes(application) {
@@ -54,12 +54,13 @@ export async function withStates(reports, layers = []) {
 /** Undefined for a value that is no report: any program may write there. */
 function reportIn({key, value, modRevision}) {
   try {
-    const {format, instance, revision, since, prefixes, rejected = [], restartRequired = []} = JSON.parse(value);
+    const {format, instance, revision, since, prefixes, rejected = [], restartRequired = [], startFallback = []} = JSON.parse(value);
     const isWhole = format === 1 && Number.isSafeInteger(revision) && revision >= 0
-      && [instance, since, ...prefixes, ...restartRequired, ...rejected.flatMap(one => [one.target, one.reason])].every(text => text.isWellFormed())
-      && [prefixes, restartRequired].every(Array.isArray) && fitsProfiles(key, prefixes);
+      && [instance, since, ...prefixes, ...restartRequired, ...startFallback, ...rejected.flatMap(one => [one.target, one.reason])]
+        .every(text => text.isWellFormed())
+      && [prefixes, restartRequired, startFallback].every(Array.isArray) && fitsProfiles(key, prefixes);
     const application = key.slice(REPORTS.length).split('/')[0];
-    return isWhole ? {application, instance, revision, storedAt: modRevision, since, prefixes, rejected, restartRequired} : undefined;
+    return isWhole ? {application, instance, revision, storedAt: modRevision, since, prefixes, rejected, restartRequired, startFallback} : undefined;
   } catch {
     return undefined;
   }
@@ -72,7 +73,10 @@ function fitsProfiles(key, prefixes) {
 }
 
 async function stateOf(report, ask) {
-  const {prefixes, rejected, restartRequired} = report;
+  const {prefixes, rejected, restartRequired, startFallback} = report;
+  if (startFallback.length > 0) {
+    return 'last good start';
+  }
   if (rejected.length > 0) {
     return 'rejected';
   }
@@ -115,8 +119,10 @@ async function stateOfPrefix(prefix, revision) {
 }
 
 /** What the instance has not applied, and why. */
-function details({rejected, restartRequired}) {
+function details({rejected, restartRequired, startFallback}) {
   return [
+    startFallback.length > 0 && note('Started with the last good values after a failed start. Changed since then: ',
+      element('code', {}, startFallback.join(', '))),
     ...rejected.map(({target, reason}) => note(element('code', {}, target), `: ${reason}`)),
     restartRequired.length > 0 && note('Restart required for ', element('code', {}, restartRequired.join(', '))),
   ];

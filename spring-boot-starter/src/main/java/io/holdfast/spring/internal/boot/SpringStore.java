@@ -4,6 +4,7 @@ import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeApplier;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.rollout.ReadinessCheck;
@@ -17,6 +18,7 @@ import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.spring.ConfigRejectedEvent;
 import io.holdfast.spring.HoldfastConfig;
 import io.holdfast.spring.internal.live.Updater;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +50,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   /** The application starts with one revision; later ones wait for {@link #started}. */
   static SpringStore opened(SourceSettings settings, Updater updater) {
     SpringStore store = new SpringStore(settings, updater);
-    store.open(Optional.empty(), true);
+    store.open(Optional.empty(), Optional.empty(), true);
     store.saver().ifPresent(ValueSaver::leaveToFollower);
     store.offered = store.replay(() -> store.following = true, store.applier);
     updater.startWith(store.offered, store::wake);
@@ -88,6 +90,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   /** The application's runners have returned. */
   public void ready() {
     rollouts().started();
+    attempt().ifPresent(own -> own.startedAfter(Duration.ZERO, () -> true));
     // Examines the beans now, so that the first change does not wait for it.
     wake();
   }
@@ -110,6 +113,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   public void stop(boolean requested) {
     if (!stopped.getAndSet(true)) {
       following = false;
+      attempt().ifPresent(StartAttempt::stop);
       rollouts().leave(requested);
       close();
     }

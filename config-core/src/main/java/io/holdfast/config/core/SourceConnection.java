@@ -1,0 +1,47 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.InvalidUrlException;
+import java.util.Properties;
+
+/** Opens the connection of a source, with defaults that suit many applications of one store. */
+final class SourceConnection {
+  private SourceConnection() {}
+
+  static Connection open(SourceSettings settings) {
+    Properties properties = new Properties();
+    // Short, so that a start without a store can soon say why there is none; the URL may differ.
+    properties.setProperty("requestTimeout", "2s");
+    // Thousands of applications may lose a store together, and must not return together.
+    // The listeners of the watches never wait.
+    properties.setProperty("callbackThreads", "1");
+    properties.setProperty("watchReturn", "3s");
+    properties.setProperty("backoffMin", "1s");
+    properties.setProperty("backoffMax", "10s");
+    if (settings.report().isPresent()) {
+      // Each instance renews a lease, and there may be thousands.
+      properties.setProperty("batchRenewals", "true");
+      properties.setProperty("stickyHost", "true");
+      // The watches must leave a frozen member within a rollout's report timeout. The renewals
+      // keep the connection active, so it is hardly ever pinged.
+      properties.setProperty("keepAliveTime", "10s");
+      properties.setProperty("keepAliveTimeout", "5s");
+    }
+    settings.driverProperties().forEach(properties::setProperty);
+    try {
+      return Drivers.connect(settings.url(), properties);
+    } catch (InvalidUrlException unusable) {
+      String ofDriver = unusable.nearestProperty().map(ConfigSetting::driverKey).orElse("");
+      throw new IllegalArgumentException(
+          "invalid "
+              + ConfigSetting.URL.key()
+              + ": "
+              + unusable.getMessage()
+              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
+          unusable);
+    }
+  }
+}

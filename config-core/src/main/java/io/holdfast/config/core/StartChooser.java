@@ -1,0 +1,145 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.SourceKeys;
+import io.holdfast.config.core.keys.StoredKeys;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.shared.internal.StartCalls;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
+import io.holdfast.formats.saved.StartRecord.Verdict;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Finds the journal of an instance, and begins an attempt there. A store that can purge values must
+ * be the only one to keep them, so the file is used only with one that cannot.
+ */
+record StartChooser(Connection connection, SourceSettings settings, SavedValuesEnvelope seal) {
+  private static final System.Logger LOG = Loggers.named("StartAttempt");
+
+  /**
+   * Blocks. A start never fails because it cannot be recorded.
+   *
+   * @param ofStore whether the values are those that the store has now
+   * @return empty if the instance starts as it would without the setting
+   */
+  Optional<StartAttempt> begin(ConfigSnapshot current, boolean ofStore) {
+    try {
+      if (ofStore) {
+        return beginInStore(current);
+      }
+      return hasFile()
+          ? beginInFile(current)
+          : unprotected("the store is unreachable, or has lost the application's values");
+    } catch (HoldfastException failure) {
+      boolean denied = failure.errorState() == ErrorState.PERMISSION_DENIED;
+      return unprotected(
+          failure.getMessage()
+              + (denied ? ". Grant the permission with " + settings.layers().grantCommand() : ""));
+    } catch (IOException failure) {
+      return unprotected(failure.toString());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return unprotected("the thread was interrupted");
+    }
+  }
+
+  private Optional<StartAttempt> beginInStore(ConfigSnapshot current)
+      throws IOException, InterruptedException {
+    StartCalls calls = connection.unwrap(StartCalls.class);
+    ApplicationKeys own = settings.layers().application();
+    StartCalls.Attempt attempt =
+        new StartCalls.Attempt(
+            own.root(), own.application(), settings.layers().profiles(), version(), newId());
+    try {
+      return begin(new StoreJournal(calls, attempt), current, true);
+    } catch (HoldfastException failure) {
+      if (failure.errorState() != ErrorState.NOT_SUPPORTED) {
+        throw failure;
+      }
+    }
+    if (calls.canPurge()) {
+      deleteFile();
+      return unprotected("the store runs an earlier release; upgrade all members");
+    }
+    return settings.savedValues().isPresent()
+        ? beginInFile(current)
+        : unprotected("this store cannot record starts; set " + ConfigSetting.SAVED_VALUES.key());
+  }
+
+  private Optional<StartAttempt> beginInFile(ConfigSnapshot current)
+      throws IOException, InterruptedException {
+    String name = settings.layers() + "\n" + version();
+    return begin(
+        new FileJournal(settings.savedValues().orElseThrow(), seal, name, newId(), current),
+        current,
+        false);
+  }
+
+  private Optional<StartAttempt> begin(
+      StartJournal journal, ConfigSnapshot current, boolean inStore)
+      throws IOException, InterruptedException {
+    StartJournal.Choice choice = journal.begin();
+    if (inStore) {
+      deleteFile();
+    }
+    if (choice.verdict() == Verdict.KNOWN_GOOD) {
+      LOG.log(Level.INFO, "the current values are those of the last good start");
+      return Optional.empty();
+    }
+    boolean fallsBack = choice.verdict() == Verdict.FALL_BACK;
+    SourceKeys source = SourceKeys.of(choice.keys());
+    ConfigSnapshot values = current;
+    if (fallsBack || !source.hasContentOf(current.source())) {
+      StoredKeys keys = new StoredKeys(settings.layers(), settings.documents());
+      keys.replaceAll(choice.keys(), List.of(), ConfigSnapshot.EMPTY);
+      values = ConfigSnapshot.EMPTY.with(choice.revision(), keys.takeUpdates()).from(source);
+    }
+    StartAttempt attempt =
+        new StartAttempt(
+            journal,
+            settings.lastGoodStart().orElseThrow(),
+            values,
+            fallsBack ? Optional.of(current) : Optional.empty());
+    attempt.begin();
+    return Optional.of(attempt);
+  }
+
+  private String version() {
+    return settings.lastGoodStart().orElseThrow().version();
+  }
+
+  private static long newId() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+
+  private boolean hasFile() {
+    return settings.savedValues().map(FileJournal::beside).filter(Files::exists).isPresent();
+  }
+
+  /** The file is left from before a migration, and no purge would reach it. */
+  private void deleteFile() throws IOException {
+    if (hasFile()) {
+      Files.delete(FileJournal.beside(settings.savedValues().orElseThrow()));
+    }
+  }
+
+  private static Optional<StartAttempt> unprotected(String reason) {
+    LOG.log(
+        Level.WARNING,
+        "{0}=last-good has no effect on this start: {1}",
+        ConfigSetting.ON_FAILED_START.key(),
+        reason);
+    return Optional.empty();
+  }
+}

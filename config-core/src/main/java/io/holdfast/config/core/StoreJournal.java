@@ -1,0 +1,44 @@
+package io.holdfast.config.core;
+
+import io.holdfast.driver.shared.internal.StartCalls;
+import io.holdfast.formats.saved.StartRecord.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Records an attempt in the store, where instances with any name and on any machine find it. */
+record StoreJournal(StartCalls calls, StartCalls.Attempt attempt) implements StartJournal {
+  /** An earlier attempt that is silent for this long has failed. */
+  private static final Duration SILENCE = Duration.ofSeconds(3);
+
+  private static final long POLL_MILLIS = 100;
+
+  @Override
+  public StartJournal.Choice begin() throws InterruptedException {
+    StartCalls.Advice advice = calls.begin(attempt, 0, false);
+    // Only the pauses count, because nobody can respond while the store is slow or has no leader.
+    long waitedMillis = 0;
+    while (Verdict.valueOf(advice.verdict()) == Verdict.WAIT) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      waitedMillis += POLL_MILLIS;
+      advice = calls.begin(attempt, advice.round(), waitedMillis >= SILENCE.toMillis());
+    }
+    return new StartJournal.Choice(
+        Verdict.valueOf(advice.verdict()), advice.revision(), advice.keys());
+  }
+
+  @Override
+  public void starting() {
+    calls.starting(attempt);
+  }
+
+  @Override
+  public void started() {
+    calls.started(attempt);
+  }
+
+  @Override
+  public void fellBack(List<String> properties) {
+    calls.fellBack(attempt, properties);
+  }
+}

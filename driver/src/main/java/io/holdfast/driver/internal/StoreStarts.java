@@ -1,0 +1,80 @@
+package io.holdfast.driver.internal;
+
+import io.holdfast.api.holdfastpb.StartKey;
+import io.holdfast.api.holdfastpb.StartReportRequest;
+import io.holdfast.api.holdfastpb.StartReportRequest.Step;
+import io.holdfast.api.holdfastpb.StartReportResponse;
+import io.holdfast.api.holdfastpb.StartsGrpc;
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.shared.internal.StartCalls;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports the starts of an application. */
+record StoreStarts(AdministrativeCalls calls, String namespace) implements StartCalls {
+  @Override
+  public StartCalls.Advice begin(StartCalls.Attempt attempt, long round, boolean waited) {
+    StartReportResponse response =
+        send(request(attempt, Step.BEGIN).setRound(round).setWaited(waited));
+    List<KeyValue> keys = new ArrayList<>();
+    for (StartKey key : response.getKeysList()) {
+      Bytes name = Bytes.of(key.getKey().toByteArray());
+      Bytes value = Bytes.of(key.getValue().toByteArray());
+      keys.add(new KeyValue(name, value, key.getModRevision(), key.getModRevision(), 1, 0));
+    }
+    return new StartCalls.Advice(
+        response.getVerdict().name(), response.getRound(), response.getRevision(), keys);
+  }
+
+  @Override
+  public void starting(StartCalls.Attempt attempt) {
+    send(request(attempt, Step.STARTING));
+  }
+
+  @Override
+  public void started(StartCalls.Attempt attempt) {
+    send(request(attempt, Step.STARTED));
+  }
+
+  @Override
+  public void fellBack(StartCalls.Attempt attempt, List<String> properties) {
+    send(request(attempt, Step.FELL_BACK).addAllProperties(properties));
+  }
+
+  /** Sends an empty request for a history, without loading the classes of that service. */
+  @Override
+  public boolean canPurge() {
+    try {
+      calls.read(
+          "history.list",
+          StartsGrpc.getReportMethod().toBuilder()
+              .setFullMethodName("holdfastpb.History/List")
+              .build(),
+          StartReportRequest.getDefaultInstance());
+      return true;
+    } catch (HoldfastException refusal) {
+      if (refusal.isTransient()) {
+        throw refusal;
+      }
+      return refusal.errorState() != ErrorState.NOT_SUPPORTED;
+    }
+  }
+
+  private StartReportRequest.Builder request(StartCalls.Attempt attempt, Step step) {
+    return StartReportRequest.newBuilder()
+        .setStep(step)
+        .setNamespace(namespace)
+        .setPrefix(attempt.prefix())
+        .setApplication(attempt.application())
+        .addAllProfiles(attempt.profiles())
+        .setVersion(attempt.version())
+        .setAttempt(attempt.id());
+  }
+
+  private StartReportResponse send(StartReportRequest.Builder request) {
+    return calls.read("starts.report", StartsGrpc.getReportMethod(), request.build());
+  }
+}

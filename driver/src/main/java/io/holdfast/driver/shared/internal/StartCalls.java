@@ -1,0 +1,28 @@
+package io.holdfast.driver.shared.internal;
+
+import io.holdfast.driver.KeyValue;
+import java.util.List;
+
+/**
+ * The steps of {@code holdfastpb.Starts}, which {@code Connection.unwrap} returns. All calls block,
+ * and the connection's namespace applies.
+ */
+public interface StartCalls {
+  /** Identifies an attempt to start. */
+  record Attempt(
+      String prefix, String application, List<String> profiles, String version, long id) {}
+
+  /** The name of the verdict, and the keys to start with. */
+  record Advice(String verdict, long round, long revision, List<KeyValue> keys) {}
+
+  Advice begin(Attempt attempt, long round, boolean waited);
+
+  void starting(Attempt attempt);
+
+  void started(Attempt attempt);
+
+  void fellBack(Attempt attempt, List<String> properties);
+
+  /** Whether the store can purge an application's earlier values, which etcd cannot. */
+  boolean canPurge();
+}

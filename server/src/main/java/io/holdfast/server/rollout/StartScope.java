@@ -1,0 +1,90 @@
+package io.holdfast.server.rollout;
+
+import com.google.common.hash.Hashing;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.server.mvcc.KeyRange;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The instances that share their last good starts, and the keys that hold those:
+ *
+ * <pre>
+ * holdfast/rollouts/data/starts/records/SCOPE VERSION
+ * holdfast/rollouts/data/starts/values/SCOPE VERSION.PART
+ * holdfast/rollouts/data/starts/fallbacks/SCOPE
+ * </pre>
+ *
+ * <p>A scope is the root with the namespace, the application, the profiles and the namespace. Each
+ * is URL-encoded, so that no key looks like that of a layer, and ends with an at sign.
+ *
+ * @param profiles the strongest first
+ */
+public record StartScope(
+    String namespace, String prefix, String application, List<String> profiles) {
+  /** It is below the values of drafts, so that it is hidden and encrypted like them. */
+  public static final String PREFIX = RolloutKeys.DATA + "starts/";
+
+  public static final String RECORDS = PREFIX + "records/";
+  public static final String VALUES = PREFIX + "values/";
+  public static final String FALLBACKS = PREFIX + "fallbacks/";
+
+  private static final int CHARS_MAX = 1_000;
+  private static final int VERSION_DIGITS = 16;
+
+  /** Throws INVALID_ROLLOUT. */
+  public StartScope {
+    prefix = ProfileLayers.asFolder(prefix);
+    profiles = profiles.stream().distinct().toList();
+    String names = application + String.join("", profiles);
+    if (application.isEmpty()
+        || profiles.contains("")
+        || !Layer.isName(names)
+        || namespace.length() + prefix.length() + names.length() > CHARS_MAX) {
+      throw Change.invalid(
+          "expected the names of an application and its profiles, without slashes and commas, and"
+              + " with up to 1,000 characters in all");
+    }
+    RolloutKeys.parseTarget(namespace + prefix + application + "/");
+  }
+
+  public List<KeyRange> layers() {
+    return new ApplicationKeys(prefix, application)
+        .layers(profiles).stream().map(layer -> KeyRange.prefix(namespace + layer)).toList();
+  }
+
+  /** The keys under which these instances report. */
+  public KeyRange reports() {
+    return KeyRange.prefix(namespace + ReportKey.prefixOf(application, profiles));
+  }
+
+  /** What follows each of the three folders. */
+  public String name() {
+    return encoded(namespace + prefix, application, String.join(",", profiles), namespace);
+  }
+
+  /** The same for the keys of one version. */
+  public String name(String version) {
+    String hash = Hashing.sha256().hashString(version, StandardCharsets.UTF_8).toString();
+    return name() + hash.substring(0, VERSION_DIGITS);
+  }
+
+  /** Whether a key belongs to instances that read the layers of an application. */
+  public static boolean concerns(String key, ApplicationKeys owner) {
+    String readers =
+        owner.isShared() ? encoded(owner.root()) : encoded(owner.root(), owner.application());
+    return key.startsWith(readers, key.lastIndexOf('/') + 1);
+  }
+
+  private static String encoded(String... parts) {
+    return Arrays.stream(parts)
+        .map(part -> URLEncoder.encode(part, StandardCharsets.UTF_8) + "@")
+        .collect(Collectors.joining());
+  }
+}

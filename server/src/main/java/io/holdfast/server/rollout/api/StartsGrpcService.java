@@ -1,0 +1,68 @@
+package io.holdfast.server.rollout.api;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.holdfast.api.etcdserverpb.ResponseHeader;
+import io.holdfast.api.holdfastpb.StartReportRequest;
+import io.holdfast.api.holdfastpb.StartReportResponse;
+import io.holdfast.api.holdfastpb.StartsGrpc;
+import io.holdfast.formats.saved.StartValues;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.grpc.Answers;
+import io.holdfast.server.rollout.StartScope;
+import io.holdfast.server.rollout.usecase.StartUseCases;
+import io.holdfast.server.service.Response;
+import java.util.concurrent.CompletionStage;
+
+/** {@code holdfastpb.Starts}. */
+public final class StartsGrpcService extends StartsGrpc.StartsImplBase {
+  private final StartUseCases starts;
+
+  public StartsGrpcService(StartUseCases starts) {
+    this.starts = starts;
+  }
+
+  @Override
+  public void report(StartReportRequest request, StreamObserver<StartReportResponse> observer) {
+    Answers.send(observer, () -> take(request), StartsGrpcService::response);
+  }
+
+  private CompletionStage<Response<StartUseCases.Advice>> take(StartReportRequest request) {
+    StartScope scope =
+        new StartScope(
+            request.getNamespace(),
+            request.getPrefix(),
+            request.getApplication(),
+            request.getProfilesList());
+    StartUseCases.Attempt attempt =
+        new StartUseCases.Attempt(
+            RolloutsGrpcService.requester(), scope, request.getVersion(), request.getAttempt());
+    return switch (request.getStep()) {
+      case BEGIN -> starts.begin(attempt, request.getRound(), request.getWaited());
+      case STARTING -> starts.starting(attempt);
+      case STARTED -> starts.started(attempt);
+      case FELL_BACK -> starts.fellBack(attempt, request.getPropertiesList());
+      case UNRECOGNIZED ->
+          throw new StoreException(
+              EtcdError.INVALID_ROLLOUT, "unknown step of a start; upgrade this member");
+    };
+  }
+
+  private static StartReportResponse response(ResponseHeader header, StartUseCases.Advice advice) {
+    StartReportResponse.Builder response =
+        StartReportResponse.newBuilder()
+            .setHeader(header)
+            .setVerdict(StartReportResponse.Verdict.valueOf(advice.verdict().name()))
+            .setRound(advice.round())
+            .setRevision(advice.values().revision());
+    for (StartValues.Entry entry : advice.values().entries()) {
+      response
+          .addKeysBuilder()
+          .setKey(ByteString.copyFrom(entry.key().toByteArray()))
+          .setValue(ByteString.copyFrom(entry.value().toByteArray()))
+          .setModRevision(entry.modRevision());
+    }
+    return response.build();
+  }
+}
