@@ -75,6 +75,7 @@ class LastGoodStartIT {
       assertFalse(ShopProcess.text(folder.resolve("saved.starts")).contains("normal"));
     }
     // The cache has the bad value by now, and the store is down.
+    variables.put("HOLDFAST_CONFIG_STARTUP_TIMEOUT", "100ms");
     fails(Shop.class);
     try (ShopProcess shop = start(Shop.class)) {
       await(shop, () -> shop.hasStartedWith(4) && shop.has("changed"));
