@@ -36,14 +36,26 @@ public final class DialectSigns {
 
   /** Of files or property names; empty if they have no signs, or those of both dialects. */
   public static Optional<Dialect> of(List<String> texts) {
-    boolean spring = texts.stream().anyMatch(SPRING.asPredicate());
-    boolean smallrye = texts.stream().anyMatch(SMALLRYE.asPredicate());
+    boolean spring = occurs(SPRING, texts, "spring", "eureka", "logging", "management");
+    boolean smallrye = occurs(SMALLRYE, texts, "quarkus", "mp", "smallrye");
     if (spring) {
       return smallrye ? Optional.empty() : Optional.of(Dialect.SPRING);
     }
-    return smallrye || texts.stream().anyMatch(PROFILE.asPredicate())
+    return smallrye || occurs(PROFILE, texts, ProfileNames.MARK)
         ? Optional.of(Dialect.SMALLRYE)
         : Optional.empty();
+  }
+
+  /** Each match contains one of the words, which are much faster to look for. */
+  private static boolean occurs(Pattern sign, List<String> texts, String... words) {
+    for (String text : texts) {
+      for (String word : words) {
+        if (text.contains(word) && sign.matcher(text).find()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Of keys, which are named within their layers. */

@@ -15,6 +15,9 @@ public final class ProfileNames {
   /** A regular expression for one prefix in the text of a file. */
   static final String IN_TEXT = "%[^.\\s]++\\.";
 
+  /** Starts every prefix. */
+  static final String MARK = "%";
+
   /**
    * One prefix.
    *

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -151,7 +150,16 @@ public final class Secrets {
   /** Spring ignores the characters outside ASCII in a name, so they must not hide a word. */
   private static boolean inAnyForm(String text, Predicate<String> test) {
     String lowercase = text.toLowerCase(Locale.ROOT);
-    Matcher beyondAscii = BEYOND_ASCII.matcher(lowercase);
-    return test.test(lowercase) || (beyondAscii.find() && test.test(beyondAscii.replaceAll("")));
+    return test.test(lowercase)
+        || (!isAscii(lowercase) && test.test(BEYOND_ASCII.matcher(lowercase).replaceAll("")));
+  }
+
+  private static boolean isAscii(String text) {
+    for (int index = 0; index < text.length(); index++) {
+      if (text.charAt(index) > Byte.MAX_VALUE) {
+        return false;
+      }
+    }
+    return true;
   }
 }

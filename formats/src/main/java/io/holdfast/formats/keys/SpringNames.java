@@ -2,6 +2,7 @@ package io.holdfast.formats.keys;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,9 @@ public final class SpringNames {
   }
 
   private static String join(String name, Function<SpringElement, String> form) {
+    if (isOrdinary(name)) {
+      return name.replace("-", "").toLowerCase(Locale.ROOT);
+    }
     String plain = unquoted(name);
     int start = ProfileNames.length(plain);
     StringBuilder joined = new StringBuilder(plain.length()).append(plain, 0, start);
@@ -42,6 +46,21 @@ public final class SpringNames {
       joined.append(text);
     }
     return joined.toString();
+  }
+
+  /** Most names need no parsing: each segment is a letter and then letters, digits or dashes. */
+  private static boolean isOrdinary(String name) {
+    char previous = '.';
+    for (int index = 0; index < name.length(); index++) {
+      char next = name.charAt(index);
+      boolean letter = (next >= 'a' && next <= 'z') || (next >= 'A' && next <= 'Z');
+      boolean inner = next == '.' || next == '-' || (next >= '0' && next <= '9');
+      if (!letter && (!inner || previous == '.')) {
+        return false;
+      }
+      previous = next;
+    }
+    return previous != '.';
   }
 
   /** Whether an element is a number in brackets. */

@@ -59,6 +59,11 @@ public final class AssumedWrites {
 
     @Override
     public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {
+      if (writes.isEmpty() || Arrays.compareUnsigned(range.start(), writes.lastKey()) > 0) {
+        // Applications are previewed in the order of their keys, so this is the usual case.
+        store.forEach(range, withValues, visitor);
+        return;
+      }
       PeekingIterator<Map.Entry<byte[], NavigableMap<Integer, Operation>>> next =
           Iterators.peekingIterator(writes.tailMap(range.start(), true).entrySet().iterator());
       store.forEach(

@@ -36,6 +36,7 @@ import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -117,6 +119,16 @@ final class PreviewRun {
     boolean mayWrite = checkPermissions(valid, preview);
     List<Change> readable = readable(valid);
     checkMembers(preview);
+    Map<Key, RolloutReader.Held> known = new HashMap<>();
+    // Small values are read only once, for the transaction and for the list of writes.
+    Function<Key, RolloutReader.Held> held =
+        key -> {
+          RolloutReader.Held found = known.containsKey(key) ? known.get(key) : reader.held(key);
+          if (found.value().filter(value -> value.bytes().length() > CHANGE_BYTES).isEmpty()) {
+            known.put(key, found);
+          }
+          return found;
+        };
     Command.Txn txn;
     if (request.draft().isPresent()) {
       NewDraft draft = withTarget(request.draft().get(), valid);
@@ -126,14 +138,13 @@ final class PreviewRun {
       txn = transaction(preview, store, effective);
     } else {
       Transaction transaction = new Transaction(reader);
-      Uploads.change(reader, readable, transaction)
-          .forEach(key -> preview.add(Drafts.conflict(key)));
+      Uploads.change(held, readable, transaction).forEach(key -> preview.add(Drafts.conflict(key)));
       txn = transaction.build();
       if (steps.commands().isFullFor(txn)) {
         preview.add(Finding.refusal(Kind.SPACE, "", "the store is full"));
       }
     }
-    revisions.add(new Revision(writes(reader, changes), txn, preview, mayWrite));
+    revisions.add(new Revision(writes(held, changes), txn, preview, mayWrite));
     assume(valid, txn);
   }
 
@@ -176,7 +187,7 @@ final class PreviewRun {
       WritePreview preview, RolloutReader store, List<Change> changes) {
     RolloutReader reader = new RolloutReader(preview.over(store.view()));
     Transaction transaction = new Transaction(reader);
-    Uploads.change(reader, changes, transaction);
+    Uploads.change(reader::held, changes, transaction);
     return transaction.build();
   }
 
@@ -265,14 +276,14 @@ final class PreviewRun {
         .orElse(draft);
   }
 
-  private List<Preview.Write> writes(RolloutReader reader, List<Change> changes) {
+  private List<Preview.Write> writes(Function<Key, RolloutReader.Held> held, List<Change> changes) {
     return changes.stream()
         .map(
             one ->
                 one.key().bytes().length > 0
                         && permissions.mayRead(one.key())
                         && !isHidden(one.key())
-                    ? write(one, reader.held(one.key()).value())
+                    ? write(one, held.apply(one.key()).value())
                     : new Preview.Write(one.key(), Action.UNKNOWN, true, false))
         .toList();
   }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -197,7 +198,7 @@ record Uploads(StepRunner steps) {
     List<Change> changes = changes(reader, owner(who.caller()), set);
     permissions.checkChanges(changes);
     Transaction transaction = new Transaction(reader);
-    List<Key> conflicts = change(reader, changes, transaction);
+    List<Key> conflicts = change(reader::held, changes, transaction);
     if (changes.isEmpty() || !conflicts.isEmpty()) {
       return steps.nothing(reader, conflicts);
     }
@@ -205,10 +206,11 @@ record Uploads(StepRunner steps) {
   }
 
   /** Adds the changes to a transaction, and returns the keys whose condition fails. */
-  static List<Key> change(RolloutReader reader, List<Change> changes, Transaction transaction) {
+  static List<Key> change(
+      Function<Key, RolloutReader.Held> held, List<Change> changes, Transaction transaction) {
     List<Key> conflicts = new ArrayList<>();
     for (Change change : changes) {
-      Present present = reader.held(change.key()).present();
+      Present present = held.apply(change.key()).present();
       if (change.modRevision().orElse(present.modRevision()) != present.modRevision()) {
         conflicts.add(change.key());
       }
