@@ -25,6 +25,7 @@ public final class CheckoutContent {
 
   private static final String CONFLICT = "a marker of a merge conflict; resolve the conflict";
   private static final String TEMPLATE = "an unrendered template, such as Helm's; render it first";
+  private static final String ZEROS = "\0".repeat(8);
   private static final int HEADER_BYTES = 64;
   private static final int PATH_LENGTH_MAX = 4096;
 
@@ -110,6 +111,12 @@ public final class CheckoutContent {
         throw refusal(1, sign.problem);
       }
     }
+    int zeros = text.indexOf(ZEROS);
+    if (zeros >= 0) {
+      throw refusal(
+          Position.after(text.substring(0, zeros)).line(),
+          "filled with zero bytes, as after a crash; check the file out again");
+    }
     if (text.length() <= PATH_LENGTH_MAX && LINK.matcher(text).matches()) {
       throw refusal(1, LINK_AS_TEXT);
     }
@@ -124,7 +131,10 @@ public final class CheckoutContent {
 
   private static void checkLines(String text, boolean properties) {
     // It restores whatever was stored.
-    List<Sign> signs = EXACT_EXPORT.matcher(text).lookingAt() ? List.of() : IN_VALUES;
+    List<Sign> signs =
+        EXACT_EXPORT.matcher(text).lookingAt()
+            ? List.of()
+            : IN_VALUES.stream().filter(sign -> sign.pattern.matcher(text).find()).toList();
     boolean continued = false;
     Iterator<String> lines = text.lines().iterator();
     for (int number = 1; lines.hasNext(); number++) {

@@ -9,6 +9,7 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.LineDifference;
 import io.holdfast.server.cli.plan.PlanJson;
 import java.time.Duration;
@@ -187,7 +188,7 @@ final class RolloutAnswers {
       }
     }
     int hidden = rollout.draft().keys() - keys.size();
-    text.append(hidden > 0 ? "and " + hidden + " keys that you may not read\n" : "");
+    text.append(hidden > 0 ? "and " + Changes.keys(hidden) + " that you may not read\n" : "");
     text.append(summary(rollout)).append(" (ID ").append(rollout.draft().id()).append(")\n");
     Map<String, Object> json = json(rollout);
     json.put("changes", keys.stream().map(RolloutAnswers::json).toList());

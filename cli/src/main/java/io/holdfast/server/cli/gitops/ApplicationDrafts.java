@@ -174,7 +174,10 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
   }
 
   private Optional<Finding> obstacle(Step step, Rollout old) {
-    String layer = old.draft().layers().get(0);
+    // A permission is more likely to be missing on a layer that the caller has not selected.
+    List<String> layers = old.draft().layers();
+    String layer =
+        layers.stream().filter(name -> !isSelected(old, name)).findFirst().orElse(layers.get(0));
     if (old.state().isActive()) {
       String cause = "the rollout " + step.reference + " is in progress with other changes";
       return Optional.of(new Finding(Kind.CONFLICT, true, 0, layer, "", cause));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +51,13 @@ final class Checkout {
   /** The exit code is -1 if git could not be run. */
   private record Result(int exit, String output) {}
 
+  /** An entry of the index that has the skip-worktree bit, or the mode of a submodule. */
+  private static final Pattern OMITTED =
+      Pattern.compile("(?:^|\\x00)(?:S \\d+|. 160000) \\w+ \\d\\t([^\\x00]+)");
+
+  /** Stage 1 is the common ancestor, and 2 and 3 are the two sides. */
+  private static final Pattern UNMERGED = Pattern.compile(" ([123])\\t([^\\x00]+)");
+
   private final Path directory;
   private final Optional<Commit> named;
   private final boolean inRepository;
@@ -74,6 +82,34 @@ final class Checkout {
   /** Whether there is a repository, but git is missing or does not read it. */
   boolean isUnreadable() {
     return inRepository && git("ls-tree", "HEAD").exit != 0;
+  }
+
+  /** The tracked paths that a sparse checkout or an uninitialized submodule leaves out. */
+  List<String> notCheckedOut() {
+    return OMITTED
+        .matcher(index())
+        .results()
+        .map(entry -> entry.group(1))
+        .filter(
+            path ->
+                !Files.isRegularFile(directory.resolve(path))
+                    && !Files.exists(directory.resolve(path).resolve(".git")))
+        .toList();
+  }
+
+  /** The unmerged paths that one side has renamed or deleted, which leaves no marker in a file. */
+  List<String> conflictsWithoutMarkers() {
+    Map<String, String> stages = new TreeMap<>();
+    UNMERGED
+        .matcher(index())
+        .results()
+        .forEach(entry -> stages.merge(entry.group(2), entry.group(1), String::concat));
+    stages.values().removeIf(found -> found.endsWith("23"));
+    return List.copyOf(stages.keySet());
+  }
+
+  private String index() {
+    return git("ls-files", "-t", "--stage", "-z").output;
   }
 
   /** Ancestry decides. Where the clone lacks the commits between the two, their dates do. */

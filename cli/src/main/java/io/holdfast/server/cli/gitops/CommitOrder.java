@@ -97,10 +97,8 @@ final class CommitOrder {
             one.stored().place().root(),
             one.name(),
             profiles.stream().findFirst().filter(only -> profiles.size() == 1 && !only.isEmpty()));
-    // Without the commit in -m, the history seldom has one either, and a search would be in vain.
-    int pages = isRecorded() ? PAGE_SIZES.size() : 1;
     long before = 0;
-    for (int page = 0; page < pages && !profiles.isEmpty(); page++) {
+    for (int page = 0; page < PAGE_SIZES.size() && !profiles.isEmpty(); page++) {
       History.Entries found =
           Administration.of(store).history().list(scope, before, PAGE_SIZES.get(page), false);
       for (History.Entry entry : found.entries()) {

@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,11 @@ final class ConfigurationFolder {
 
   private static final int RANK_OF_OWN_FOLDER = 1;
   private static final int RANK_OF_OWN_NAME = 2;
+
+  private static final Pattern ENCRYPTED =
+      Pattern.compile("(?i)\\.(?:gpg|pgp|asc|age|enc|encrypted|secret|sops|vault)$");
+  private static final Pattern OF_MERGETOOL =
+      Pattern.compile("_(?:BACKUP|BASE|LOCAL|REMOTE)_\\d+\\.\\w+$");
 
   private final Path directory;
   private final FolderOptions options;
@@ -71,6 +77,13 @@ final class ConfigurationFolder {
       }
     }
     addFlat(flat);
+    Checkout checkout = new Checkout(directory, "");
+    for (String path : checkout.conflictsWithoutMarkers()) {
+      if (isConfiguration(path) && !excluded.test(path) && !asWritten.test(path)) {
+        throw invalid(path, "an unresolved merge conflict; see git status");
+      }
+    }
+    excludeUnavailable(checkout.notCheckedOut());
     for (String name : options.applications()) {
       if (skipped.contains(name) && !applications.containsKey(name)) {
         // The application would seem to have no files, and --prune would delete it.
@@ -86,6 +99,19 @@ final class ConfigurationFolder {
     } catch (IllegalArgumentException malformed) {
       throw invalid(Unmanaged.FILE, malformed.getMessage());
     }
+  }
+
+  /** Nobody has deleted these files, so their layers must not be pruned. */
+  private void excludeUnavailable(List<String> absent) {
+    if (absent.contains("./") && applications.isEmpty()) {
+      throw invalid("", "a submodule that is not checked out; run git submodule update --init");
+    }
+    excludedPaths.addAll(absent);
+    skipped.stream()
+        .filter(ENCRYPTED.asPredicate())
+        .map(ConfigurationFolder::stem)
+        .filter(plain -> !Files.exists(directory.resolve(plain)))
+        .forEach(excludedPaths::add);
   }
 
   private Predicate<String> matcher(String option, List<String> globs) {
@@ -209,6 +235,9 @@ final class ConfigurationFolder {
           file.path(),
           "an application or profile name cannot have commas, asterisks or surrounding spaces;"
               + " rename the file, or use --exclude");
+    }
+    if (OF_MERGETOOL.matcher(file.path()).find() && !asWritten.test(file.path())) {
+      throw invalid(file.path(), "git mergetool has left this file; delete it, or use --exclude");
     }
     applications.computeIfAbsent(application, any -> new ArrayList<>()).add(file);
   }

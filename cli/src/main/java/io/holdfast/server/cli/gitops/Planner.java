@@ -91,13 +91,11 @@ final class Planner {
     this.hashes = hashes;
     encrypted = SecretKeys.encryptedRanges(store);
     published = new PublishedDialects(store);
-    if (options.givenDialect().isEmpty()) {
-      published.load(
-          Stream.concat(
-                  Stream.of(SHARED), folder.applications().stream().filter(options::hasApplication))
-              .map(options::target)
-              .toList());
-    }
+    published.load(
+        Stream.concat(
+                Stream.of(SHARED), folder.applications().stream().filter(options::hasApplication))
+            .map(options::target)
+            .toList());
     spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
   }
 
@@ -171,6 +169,7 @@ final class Planner {
         name -> {
           Comparison one = compare(name, complete && !present.orElseThrow().contains(name));
           List<String> notes = notes(one, shared);
+          dialectNote(one, drafts.isPresent()).ifPresent(notes::add);
           shared
               .filter(any -> drafts.isPresent() && !one.changes().isEmpty())
               .flatMap(all -> new DraftOrder(all, one).note())
@@ -283,6 +282,23 @@ final class Planner {
     return new TreeSet<>(options.applications());
   }
 
+  /** Announces what {@link #recordDialects} writes. */
+  private Optional<String> dialectNote(Comparison application, boolean drafts) {
+    Dialect used = application.merged().dialect();
+    return Optional.of(options.target(application.name()))
+        .filter(target -> application.files().stream().anyMatch(ApplicationFile::isDialectKnown))
+        .filter(target -> published.isNew(target, used, !drafts))
+        .filter(
+            target ->
+                drafts
+                    || published.of(target).presumed().isPresent()
+                    || !application.update().after().signs().equals(Optional.of(used)))
+        .map(
+            target ->
+                "apply records the dialect %s for %s, by which the console and config show then resolve its properties"
+                    .formatted(used, target));
+  }
+
   /** Call it once the planned changes are written. Drafts overrule nothing that is known. */
   void recordDialects(boolean drafts, Consumer<String> notes) {
     published.record(dialects, !drafts, notes);
@@ -339,7 +355,7 @@ final class Planner {
       if (prune && (profile.isEmpty() || one.stored().layers().containsKey(profile))) {
         notes.add(
             (profile.isEmpty() ? one.name() : one.stored().prefix(profile))
-                + " is not pruned, as --exclude skips one of its files");
+                + " is not pruned, as one of its files is excluded, encrypted or not checked out");
       }
     }
     notes.addAll(bounded(spring.copies(one)));

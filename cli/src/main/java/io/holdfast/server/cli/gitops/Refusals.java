@@ -70,10 +70,7 @@ final class Refusals {
   CommandFailure failure(int exitCode) {
     Finding first = firsts.get(0);
     String message =
-        (count == 1 ? "1 refusal: " : count + " refusals, the first: ")
-            + first.key()
-            + (first.key().isEmpty() ? "" : ": ")
-            + first.message();
+        (count == 1 ? "1 refusal: " : count + " refusals, the first: ") + Findings.describe(first);
     return new CommandFailure(exitCode, TerminalText.line(message), TerminalText.line(remedy()))
         .unchanged();
   }

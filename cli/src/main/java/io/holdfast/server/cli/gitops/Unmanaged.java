@@ -5,6 +5,7 @@ import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
@@ -85,8 +86,9 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
 
     /** The lines that declare it, and leave the same name in other layers managed. */
     Stream<String> lines(String application) {
+      String start = new ApplicationKeys("", application).profilesPrefix();
       return profiles.stream()
-          .map(profile -> application + "," + profile + "/" + name.replaceAll("^%|[\\s=]", ANY));
+          .map(profile -> start + profile + "/" + name.replaceAll("^%|[\\s=]", ANY));
     }
   }
 

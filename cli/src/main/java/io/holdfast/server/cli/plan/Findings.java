@@ -46,9 +46,14 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
   /** One line, which is not escaped. */
   public static String line(Finding finding) {
     String level = isError(finding) ? "error: " : finding.refusal() ? "refused: " : "warning: ";
+    return level + describe(finding);
+  }
+
+  /** The key and the cause. */
+  public static String describe(Finding finding) {
     // The message of an approval rule names its prefix.
     boolean withKey = !finding.key().isEmpty() && finding.kind() != Kind.APPROVAL;
-    return level + (withKey ? finding.key() + ": " : "") + finding.message();
+    return (withKey ? finding.key() + ": " : "") + finding.message();
   }
 
   /** Prints the first warnings, and then all refusals. */

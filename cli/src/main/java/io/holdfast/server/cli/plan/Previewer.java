@@ -36,6 +36,8 @@ import java.util.stream.Stream;
  * has only what its plan and its schema check say; etcd has neither.
  */
 public final class Previewer {
+  private static final int DEFAULT_REQUEST_BYTES = 1536 << 10;
+
   private final Connection store;
   private final Schemas schemas;
   private final List<List<KeyChange>> revisions;
@@ -134,7 +136,28 @@ public final class Previewer {
   private Preview fallback() {
     List<List<KeyChange>> all =
         Stream.concat(options.assumed().stream(), revisions.stream()).toList();
-    return of(plan(all), revisions.isEmpty() ? List.of() : findings(all));
+    Optional<Plan> plan = plan(all);
+    List<Preview.Finding> findings = revisions.isEmpty() ? List.of() : findings(all);
+    return of(plan, Stream.concat(findings.stream(), largeValues().stream()).toList());
+  }
+
+  /** These are only warnings, because such a store does not say what its limit is. */
+  private List<Preview.Finding> largeValues() {
+    String cause = "the store refuses a value above 1.5 MiB, unless --max-request-bytes is raised";
+    List<Preview.Finding> warnings = new ArrayList<>();
+    for (int revision = 0; revision < revisions.size(); revision++) {
+      for (KeyChange change : revisions.get(revision)) {
+        if (change
+            .value()
+            .filter(value -> value.bytes().length() > DEFAULT_REQUEST_BYTES)
+            .isPresent()) {
+          warnings.add(
+              new Preview.Finding(
+                  Preview.Kind.SIZE, false, revision, change.key().asUtf8(), "", cause));
+        }
+      }
+    }
+    return warnings;
   }
 
   private Preview of(Optional<Plan> plan, List<Preview.Finding> findings) {

@@ -30,6 +30,7 @@ public final class PublishedDialects {
   private final Connection store;
   private final Schemas schemas;
   private final Map<String, KnownDialect> found = new ConcurrentHashMap<>();
+  private volatile boolean recordable;
 
   public PublishedDialects(Connection store) {
     this.store = store;
@@ -38,7 +39,9 @@ public final class PublishedDialects {
 
   /** Asks for many applications at once, so that {@link #of} needs no request for them. */
   public void load(List<String> targets) {
-    found.putAll(ask(targets).orElseGet(() -> ofSchemas(targets)));
+    Optional<Map<String, KnownDialect>> answer = ask(targets);
+    recordable = answer.isPresent();
+    found.putAll(answer.orElseGet(() -> ofSchemas(targets)));
   }
 
   public KnownDialect of(String target) {
@@ -60,12 +63,24 @@ public final class PublishedDialects {
         .orElse(Map.of())
         .forEach(
             (target, known) -> {
-              if ((overrule ? known.published() : known.effective()).isEmpty()
-                  && known.presumed().orElse(Dialect.SMALLRYE) != used.get(target)
-                  && !ApplicationKeys.of(target).isShared()) {
+              if (differs(target, known, used.get(target), overrule)) {
                 notes.accept(put(target, used.get(target)));
               }
             });
+  }
+
+  /**
+   * Whether the store would have to learn this dialect, from written keys or by {@link #record}.
+   */
+  public boolean isNew(String target, Dialect used, boolean overrule) {
+    return differs(target, of(target), used, overrule) && recordable;
+  }
+
+  private static boolean differs(
+      String target, KnownDialect known, Dialect used, boolean overrule) {
+    return (overrule ? known.published() : known.effective()).isEmpty()
+        && known.presumed().orElse(Dialect.SMALLRYE) != used
+        && !ApplicationKeys.of(target).isShared();
   }
 
   private String put(String target, Dialect dialect) {
@@ -75,7 +90,7 @@ public final class PublishedDialects {
       return "recorded the dialect " + dialect + " for " + target;
     } catch (HoldfastException failed) {
       return ("warning: the dialect %s of %s is not recorded, so the console may show other values"
-              + " (%s); have the application's owner run: holdfast put %s %1$s")
+              + " (%s); have an administrator run: holdfast put %s %1$s")
           .formatted(dialect, target, failed.getMessage(), key);
     }
   }

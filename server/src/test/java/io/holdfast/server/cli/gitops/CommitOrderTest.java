@@ -49,6 +49,49 @@ class CommitOrderTest extends GitOpsFixture {
   }
 
   @Test
+  void aConflictWithoutMarkersIsRefused() throws Exception {
+    git("checkout", "v1");
+    git("rm", "orders/application-prod.yaml", "orders/application-dev.yaml");
+    git("commit", "--no-gpg-sign", "-m", "Delete");
+    git("read-tree", "-m", "v1", "HEAD", "v3");
+    apply("--prune", "--application=orders").exits(2).says("unresolved merge conflict");
+  }
+
+  @Test
+  void aPlanWithoutAMessageFindsTheCommitThatApplyFinds() throws Exception {
+    apply("-m", git("log", "-1", "--format=%h %cI %s")).exits(0);
+    List.of("a", "b", "c").forEach(name -> put("orders,dev/" + name, "1"));
+    git("checkout", "v1");
+    plan("--fail-on-refusal").exits(1).says("is older than");
+  }
+
+  @Test
+  void whatIsNotCheckedOutOrStillEncryptedIsNotPruned() throws Exception {
+    put("till/size", "1");
+    apply().exits(0);
+    Map<String, String> all = keys();
+    git("update-index", "--skip-worktree", "orders/application-prod.yaml");
+    Files.delete(folder.resolve("orders/application-prod.yaml"));
+    Path dev = folder.resolve("orders/application-dev.yaml");
+    Files.move(dev, dev.resolveSibling("application-dev.yaml.gpg"));
+    git("update-index", "--add", "--cacheinfo", "160000," + git("rev-parse", "HEAD") + ",till");
+    Files.createDirectory(folder.resolve("till"));
+
+    apply("--prune", "--application=orders", "--application=till").exits(0).says("not pruned");
+    assertEquals(all, keys());
+    folder = folder.resolve("till");
+    apply("--prune", "--application=till").exits(2).says("submodule");
+  }
+
+  @Test
+  void whatACrashOrAMergeLeavesIsRefused() throws IOException {
+    file("orders/application.properties", "\0".repeat(40));
+    apply().exits(2).says("zero bytes");
+    file("orders/application-prod_BACKUP_1234.yaml", "size: 1\n");
+    apply().exits(2).says("mergetool");
+  }
+
+  @Test
   void anOlderCommitIsRefusedUnlessItIsARollback() throws Exception {
     String message = git("log", "-1", "--format=%h %s");
     apply("-m", message).exits(0);

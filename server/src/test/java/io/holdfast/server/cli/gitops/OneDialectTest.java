@@ -25,6 +25,15 @@ import org.junit.jupiter.api.Timeout;
 class OneDialectTest extends GitOpsFixture {
 
   @Test
+  void aPlanSaysThatTheDialectWouldBeRecorded() throws IOException {
+    file("till/application.properties", "size=1");
+    apply().exits(0);
+    plan("--dialect=spring").exits(0).says("apply records the dialect spring");
+    apply("--dialect=spring").exits(0);
+    plan("--dialect=spring").exits(0).omits("records the dialect");
+  }
+
+  @Test
   void namesInTheFiles() throws IOException {
     files("spring.application.name=shop\n");
     long before = revision();
