@@ -66,13 +66,13 @@ public final class ConfigPin implements AutoCloseable {
   }
 
   /** The snapshot that this thread is to see. */
-  static ConfigSnapshot snapshotOf(LiveStore store) {
+  static ConfigSnapshot snapshotOf(LiveStore store, AcceptedValues accepted) {
     if (TAKEN.get() > 0) {
       ConfigPin pin = CURRENT.get();
       if (pin != null) {
-        return pin.snapshots.computeIfAbsent(store, LiveStore::snapshot);
+        return pin.snapshots.computeIfAbsent(store, first -> accepted.snapshot());
       }
     }
-    return store.snapshot();
+    return accepted.snapshot();
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeApplier;
+import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -56,7 +57,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
       }
     }
     PinnedView first = applied;
-    conclude(first.read(() -> follower.start(first)), Set.of(), first);
+    conclude(follower, first.read(() -> follower.start(first)), Set.of(), first);
 
     if (follower.hasDeferredChecks()) {
       changed(Change.none(first.revision()));
@@ -114,17 +115,29 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
         if (change.changesNames()) {
           RememberedNames.renew(config);
         }
-        conclude(follower.apply(names, before, after), names, before);
+        conclude(follower, follower.apply(names, before, after), names, before);
       }
     } catch (RuntimeException | Error failure) {
+      accept(follower, before);
       publish(failed(failure), before.snapshots(), after.snapshots());
       throw failure;
     }
   }
 
-  private void conclude(Outcome ofBeans, Set<String> names, PinnedView before) {
+  private void conclude(Follower follower, Outcome ofBeans, Set<String> names, PinnedView before) {
+    accept(follower, before);
     Outcome all = ofBeans.with(applied.read(() -> sources.get(0).applyLogLevels(config, names)));
     publish(all, before.snapshots(), applied.snapshots());
+  }
+
+  private void accept(Follower follower, PinnedView before) {
+    Set<String> rejected = follower.rejectedInputs();
+    for (HoldfastConfigSource source : sources) {
+      LiveStore store = source.store();
+      source
+          .accepted()
+          .applied(before.snapshots().get(store), applied.snapshots().get(store), rejected);
+    }
   }
 
   @Override
@@ -132,6 +145,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     // Quarkus has a class loader like a server's, but ends its application by itself.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
+    sources.forEach(source -> source.accepted().release());
     stores().forEach(store -> store.attempt().ifPresent(StartAttempt::stop));
     stores().forEach(store -> store.rollouts().leave(undeployed));
     if (withStores) {

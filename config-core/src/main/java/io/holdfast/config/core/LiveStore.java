@@ -205,6 +205,15 @@ public abstract class LiveStore implements AutoCloseable {
     return hold.attempt();
   }
 
+  public boolean usesLastGoodStart() {
+    return settings.lastGoodStart().isPresent();
+  }
+
+  /** Whether the instance has started with these values in place of the current ones. */
+  public boolean isFallback(ConfigSnapshot values) {
+    return !hold.maySave(values);
+  }
+
   /** What receives the changes at present. */
   protected abstract Stream<? extends ChangeListener> readers();
 

@@ -108,6 +108,11 @@ final class BeanUpdater implements Follower {
     return outcome();
   }
 
+  @Override
+  public Set<String> rejectedInputs() {
+    return rejections.inputsOfValues();
+  }
+
   private Outcome outcome() {
     Map<String, String> rejected = new HashMap<>(rejections.standing());
     boolean complete = rejected.isEmpty();

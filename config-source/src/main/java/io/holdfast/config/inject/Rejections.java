@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,19 @@ final class Rejections {
           }
         });
     return targets;
+  }
+
+  /** The properties behind the rejected values, including those that were deleted. */
+  Set<String> inputsOfValues() {
+    Set<String> names = new HashSet<>();
+    standing.forEach(
+        (subject, rejection) -> {
+          if (subject instanceof ValuePoint) {
+            names.addAll(rejection.madeFrom());
+            names.addAll(rejection.changed());
+          }
+        });
+    return names;
   }
 
   /** What keeps a former value at present, each with the reason. */

@@ -30,6 +30,9 @@ public interface Follower {
    */
   Outcome apply(Set<String> names, StoreView before, StoreView after);
 
+  /** The properties behind the injected values that are rejected at present. */
+  Set<String> rejectedInputs();
+
   /** Notifies the application's observers of a rejection that is new. */
   void rejected(ConfigRejected rejection);
 

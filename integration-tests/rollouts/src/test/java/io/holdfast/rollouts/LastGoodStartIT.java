@@ -54,6 +54,7 @@ class LastGoodStartIT {
           Drivers.connect("etcd://root@" + endpoints + "?requestTimeout=1m", password)) {
         fallsBack(root, PlainShop.class);
         aNeighborHasFailedOnlyOnceItIsKilled(root);
+        createsBeansDespiteTheRejectedValue(root);
         fallsBack(root, Shop.class);
         Administration.of(root).history().purge("config/", "shop");
         fails(PlainShop.class);
@@ -104,6 +105,22 @@ class LastGoodStartIT {
       assertTrue(shop.log().contains("have changed since: mode, workers"), shop.log());
       assertFalse(shop.log().contains("canary"), shop.log());
       assertFalse(ShopProcess.text(shop.savedValues()).contains("normal"));
+    }
+  }
+
+  private void createsBeansDespiteTheRejectedValue(Connection root) throws IOException {
+    variables.put("HOLDFAST_CONFIG_VERSION", "lazy");
+    variables.put("HOLDFAST_CONFIG_STARTED_AFTER", "100ms");
+    root.put("config/shop,prod/workers", "4");
+    try (ShopProcess shop = start(LazyShop.class)) {
+      await(shop, () -> shop.log().contains("reported a good start"));
+    }
+    root.put("config/shop,prod/workers", "many");
+    fails(LazyShop.class);
+    try (ShopProcess shop = start(LazyShop.class)) {
+      await(shop, () -> shop.log().contains("a new bean has workers: 4"));
+      root.put("config/shop,prod/workers", "6");
+      await(shop, () -> shop.log().contains("a new bean has workers: 6"));
     }
   }
 

@@ -41,7 +41,7 @@ import java.util.function.Supplier;
 public final class Participant {
   private static final System.Logger LOG = Loggers.named("internal.rollout.Participant");
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
-  private static final long RETRY_MINUTES = 5;
+  private static final long RETRY_SECONDS_MAX = 300;
   private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Connection connection;
@@ -65,6 +65,10 @@ public final class Participant {
   private boolean stopping;
   private boolean orderly;
   private boolean refusalLogged;
+
+  /** It starts short, because roles are often granted right after a store is rebuilt. */
+  private long retrySeconds = 10;
+
   private boolean closed;
 
   /** Does nothing yet. */
@@ -273,7 +277,8 @@ public final class Participant {
     }
     // Completed on closing, or the timer would keep an application alive that is gone.
     retry = new CompletableFuture<>();
-    retry.completeOnTimeout(true, RETRY_MINUTES, TimeUnit.MINUTES).thenRun(this::watch);
+    retry.completeOnTimeout(true, retrySeconds, TimeUnit.SECONDS).thenRun(this::watch);
+    retrySeconds = Math.min(2 * retrySeconds, RETRY_SECONDS_MAX);
   }
 
   private void leave() {

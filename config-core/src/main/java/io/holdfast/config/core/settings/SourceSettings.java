@@ -134,7 +134,7 @@ public record SourceSettings(
     return Optional.of(
         new StartSettings(
             String.join(
-                "%",
+                "\n",
                 firstGiven(settings, VERSION_KEYS).orElse(""),
                 String.join(",", layers.runtimeProfiles())),
             settings
