@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -156,7 +157,9 @@ class AlertDrillsIT {
     open.roles().add("root");
     open.users().grantRole("root", "root");
     open.users().enableAuthentication();
-    try (Connection root = Drivers.connect("etcd://root:root@" + site.first().endpoint())) {
+    Properties password = new Properties();
+    password.setProperty("password", "root");
+    try (Connection root = Drivers.connect("etcd://root@" + site.first().endpoint(), password)) {
       Administration.of(root)
           .rollouts()
           .requireApproval(new ApprovalRule("config/till/", Optional.empty()));
