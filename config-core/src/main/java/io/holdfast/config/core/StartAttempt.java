@@ -207,7 +207,7 @@ public final class StartAttempt {
       LOG.log(
           Level.WARNING,
           "started with the values of the last good start; now applying the current ones as a live"
-              + " change. Correct or roll back: {0}",
+              + " change. If one of these caused the failure, correct it: {0}",
           describeBetween());
     }
     for (int retries = 0; retries <= RETRIES_MAX; retries++) {

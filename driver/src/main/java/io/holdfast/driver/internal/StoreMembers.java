@@ -102,11 +102,15 @@ final class StoreMembers implements Members {
       if (refused.reason() != ErrorReason.UNHEALTHY_CLUSTER) {
         throw refused;
       }
-      throw new HoldfastException(
-          ErrorState.WRONG_STATE,
+      String message =
           Failure.UNHEALTHY.text()
               + ": a member is disconnected, or has been connected for less than 5 seconds;"
-              + " nothing was changed",
+              + " nothing was changed";
+      throw new HoldfastException(
+          ErrorState.WRONG_STATE,
+          refused.reason(),
+          message,
+          Failure.UNHEALTHY.summary(message),
           refused.status(),
           refused.endpoints(),
           0,

@@ -167,7 +167,11 @@ final class DoctorChecks {
             .filter(url -> !url.isSecure() && !url.isUnixSocket())
             .findFirst();
     if (page.isEmpty()) {
-      add(Weight.FINE, "member", "running; check its health with holdfast endpoint health");
+      add(
+          Weight.FINE,
+          "member",
+          "running; check its health with holdfast endpoint health. Its alarms and storage use are"
+              + " checked only with an HTTP address in --listen-metrics-urls");
       return;
     }
     MemberUrl url = page.get();
