@@ -108,7 +108,8 @@ class AccidentSimulationTest {
         default -> put(key, random.nextInt(4) == 0 ? "bad" : "v");
       }
       if (random.nextInt(5) == 0) {
-        attemptToStart(Fate.values()[Math.min(random.nextInt(10), Fate.UNDISTURBED.ordinal())]);
+        List<Fate> fates = List.of(Fate.values());
+        attemptToStart(fates.get(Math.min(random.nextInt(10), fates.size() - 1)));
       }
     }
   }

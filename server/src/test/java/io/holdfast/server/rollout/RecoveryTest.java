@@ -11,11 +11,11 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout.State;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.audit.RecordedAudit;
-import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.cli.snapshot.SnapshotCommand;
 import io.holdfast.server.grpc.LiveMember;
-import io.holdfast.server.member.config.MemberConfig;
-import io.holdfast.server.member.opening.Restore;
 import io.holdfast.server.schema.SchemaStore;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Rollouts and undo in a store that is full, or was restored. */
 @Tag("unit")
@@ -43,8 +44,18 @@ class RecoveryTest {
       Administration.of(old.connection()).maintenance().snapshot(old.endpoint(), backup);
     }
     Path data = directory.resolve("new");
-    MemberConfig member = MemberConfig.builder("default", data).build();
-    new Restore(new RealDisk(), new Restore.Plan(backup, member, bump, false), read -> {}).run();
+    StringWriter warnings = new StringWriter();
+    int exit =
+        new CommandLine(new SnapshotCommand())
+            .setErr(new PrintWriter(warnings, true))
+            .execute(
+                "restore",
+                backup.toString(),
+                "--data-dir=" + data,
+                "--bump-revision=" + bump,
+                "--mark-compacted=" + (bump > 0));
+    assertEquals(0, exit, warnings::toString);
+    assertEquals(bump == 0, warnings.toString().contains("fencing tokens"), warnings::toString);
     try (SchemaStore restored = new SchemaStore(data)) {
       Rollouts rollouts = Administration.of(restored.connection()).rollouts();
       assertEquals(State.PAUSED, rollouts.get("larger").orElseThrow().state());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
 import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
@@ -76,6 +77,9 @@ class PeerTlsTest {
         End two = new End(TWO, tls(authority.member(HOST)))) {
       one.awaitArrivalAt(two);
       two.awaitArrivalAt(one);
+      // A message can arrive before its sender has learned that the connection was accepted.
+      TestCluster.awaitTrue(
+          "the connection", () -> one.transport.connectedSince(TWO, System.nanoTime()));
       SnapshotMetadata at = new SnapshotMetadata(7, 4, ConfState.ofVoters(List.of(ONE, TWO)));
       one.transport.sendSnapshot(new InstallSnapshot(ONE, TWO, 5, at), new Content(at));
       assertEquals(true, one.reports.poll(30, TimeUnit.SECONDS));

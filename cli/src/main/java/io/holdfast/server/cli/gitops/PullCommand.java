@@ -111,7 +111,7 @@ public final class PullCommand implements Callable<Integer> {
   private Set<String> secretKeys = Set.of();
 
   /** The lines that declare the secrets which are left out of the current application. */
-  private final SortedSet<String> omitted = new TreeSet<>();
+  private final Set<String> omitted = new TreeSet<>();
 
   private String unmanagedText;
 
