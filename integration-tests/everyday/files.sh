@@ -20,7 +20,7 @@ folders_as_files() {
   export H
   EDITOR='sh -c "curl -sf -X PUT -d theirs $H/api/v1/keys/config/shop/greeting; sed -i s/ahoy/mine/ \$0"' \
     ends 1 hold edit config/shop
-  expect 'conflict: another client modified config/shop/greeting' "$said"
+  expect 'config/shop/greeting: another client has modified this key' "$said"
   expect '^theirs$' "$(hold get config/shop/greeting --print-value-only)"
   grep -q 'greeting: mine' "$(sed -n 's/.*saved in \(.*\)\.$/\1/p' <<<"$said")"
 
@@ -286,6 +286,8 @@ rollouts_with_other_features() {
   start_member restored --encryption-key-file keys
   use_store
   sign_in_as_root
+  expect 'stage 2 of 2 \(100%\), paused on 1 instance' "$(hold rollout status first)"
+  hold rollout resume first
   expect 'stage 2 of 2 \(100%\), baking for 1h on 1 instance' "$(hold rollout status first)"
   ends 5 hold put config/shop/pool/size 11
   hold put config/shop/pool/size 11 --emergency
@@ -294,7 +296,7 @@ rollouts_with_other_features() {
   expect '^config/shop/pool/size \(conflict' "$(hold draft diff first)"
   expect '^holdfast_emergency_writes_total 1' "$(curl -s "$H/metrics")"
 }
-row 'a rollout with approval, a tenant and encryption continues after a restore' rollouts_with_other_features
+row 'a rollout with approval, a tenant and encryption is resumed after a restore' rollouts_with_other_features
 
 whole_store_is_mirrored() {
   local copies=() name copy

@@ -109,7 +109,7 @@ member_that_was_not_added() {
   choose_urls
   local flags=(--listen-peer-urls "$P" --initial-advertise-peer-urls "$P" --initial-cluster "$cluster,second=$P")
   launch second "${flags[@]}" --heartbeat-interval 40 --election-timeout 200
-  await 60 grep -E "no leader after 2 s.* first at .*delete $PWD/second.data, add it with etcdctl member add second" "$log"
+  await 60 grep -E "no leader after 2 s.* first at .*move $PWD/second.data away, add it with etcdctl member add second" "$log"
   kill "$pid"
   await 30 ended
   H=$first

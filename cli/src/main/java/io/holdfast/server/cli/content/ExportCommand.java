@@ -106,7 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
                           export
                               .schemaTarget()
                               .flatMap(
-                                  target -> new PublishedDialects(store).of(target).effective())));
+                                  target -> new PublishedDialects(store).of(target).published())));
           print(export, stored, wanted);
           List<String> left =
               style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);

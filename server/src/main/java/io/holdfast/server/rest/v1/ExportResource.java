@@ -119,7 +119,7 @@ public class ExportResource {
 
   private CompletionStage<Void> follow(Optional<Dialect> given) {
     return SchemaDialects.of(exchange, export.schemaTarget().filter(any -> given.isEmpty()))
-        .thenAccept(known -> export.withDialect(given.or(known::effective)));
+        .thenAccept(known -> export.withDialect(given.or(known::published)));
   }
 
   private long fileBytes(SortedMap<Octets, StoredValue> stored) {

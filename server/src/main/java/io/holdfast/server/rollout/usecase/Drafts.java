@@ -274,7 +274,7 @@ record Drafts(StepRunner steps) {
   }
 
   static Finding conflict(Key key) {
-    return Finding.refusal(Kind.CONFLICT, key.toString(), "the key has changed since it was read");
+    return Finding.refusal(Kind.CONFLICT, key.toString(), "another client has modified this key");
   }
 
   private static List<String> layers(

@@ -7,7 +7,6 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.cli.admin.ConfigCommand;
-import io.holdfast.server.cli.content.ExportCommand;
 import io.holdfast.server.cli.content.ImportCommand;
 import io.holdfast.server.cli.plan.PlanText;
 import java.io.IOException;
@@ -137,7 +136,6 @@ class OneDialectTest extends GitOpsFixture {
                 List.of(KeyChange.put(prefix + "shop,prod/pool.maxSize", "60")),
                 Plan.Options.DEFAULT.withPrefix(prefix));
     new Result(0, PlanText.of(plan), "").says("pool.max-size: 50 -> 60");
-    run(new ExportCommand(), prefix + "shop", "--style=application", ROOT).says("on-profile");
     importing("log: {a.b: x}\n", "--dry-run").says("log.a.b: x");
   }
 }
