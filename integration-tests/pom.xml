@@ -26,6 +26,7 @@
     <module>config-tck</module>
     <module>schema-verdicts</module>
     <module>rollouts</module>
+    <module>spring/kotlin</module>
     <module>spring</module>
     <module>releases</module>
   </modules>
