@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
@@ -132,12 +131,23 @@ class StaleStateTest {
               1, cluster.joiningConfig(1).build(), Environments.forwardingAfter(forwarding));
       await(other.joined());
       await(other.keyValues().put(Command.Put.of(Key.of("caught up"), bytes(""))));
-      forwarding.set(new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS));
-      CompletableFuture<?> put = other.keyValues().put(PUT).toCompletableFuture();
+      CompletableFuture<Void> held = new CompletableFuture<>();
+      forwarding.set(held);
+      CompletionStage<?> put = other.keyValues().put(PUT);
+      awaitTrue("the write is encoded and held", () -> held.getNumberOfDependents() > 0);
+      forwarding.set(held.completeOnTimeout(null, 1, TimeUnit.SECONDS));
 
       encrypt(cluster.member(0));
 
-      assertTrue(put.isDone(), "a write in the clear is still on its way to the log");
+      // Serializable reads wait for nothing. The writer's response may leave a moment later.
+      RangeQuery written = RangeQuery.of(KeyRange.single(PUT.key()));
+      for (Member member : List.of(other, cluster.member(0))) {
+        assertEquals(
+            1,
+            await(member.keyValues().range(written, true)).body().keyValues().size(),
+            "a write in the clear is still on its way to the log");
+      }
+      await(put);
     }
   }
 
