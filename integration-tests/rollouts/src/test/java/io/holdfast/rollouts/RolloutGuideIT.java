@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of the guides to rollouts print what they show, with four real instances. */
+/** The commands of the guide to rollouts print what it shows, with four real instances. */
 @Tag("process")
 class RolloutGuideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -44,7 +44,7 @@ class RolloutGuideIT {
   @Test
   void theExamplesPrintWhatThePageSays() throws IOException {
     List<PageExample> examples =
-        PageExample.allOf(page("rollouts.md") + page("rollouts-with-restart.md"));
+        PageExample.allOf(Files.readString(ROOT.resolve("docs/getting-started/rollouts.md")));
     assertEquals(20, examples.size());
     try (Cluster cluster = Cluster.start(Flavor.HOLDFAST, 1, folder.resolve("store"))) {
       startShops(cluster.endpoints());
@@ -71,10 +71,6 @@ class RolloutGuideIT {
             example.command() + "\n" + outcome.err());
       }
     }
-  }
-
-  private static String page(String name) throws IOException {
-    return Files.readString(ROOT.resolve("docs/getting-started").resolve(name));
   }
 
   /** Does what a Deployment does, once the rollout waits for it. */

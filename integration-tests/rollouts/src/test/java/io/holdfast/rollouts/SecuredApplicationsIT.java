@@ -72,7 +72,7 @@ class SecuredApplicationsIT {
             file("admin.key")));
     try (OperationsGuide guide = new OperationsGuide(folder)) {
       guide.walk("security/securing-a-cluster.md", "Step by step", anybody);
-      guide.walk("java/rollouts.md", "Permissions", admin);
+      guide.walk("getting-started/rollouts.md", "Prepare the application", admin);
       guide.walk(PAGE, "Set up a team", admin);
       try (Connection root = Drivers.connect(url("admin") + "&user=root&passwordFile=" + password);
           Connection ann = Drivers.connect(url("ann"))) {

@@ -137,14 +137,14 @@ public enum ConfigSetting {
   LABELS(
       "holdfast.config.labels",
       "",
-      "Labels in the report, by which a [rollout](rollouts.md) can select instances, for"
+      "Labels in the report, by which a [rollout](../getting-started/rollouts.md) can select instances, for"
           + " example `zone=a,tier=web`. Names and values must not contain `,`, `+`, `=`, `@`"
           + " or whitespace."),
   /** Whether stages may choose this instance. */
   ROLLOUTS(
       "holdfast.config.rollouts",
       "true",
-      "Whether an instance that reports takes part in [staged rollouts](rollouts.md). If"
+      "Whether an instance that reports takes part in [staged rollouts](../getting-started/rollouts.md). If"
           + " `false`, it receives a change when the rollout completes."),
   /** Whether the store is told what the application reads. */
   PUBLISH_SCHEMA(
