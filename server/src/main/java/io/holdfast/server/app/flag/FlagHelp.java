@@ -3,8 +3,11 @@ package io.holdfast.server.app.flag;
 import io.holdfast.server.app.flag.Flag.Group;
 import io.holdfast.server.app.flag.Flag.Support;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** What the table of flags looks like to people: the help on a terminal and the page in docs. */
@@ -187,11 +190,17 @@ public final class FlagHelp {
 
   private static void reasons(StringBuilder page, Support support) {
     page.append("| Flag | Reason |\n|---|---|\n");
+    Map<String, StringJoiner> namesByReason = new LinkedHashMap<>();
     for (Flag flag : Flags.all()) {
       if (flag.support() == support) {
-        page.append("| `--").append(flag.name()).append("` | ").append(flag.text()).append(" |\n");
+        namesByReason
+            .computeIfAbsent(flag.text(), reason -> new StringJoiner(", "))
+            .add("`--" + flag.name() + "`");
       }
     }
+    namesByReason.forEach(
+        (reason, names) ->
+            page.append("| ").append(names).append(" | ").append(reason).append(" |\n"));
   }
 
   private static List<Flag> rows(Group group, Support support) {
