@@ -27,6 +27,9 @@ class GuideTest {
   private static final Path PROJECT = Path.of("..");
   private static final List<String> PAGES =
       List.of(
+          "guides/locks.md",
+          "guides/leader-election.md",
+          "guides/service-discovery.md",
           "java/driver.md",
           "java/driver-connecting.md",
           "java/driver-integration.md",

@@ -102,6 +102,14 @@ class DemoCommandIT {
     Ended refused = shell(put);
     assertNotEquals(0, refused.exitCode(), refused::output);
     assertTrue(refused.output().contains("harbour.depth must be a whole number"), refused::output);
+    String ownPut =
+        output()
+            .lines()
+            .filter(line -> line.matches(".*holdfast put.* deep"))
+            .findFirst()
+            .orElseThrow();
+    assertPrintsReadmeLine(
+        "holdfast: cannot write", shell(ownPut.replace("./holdfast", LAUNCHER)).output());
     assertEquals(0, shell(put.replace(" deep", " 9")).exitCode());
     new GreetingPage(httpPort, this::output).await("/ways", "application/json", "\"holder\":9");
   }
@@ -190,6 +198,7 @@ class DemoCommandIT {
     System.out.printf("the demo of rollouts took %.0f s%n", (System.nanoTime() - begin) / 1e9);
     assertEquals(0, demo.exitValue(), this::output);
     assertTrue(output().contains("the readiness check navigable is down"), this::output);
+    assertPrintsReadmeLine("drain: ", output().replaceAll("demo-\\d", "demo-1"));
     assertFalse(output().matches("(?s).*\n(WARNING|ERROR): .*"), this::output);
     List<String> depths =
         output()
@@ -203,6 +212,15 @@ class DemoCommandIT {
         depths,
         this::output);
     assertEquals(List.of(), dataFolders());
+  }
+
+  private static void assertPrintsReadmeLine(String start, String printed) throws IOException {
+    String shown =
+        Files.readAllLines(Path.of(LAUNCHER).resolveSibling("README.md")).stream()
+            .filter(line -> line.startsWith(start))
+            .findFirst()
+            .orElseThrow();
+    assertTrue(printed.contains(shown.replace(" ...", "")), printed);
   }
 
   private void assertEndsQuietly(List<ProcessHandle> children) throws Exception {

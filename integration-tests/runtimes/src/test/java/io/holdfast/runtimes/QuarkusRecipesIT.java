@@ -69,7 +69,8 @@ class QuarkusRecipesIT extends WithApplication {
 
   @Test
   void aFeatureIsSwitchedOnAndOff() throws IOException {
-    Put command = recipe("Toggle a feature flag", "Checkout");
+    Put command =
+        recipe(Path.of("../../docs/guides/feature-flags.md"), "Toggle a feature flag", "Checkout");
     assertEquals("classic", application.read("recipes", "checkout"));
     put(command.key(), command.value());
     application.await("recipes", "checkout", "express");
@@ -80,10 +81,14 @@ class QuarkusRecipesIT extends WithApplication {
   /** The command of a recipe, with the key of this application. */
   private record Put(String key, String value) {}
 
-  /** Checks that a section of the page shows this class and the application's settings. */
   private static Put recipe(String title, String className) throws IOException {
+    return recipe(PAGE, title, className);
+  }
+
+  /** Checks that a section of the page shows this class and the application's settings. */
+  private static Put recipe(Path page, String title, String className) throws IOException {
     String section =
-        Stream.of(Files.readString(PAGE).split("(?m)^## "))
+        Stream.of(Files.readString(page).split("(?m)^## "))
             .filter(one -> one.startsWith(title + "\n"))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no section " + title));
