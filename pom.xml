@@ -91,6 +91,7 @@
     <spring-boot.version>4.0.11</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <hikaricp.version>6.3.3</hikaricp.version>
 
     <weld.version>6.0.4.Final</weld.version>
     <archunit.version>1.4.2</archunit.version>

@@ -17,7 +17,6 @@
     <holdfast.test.server/>
     <!-- Whoever only runs the programs need not wait for the jar for tools. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
-    <hikaricp.version>6.3.3</hikaricp.version>
     <!-- The last line of the open-source edition that runs on JDK 17. -->
     <jooq.version>3.19.40</jooq.version>
   </properties>

@@ -1,9 +1,8 @@
 package io.holdfast.clients;
 
+import io.holdfast.harness.Postgres;
 import io.holdfast.harness.Programs;
 import io.holdfast.harness.fault.Needs;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,22 +24,17 @@ import java.util.stream.Stream;
  */
 record PatroniInstallation(Path directory, Path postgres, List<String> asOwner) {
   private static final Path PYTHON = Path.of("/usr/bin/python3");
-  private static final Path POSTGRES = Path.of("/usr/lib/postgresql");
   private static final String OWNER = "postgres";
   private static final Duration PREPARED_WITHIN = Duration.ofMinutes(5);
 
   /** Fetches Patroni; nothing where this machine cannot run it, which is an error in CI. */
   static Optional<PatroniInstallation> in(Path directory) {
-    Optional<Path> postgres = newestPostgres();
+    Optional<Path> postgres = Postgres.programs();
     if (postgres.isEmpty() || !Files.isExecutable(PYTHON)) {
-      Needs.lacking("PostgreSQL in " + POSTGRES + " or " + PYTHON);
+      Needs.lacking("PostgreSQL or " + PYTHON);
       return Optional.empty();
     }
-    boolean root = run("id", "-u").trim().equals("0");
-    List<String> asOwner =
-        root
-            ? List.of("setpriv", "--reuid=" + OWNER, "--regid=" + OWNER, "--init-groups", "--")
-            : List.of();
+    List<String> asOwner = Postgres.asOwner();
     PatroniInstallation installation = new PatroniInstallation(directory, postgres.get(), asOwner);
     Path environment = directory.resolve("patroni");
     Path requirements =
@@ -66,20 +60,6 @@ record PatroniInstallation(Path directory, Path postgres, List<String> asOwner) 
   void giveAway(Path folder) {
     if (!asOwner.isEmpty()) {
       run("chown", "-R", OWNER, folder);
-    }
-  }
-
-  private static Optional<Path> newestPostgres() {
-    if (!Files.isDirectory(POSTGRES)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> versions = Files.list(POSTGRES)) {
-      return versions
-          .map(version -> version.resolve("bin"))
-          .filter(folder -> Files.isExecutable(folder.resolve("postgres")))
-          .max(Path::compareTo);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -130,16 +130,16 @@ class ReportedBugsIT extends WithStore {
   }
 
   @Test
-  void commons318ARunningPoolIsLeftAlone() {
+  void commons318ARunningPoolIsNotBoundAgain() {
     String size = "spring.datasource.hikari.maximum-pool-size";
     change(size + "=3");
     start(Complete.class);
     assertEquals(1, bean(JdbcTemplate.class).queryForObject("select 1", Integer.class));
-    change(size + "=4", "spring.datasource.username=other");
-    assertEquals(Set.of(size, "spring.datasource.username"), config().restartRequired());
-    assertEquals(3, bean(HikariDataSource.class).getMaximumPoolSize());
+    change(size + "=4", "spring.datasource.hikari.auto-commit=false");
+    assertEquals(Set.of("spring.datasource.hikari.auto-commit"), config().restartRequired());
+    assertEquals(4, bean(HikariDataSource.class).getMaximumPoolSize());
     change(size + "=many");
-    assertEquals(Set.of(size + " (HikariDataSource)"), config().rejected().keySet());
+    assertEquals(Set.of(size + " (the connection pool dataSource)"), config().rejected().keySet());
     assertEquals(2, bean(JdbcTemplate.class).queryForObject("select 2", Integer.class));
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal;
 
+import java.util.Set;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.core.convert.TypeDescriptor;
 
@@ -15,6 +16,12 @@ public sealed interface Declaration {
    * A {@code @ConfigurationProperties} bean.
    *
    * @param target its type and annotations, without an instance
+   * @param liveNames the uniform names that need no restart even if the others do
    */
-  record Group(String prefix, Bindable<?> target, boolean live) implements Declaration {}
+  record Group(String prefix, Bindable<?> target, boolean live, Set<String> liveNames)
+      implements Declaration {
+    public Group(String prefix, Bindable<?> target, boolean live) {
+      this(prefix, target, live, Set.of());
+    }
+  }
 }

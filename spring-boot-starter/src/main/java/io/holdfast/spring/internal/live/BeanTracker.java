@@ -39,6 +39,7 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   final Updater updater;
   final StartupCode code;
   final Binders binders;
+  final Pools pools = new Pools();
   final ConfigurableListableBeanFactory factory;
   private final ConfigurableApplicationContext context;
   private final boolean follows;
@@ -69,6 +70,9 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     factory.addBeanPostProcessor(this);
     target(LogLevels.class, LogLevels.class, () -> new LogLevels(this));
     TypedLookup.observe(this);
+    if (follows) {
+      pools.install(this);
+    }
     context.addApplicationListener(code::published);
   }
 

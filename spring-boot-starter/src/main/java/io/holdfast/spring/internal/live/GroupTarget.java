@@ -109,7 +109,9 @@ final class GroupTarget implements Target {
 
   @Override
   public List<Declaration> declarations() {
-    return List.of(new Declaration.Group(prefix, bindable, isUpdated() || isUnused()));
+    return List.of(
+        new Declaration.Group(
+            prefix, bindable, isUpdated() || isUnused(), beans.pools.updatedOf(beanName)));
   }
 
   @Override
@@ -134,14 +136,14 @@ final class GroupTarget implements Target {
         return;
       }
     } else {
-      for (Change.Effect effect : update.effects) {
+      for (Change.Effect effect : beans.pools.remaining(beanName, update.effects)) {
         if (update.withNewValues(() -> beans.binders.convert(bindable, effect.name()))) {
           update.read.add(effect.uniform());
         }
       }
     }
     if (!isUnused()) {
-      update.keptBy(instances.creation(title()), update.effects);
+      update.keptBy(instances.creation(title()), beans.pools.remaining(beanName, update.effects));
     }
   }
 

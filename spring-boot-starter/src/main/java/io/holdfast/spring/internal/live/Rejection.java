@@ -40,7 +40,7 @@ record Rejection(Target target, SortedSet<String> names, String reason) {
     String property =
         failure instanceof BindException binding ? binding.getName().toString() : "the value";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof StoredCodeException) {
+      if (cause instanceof StoredCodeException || cause instanceof LoginFailedException) {
         return cause.getMessage();
       } else if (cause instanceof BindValidationException invalid) {
         return invalid.getValidationErrors().getAllErrors().stream()

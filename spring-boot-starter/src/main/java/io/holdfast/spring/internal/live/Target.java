@@ -4,7 +4,7 @@ import io.holdfast.spring.internal.Declaration;
 import java.util.List;
 
 /**
- * Something that is made from properties. Only the thread that applies changes calls the last two
+ * Something that is made from properties. Only the thread that applies changes calls the last three
  * methods.
  */
 interface Target {
@@ -13,6 +13,14 @@ interface Target {
 
   /** What the schema learns from it. */
   List<Declaration> declarations();
+
+  /**
+   * Whether the values that it has rejected should be offered again. While the rejection stands,
+   * each {@link Updater#apply} asks.
+   */
+  default boolean mayAcceptNow() {
+    return false;
+  }
 
   /** Whether it may be made from the property with this uniform name. */
   boolean reads(String name);

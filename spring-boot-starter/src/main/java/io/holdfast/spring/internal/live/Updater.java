@@ -108,13 +108,22 @@ public final class Updater {
     }
   }
 
+  void requestApply() {
+    wake.run();
+  }
+
   /** Applies what is valid of a snapshot. Called by one thread at a time. */
   public Outcome apply(ConfigSnapshot snapshot) {
     Values before = source.current();
     List<Rejection> known = List.copyOf(rejections);
     Set<String> required = evidence.restartRequired();
+    boolean retries = known.stream().anyMatch(one -> one.target().mayAcceptNow());
+    if (retries) {
+      rejections.clear();
+    }
     applying =
-        snapshot.revision() != offered.snapshot.revision()
+        retries
+            || snapshot.revision() != offered.snapshot.revision()
             || !snapshot.differences(offered.snapshot).isEmpty();
     try {
       List<Target> all = targets.get();

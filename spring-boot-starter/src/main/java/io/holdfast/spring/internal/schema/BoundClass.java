@@ -115,7 +115,11 @@ final class BoundClass {
     if (Validator.class.isAssignableFrom(type.toClass())) {
       unchecked.add("the validator of", prefix, "only the application can run it");
     }
-    walk.found.forEach(one -> one.set(Trait.RESTART_REQUIRED, !group.live()));
+    walk.found.forEach(
+        one ->
+            one.set(
+                Trait.RESTART_REQUIRED,
+                !group.live() && !group.liveNames().contains(SpringNames.uniform(one.name))));
     return walk.found;
   }
 

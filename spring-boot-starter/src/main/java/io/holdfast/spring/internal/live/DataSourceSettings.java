@@ -1,0 +1,83 @@
+package io.holdfast.spring.internal.live;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A {@code DataSourceProperties} bean. It is used by reflection, since Boot 4 has moved the class.
+ */
+final class DataSourceSettings {
+  final String prefix;
+  private final Object bean;
+
+  /** What the bean had before its binding. */
+  private final Map<String, Object> defaults = new HashMap<>();
+
+  DataSourceSettings(String prefix, Object bean) {
+    this.prefix = prefix;
+    this.bean = bean;
+    BeanWrapper properties = new BeanWrapperImpl(bean);
+    Stream.of(Pool.USER, Pool.PASSWORD)
+        .forEach(name -> defaults.put(name, properties.getPropertyValue(name)));
+  }
+
+  /** Whether a pool that is not bound yet has this bean's database and credentials. */
+  boolean describes(HikariDataSource pool) {
+    try {
+      return Objects.equals(pool.getJdbcUrl(), call(bean, "determineUrl"))
+          && Login.of(pool).equals(loginOf(bean));
+    } catch (BeanCreationException hasNoUrlOrDriver) {
+      return false;
+    }
+  }
+
+  /**
+   * The credentials that Boot would derive from these properties, with its defaults for embedded
+   * databases.
+   */
+  Login login(Function<String, Optional<String>> properties) {
+    Object copy = BeanUtils.instantiateClass(bean.getClass());
+    ReflectionUtils.shallowCopyFieldState(bean, copy);
+    new BeanWrapperImpl(copy).setPropertyValues(read(properties));
+    return loginOf(copy);
+  }
+
+  /** Returns the action that updates the bean, from which a lazy pool may still be created. */
+  Runnable prepare(Function<String, Optional<String>> properties) {
+    Map<String, Object> values = read(properties);
+    return () -> new BeanWrapperImpl(bean).setPropertyValues(values);
+  }
+
+  private Map<String, Object> read(Function<String, Optional<String>> properties) {
+    Map<String, Object> values = new HashMap<>(defaults);
+    defaults
+        .keySet()
+        .forEach(
+            name ->
+                properties
+                    .apply(Pool.join(prefix, name))
+                    .ifPresent(value -> values.put(name, value)));
+    return values;
+  }
+
+  private static Login loginOf(Object properties) {
+    return new Login(call(properties, "determineUsername"), call(properties, "determinePassword"));
+  }
+
+  private static String call(Object properties, String method) {
+    return (String)
+        ReflectionUtils.invokeMethod(
+            ClassUtils.getMethod(properties.getClass(), method), properties);
+  }
+}

@@ -1,0 +1,13 @@
+package io.holdfast.spring.internal.live;
+
+/** New credentials have not opened a connection. The message never contains a value. */
+final class LoginFailedException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  LoginFailedException(String cause) {
+    super(
+        "cannot open a connection with the new credentials ("
+            + cause
+            + "); correct them, or check that the database is reachable and accepts them");
+  }
+}

@@ -1,0 +1,67 @@
+package io.holdfast.spring.internal.live;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Repeats a failed login in the background, for as long as one thread keeps calling {@link #poll}.
+ */
+final class LoginRetry {
+  /** This is well below the 30 seconds for which a request waits for a connection by default. */
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
+
+  private final Pool pool;
+  private final Login login;
+  private final Runnable requestPoll;
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private volatile boolean accepted;
+  private final AtomicLong backoffNanos = new AtomicLong(PAUSE.toNanos());
+  private volatile long dueNanos = System.nanoTime();
+
+  LoginRetry(Pool pool, Login login, Runnable requestPoll) {
+    this.pool = pool;
+    this.login = login;
+    this.requestPoll = requestPoll;
+    schedule();
+  }
+
+  /** Returns whether the login has succeeded, and otherwise schedules another attempt. */
+  boolean poll() {
+    if (!accepted) {
+      schedule();
+    }
+    return accepted;
+  }
+
+  private void schedule() {
+    if (!scheduled.getAndSet(true)) {
+      CompletableFuture.delayedExecutor(
+              PAUSE.toMillis(), TimeUnit.MILLISECONDS, pool.check::inBackground)
+          .execute(this::attempt);
+    }
+  }
+
+  private void attempt() {
+    if (pool.source.isClosed()) {
+      return;
+    }
+    // Some databases lock an account after several failures, so attempts become rare while the old
+    // credentials work.
+    boolean works = pool.check.failureOf(Login.of(pool.source)).isEmpty();
+    if (!works || System.nanoTime() - dueNanos >= 0) {
+      accepted = pool.check.failureOf(login).isEmpty();
+      dueNanos =
+          System.nanoTime()
+              + (works
+                  ? backoffNanos.updateAndGet(last -> Math.min(2 * last, BACKOFF_MAX.toNanos()))
+                  : 0);
+    }
+    scheduled.set(false);
+    requestPoll.run();
+  }
+}

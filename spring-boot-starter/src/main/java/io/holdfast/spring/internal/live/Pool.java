@@ -1,0 +1,128 @@
+package io.holdfast.spring.internal.live;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
+import io.holdfast.formats.keys.SpringNames;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A HikariCP pool, and the settings that a new one would get from the properties. Thread-safe. */
+final class Pool {
+  static final String USER = "username";
+  static final String PASSWORD = "password";
+  static final String MAXIMUM = "maximum-pool-size";
+  static final String MINIMUM = "minimum-idle";
+
+  /** The sizes as HikariCP corrects them when a pool starts. */
+  record Sizes(int maximum, int minimum) {
+    private static final int DEFAULT_MAXIMUM = 10;
+
+    Sizes {
+      maximum = maximum < 1 ? DEFAULT_MAXIMUM : maximum;
+      minimum = minimum < 0 ? maximum : Math.min(minimum, maximum);
+    }
+
+    static Sizes of(HikariConfig config) {
+      return new Sizes(config.getMaximumPoolSize(), config.getMinimumIdle());
+    }
+  }
+
+  final String title;
+  final HikariDataSource source;
+  final LoginCheck check;
+  final Values createdWith;
+
+  /** The prefix that is bound to the pool itself. It has precedence over the origin. */
+  final Optional<String> prefix;
+
+  final Optional<DataSourceSettings> origin;
+  private final BeanTracker beans;
+
+  // What the pool had before its binding, which a deletion restores.
+  private final Login defaultLogin;
+  private final int defaultMaximum;
+  private final int defaultMinimum;
+
+  Pool(
+      BeanTracker beans,
+      String name,
+      HikariDataSource source,
+      Optional<String> prefix,
+      Optional<DataSourceSettings> origin) {
+    this.beans = beans;
+    this.title = "the connection pool " + name;
+    this.source = source;
+    this.prefix = prefix;
+    this.origin = origin;
+    check = new LoginCheck(source, beans.context().getClassLoader());
+    createdWith = beans.updater.source().current();
+    defaultLogin = Login.of(source);
+    defaultMaximum = source.getMaximumPoolSize();
+    defaultMinimum = source.getMinimumIdle();
+  }
+
+  static String join(String prefix, String setting) {
+    return prefix.isEmpty() ? setting : prefix + "." + setting;
+  }
+
+  /** The uniform names of these settings under each prefix. */
+  static Set<String> names(Stream<String> prefixes, String... settings) {
+    return prefixes
+        .flatMap(
+            prefix ->
+                Stream.of(settings).map(setting -> SpringNames.uniform(join(prefix, setting))))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Reads settings as they are with these values. That does not count as a lookup by the
+   * application.
+   */
+  <T> T with(Values values, Supplier<T> reading) {
+    return beans.updater.source().with(values, new HashSet<>(), reading);
+  }
+
+  Login login() {
+    Login base = origin.map(one -> one.login(this::text)).orElse(defaultLogin);
+    return new Login(
+        own(USER, String.class).orElse(base.user()),
+        own(PASSWORD, String.class).orElse(base.password()));
+  }
+
+  Optional<String> url() {
+    return own("jdbc-url", String.class)
+        .or(() -> origin.flatMap(one -> text(join(one.prefix, "url"))));
+  }
+
+  /** Throws what HikariCP throws for an invalid size. */
+  Sizes sizes() {
+    Optional<Integer> maximum = own(MAXIMUM, Integer.class);
+    Optional<Integer> minimum = own(MINIMUM, Integer.class);
+    HikariConfig validator = new HikariConfig();
+    maximum.ifPresent(validator::setMaximumPoolSize);
+    minimum.ifPresent(validator::setMinimumIdle);
+    return new Sizes(maximum.orElse(defaultMaximum), minimum.orElse(defaultMinimum));
+  }
+
+  Optional<String> text(String name) {
+    return bind(name, String.class);
+  }
+
+  private <T> Optional<T> own(String setting, Class<T> type) {
+    return prefix.flatMap(one -> bind(join(one, setting), type));
+  }
+
+  private <T> Optional<T> bind(String name, Class<T> type) {
+    return Optional.ofNullable(beans.binders.binder().bind(name, type).orElse(null));
+  }
+
+  /** Empty until the first connection is requested, and after the pool is closed. */
+  Optional<HikariPoolMXBean> running() {
+    return Optional.ofNullable(source.getHikariPoolMXBean()).filter(one -> !source.isClosed());
+  }
+}

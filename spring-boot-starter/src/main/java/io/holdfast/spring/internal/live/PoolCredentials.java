@@ -1,0 +1,133 @@
+package io.holdfast.spring.internal.live;
+
+import com.zaxxer.hikari.HikariPoolMXBean;
+import com.zaxxer.hikari.util.Credentials;
+import io.holdfast.spring.internal.Declaration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
+
+/**
+ * The user and the password of a pool, which gets only credentials that have opened a connection.
+ * Rejected ones are retried in the background, since the database may be down or get them later.
+ * Not thread-safe.
+ */
+final class PoolCredentials implements Target {
+  private final BeanTracker beans;
+  private final Pool pool;
+  private final Set<String> names;
+  private final Optional<String> url;
+
+  /** The values that the pool was given last, and their credentials. */
+  private Values applied;
+
+  private Login expected;
+  private Optional<LoginRetry> retry = Optional.empty();
+
+  PoolCredentials(BeanTracker beans, Pool pool) {
+    this.beans = beans;
+    this.pool = pool;
+    names =
+        Pool.names(
+            Stream.concat(pool.prefix.stream(), pool.origin.stream().map(one -> one.prefix)),
+            Pool.USER,
+            Pool.PASSWORD);
+    applied = pool.createdWith;
+    expected = pool.with(applied, pool::login);
+    url = pool.with(applied, pool::url);
+  }
+
+  /**
+   * A pool connects only when it is first used, which may be after the rollout that it was created
+   * in.
+   */
+  void checkStagedStart() {
+    if (applied.snapshot.beneath().isPresent() && usesProperties()) {
+      Change staged =
+          new Change(
+              beans.updater.sources(), applied.changedTo(applied.snapshot.stored()), applied);
+      Optional<String> failure =
+          staged.effectsOn(this).isEmpty() ? Optional.empty() : pool.check.failureOf(expected);
+      if (failure.isPresent()) {
+        throw new LoginFailedException(failure.get());
+      }
+    }
+  }
+
+  @Override
+  public String title() {
+    return pool.title;
+  }
+
+  @Override
+  public List<Declaration> declarations() {
+    return List.of();
+  }
+
+  @Override
+  public boolean reads(String name) {
+    return names.contains(name);
+  }
+
+  @Override
+  public void prepare(Update update) {
+    retry = Optional.empty();
+    Login next = update.withNewValues(pool::login);
+    if (usesProperties()
+        && !next.user().isEmpty()
+        && (next.equals(expected) || verify(next, update))) {
+      update.actions.add(() -> apply(next, update.change.after));
+      pool.origin.ifPresent(
+          origin -> update.actions.add(update.withNewValues(() -> origin.prepare(pool::text))));
+    } else {
+      update.keptBy(List.of(new StartupRead(title(), applied)), update.effects);
+    }
+  }
+
+  /**
+   * False if other code supplies the credentials. Without a user, HikariCP ignores a new password.
+   */
+  private boolean usesProperties() {
+    BeanWrapper config = new BeanWrapperImpl(pool.source);
+    return Login.of(pool.source).equals(expected)
+        && !expected.user().isEmpty()
+        && pool.source.getDataSourceJNDI() == null
+        // HikariCP 7 has added this property.
+        && !(config.isReadableProperty("credentialsProvider")
+            && config.getPropertyValue("credentialsProvider") != null);
+  }
+
+  /** Returns false for credentials that may belong to a new URL, which only a restart applies. */
+  private boolean verify(Login next, Update update) {
+    Optional<String> failure = pool.check.failureOf(next);
+    if (failure.isPresent() && url.equals(pool.with(update.change.after, pool::url))) {
+      retry = Optional.of(new LoginRetry(pool, next, beans.updater::requestApply));
+      throw new LoginFailedException(failure.get());
+    }
+    return failure.isEmpty();
+  }
+
+  private void apply(Login next, Values values) {
+    pool.source.setCredentials(Credentials.of(next.user(), next.password()));
+    if (!next.user().equals(expected.user())) {
+      // A rollout must test the new user's permissions. Connections in use are closed when they are
+      // returned.
+      pool.running().ifPresent(HikariPoolMXBean::softEvictConnections);
+    }
+    expected = next;
+    applied = values;
+  }
+
+  @Override
+  public boolean mayAcceptNow() {
+    boolean accepted = retry.isPresent() && retry.get().poll();
+    if (accepted) {
+      // A pool that was created during the change has rejected values that are already in effect.
+      beans.updater.created(this, applied);
+    }
+    return accepted;
+  }
+}
