@@ -1,11 +1,19 @@
 package io.holdfast.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,16 +63,62 @@ class QuarkusRecipesIT extends WithApplication {
   @Test
   void newConnectionsUseTheRotatedPassword() throws IOException {
     String key = recipe("Rotate a database password", "DatabaseCredentials").key();
-    // The first connection creates the database and its user.
-    put(key, "first");
-    settle();
     assertEquals("done", application.read("recipes", "rotate"), application::log);
     assertEquals("done", application.read("recipes", "query"), "an open connection stays valid");
     application.read("recipes", "close connections");
     application.await("recipes", "query", "SQL state 28000");
-    long revision = put(key, "second");
+    long revision = put(key, "hush-2");
     application.await("recipes", "query", "done");
     awaitCurrent(revision);
+    application.await("recipes", "rotate back", "done");
+  }
+
+  @Test
+  void aStoredPasswordIsUsedOnceTheDatabaseHasIt() {
+    // The first connection creates the database and its user.
+    application.await("recipes", "query", "done");
+    put(OWN + "db/password", "hush-2");
+    awaitRejection("DatabaseCredentials");
+    assertEquals("done", application.read("recipes", "connect"));
+    application.await("recipes", "rotate", "done");
+    assertEquals("done", application.read("recipes", "connect"));
+    application.await("recipes", "rotate back", "done");
+  }
+
+  @Test
+  void aRolloutChecksTheCredentials() {
+    application.await("recipes", "create user", "done");
+    Rollout wrong = rollOut("wrong", "hush-wrong");
+    assertEquals(Rollout.State.ROLLED_BACK, wrong.state());
+    String reason = wrong.run().orElseThrow().reason().orElseThrow();
+    assertTrue(reason.contains("DatabaseCredentials"), reason);
+    assertFalse((reason + application.log() + events()).contains("hush-"));
+    assertEquals("done", application.read("recipes", "connect"));
+
+    Rollout right = rollOut("right", "hush-3");
+    assertEquals(Rollout.State.COMPLETED, right.state(), right::toString);
+    assertEquals(
+        List.of("applied", "applied"),
+        right.findings().evidence().stream().map(Rollout.Evidence::state).toList());
+    application.read("recipes", "close connections");
+    application.await("recipes", "query as other", "done");
+  }
+
+  private Rollout rollOut(String name, String password) {
+    awaitReport(report -> report.containsKey("id"), "an ID");
+    Rollouts rollouts = Administration.of(connection).rollouts();
+    rollouts.create(
+        Draft.of(
+            name,
+            OWN,
+            "",
+            KeyChange.put(OWN + "db/user", "other"),
+            KeyChange.put(OWN + "db/password", password)));
+    rollouts.start(name, Plan.staged("1", Duration.ZERO));
+    return application.await(
+        () -> rollouts.get(name).orElseThrow(),
+        one -> !one.state().isActive(),
+        "the end of " + name);
   }
 
   @Test

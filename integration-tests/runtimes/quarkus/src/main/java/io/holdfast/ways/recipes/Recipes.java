@@ -25,7 +25,12 @@ public class Recipes implements Topic {
       case "cleanups" -> Integer.toString(carts.cleanups());
       case "checkout" -> checkout.page();
       case "query" -> execute("SELECT 1");
-      case "rotate" -> execute("SET PASSWORD 'second'");
+      case "rotate" -> execute("ALTER USER ways SET PASSWORD 'hush-2'");
+      case "rotate back" -> execute("ALTER USER ways SET PASSWORD 'hush-1'");
+      case "create user" -> execute("CREATE USER other PASSWORD 'hush-3' ADMIN");
+      case "query as other" ->
+          execute("SELECT 1 / CASE CURRENT_USER WHEN 'OTHER' THEN 1 ELSE 0 END");
+      case "connect" -> connect();
       case "close connections" -> closeConnections();
       default -> throw new IllegalArgumentException(what);
     };
@@ -36,6 +41,14 @@ public class Recipes implements Topic {
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
       return "done";
+    } catch (SQLException refused) {
+      return "SQL state " + refused.getSQLState();
+    }
+  }
+
+  private String connect() {
+    try {
+      return pool.isHealthy(true) ? "done" : "invalid";
     } catch (SQLException refused) {
       return "SQL state " + refused.getSQLState();
     }
