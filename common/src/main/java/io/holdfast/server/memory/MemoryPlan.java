@@ -1,7 +1,7 @@
 package io.holdfast.server.memory;
 
 /**
- * The shares of the heap. docs/operations/memory.md has them as a table.
+ * The shares of the heap. docs/operations/memory.md lists those that limit clients.
  *
  * @param heapBytes the most that the heap may hold
  */
