@@ -29,6 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -161,9 +162,7 @@ class EveryCallTest {
   }
 
   private static String table() throws Exception {
-    StringBuilder table =
-        new StringBuilder("| call | " + String.join(" | ", CALLERS) + " |\n|---|");
-    table.append("---|".repeat(CALLERS.size())).append('\n');
+    Map<String, List<String>> table = new LinkedHashMap<>();
     List<MethodDescriptor<?, ?>> last = new ArrayList<>();
     for (MethodDescriptor<?, ?> method : methods().toList()) {
       if (method == AuthGrpc.getAuthDisableMethod()) {
@@ -178,10 +177,15 @@ class EveryCallTest {
     for (MethodDescriptor<?, ?> method : last) {
       append(table, method);
     }
-    return table.toString();
+    StringBuilder text = new StringBuilder("| Allowed callers | Calls |\n|---|---|\n");
+    table.forEach(
+        (callers, calls) ->
+            text.append("| " + callers + " | " + String.join("<br> ", calls) + " |\n"));
+    return text.toString();
   }
 
-  private static void append(StringBuilder table, MethodDescriptor<?, ?> method) throws Exception {
+  private static void append(Map<String, List<String>> table, MethodDescriptor<?, ?> method)
+      throws Exception {
     String name = method.getFullMethodName().replaceAll(".*\\.", "");
     for (SampleRequests.Sample sample : requests.of(method)) {
       row(table, name + sample.note(), token -> answer(method, sample, token));
@@ -207,12 +211,18 @@ class EveryCallTest {
     return answers.iterator().next();
   }
 
-  private static void row(StringBuilder table, String call, Doors.Question question)
+  /** Adds the call to the row of the callers that may make it. All others must be refused. */
+  private static void row(Map<String, List<String>> table, String call, Doors.Question question)
       throws Exception {
-    table.append("| ").append(call);
+    List<String> allowed = new ArrayList<>();
     for (String caller : CALLERS) {
-      table.append(" | ").append(question.ask(requests.tokenOf(caller)));
+      String answer = question.ask(requests.tokenOf(caller));
+      if (answer.equals("yes")) {
+        allowed.add(caller);
+      } else {
+        assertEquals(caller.equals("nobody") ? "sign in" : "no", answer, call + " by " + caller);
+      }
     }
-    table.append(" |\n");
+    table.computeIfAbsent(String.join(", ", allowed), callers -> new ArrayList<>()).add(call);
   }
 }
