@@ -52,7 +52,8 @@ class ClientsIT {
     }
     String page = System.getProperty("holdfast.clients.page");
     if (page != null && STORIES.size() == Client.values().length) {
-      Page.write(Path.of(page), "clients", table());
+      Page.write(Path.of(page), "clients", summary());
+      System.out.print(table());
     }
   }
 
@@ -87,6 +88,14 @@ class ClientsIT {
 
   private static void assertSame(Story expected, Story actual) {
     assertEquals(String.join("\n", expected.lines()), String.join("\n", actual.lines()));
+  }
+
+  private static String summary() {
+    return "\nThese unmodified clients get the same results from one or three Holdfast members as from etcd "
+        + etcdVersion()
+        + ":\n"
+        + String.join(", ", STORIES.keySet().stream().map(Client::titleWithVersion).toList())
+        + ".\n\n";
   }
 
   private static String table() {

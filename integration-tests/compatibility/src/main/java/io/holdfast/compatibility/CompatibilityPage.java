@@ -16,7 +16,7 @@ final class CompatibilityPage {
 
   /** Puts the run's results in the place of the last ones; other parts of the page stay. */
   static void write(Path page, String etcdVersion, long seed, Ledger ledger) {
-    String part = BEGIN + "\n" + text(etcdVersion, seed, ledger) + END;
+    String part = BEGIN + "\n" + differences(etcdVersion, seed, ledger) + END;
     try {
       String old = Files.exists(page) ? Files.readString(page) : BEGIN + END + "\n";
       int begin = old.indexOf(BEGIN);
@@ -30,7 +30,23 @@ final class CompatibilityPage {
     }
   }
 
-  static String text(String etcdVersion, long seed, Ledger ledger) {
+  private static String differences(String etcdVersion, long seed, Ledger ledger) {
+    StringBuilder text = new StringBuilder("\n### Edge cases\n\n");
+    text.append(
+        String.format(
+            "A comparison of %,d operations with etcd %s (seed %d) found no differences beyond these:",
+            ledger.operations(), etcdVersion, seed));
+    text.append("\n\n| In Holdfast | Explanation |\n|---|---|\n");
+    for (Rule rule : KnownDifferences.RULES) {
+      if (rule.since().isEmpty()) {
+        text.append("| " + rule.name() + " | " + rule.reason() + " |\n");
+      }
+    }
+    return text.append('\n').toString();
+  }
+
+  /** Returns what the run covered, by call, rule and error, for the test's output. */
+  static String coverage(String etcdVersion, long seed, Ledger ledger) {
     StringBuilder text = new StringBuilder();
     text.append("\n## API comparison with etcd ").append(etcdVersion).append("\n\n");
     text.append(

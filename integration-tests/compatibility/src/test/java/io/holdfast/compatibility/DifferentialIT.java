@@ -55,6 +55,7 @@ class DifferentialIT {
       String page = System.getProperty("holdfast.differential.page");
       if (page != null && differential.findings().isEmpty()) {
         CompatibilityPage.write(Path.of(page), Arena.etcdVersion(), SEED, ledger);
+        System.out.print(CompatibilityPage.coverage(Arena.etcdVersion(), SEED, ledger));
       }
       assertTrue(
           differential.findings().isEmpty(),
