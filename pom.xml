@@ -452,6 +452,10 @@
                     <shadedPattern>${shaded.package}.formats</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>org.objectweb.asm</pattern>
+                    <shadedPattern>${shaded.package}.asm</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>org.yaml.snakeyaml</pattern>
                     <shadedPattern>${shaded.package}.yaml</shadedPattern>
                   </relocation>

@@ -22,6 +22,11 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-formats</artifactId>
     </dependency>
+    <!-- Reads the application's class files; the JDK has an API for that only from release 24. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-tree</artifactId>
+    </dependency>
     <!-- Used where the application has them. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -122,10 +122,9 @@
       <artifactId>expressly</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- SmallRye makes its mappings with it, where Quarkus has not done so at build time. -->
     <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

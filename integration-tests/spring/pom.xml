@@ -124,6 +124,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Without its starter, so that it wraps the property sources only where a test enables it. -->
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>4.0.4</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>

@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
@@ -71,6 +72,11 @@ final class ChangeEvidence {
   /** The latest changes that are not known to be applied. Guarded by itself. */
   private final Map<String, Recent> recent = new LinkedHashMap<>();
 
+  /**
+   * The values before the first change; kept only if properties are listed as needing a restart.
+   */
+  private volatile Optional<ConfigSnapshot> first = Optional.empty();
+
   ChangeEvidence(MicroProfileStore store, Reads reads) {
     this.store = store;
     this.reads = reads;
@@ -78,6 +84,9 @@ final class ChangeEvidence {
 
   /** Notes a change that the application can notice, before lookups see it. */
   void changed(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+    if (first.isEmpty() && !store.listed.restart().isEmpty()) {
+      first = Optional.of(former);
+    }
     reads.changed(next, names, ofRollout);
     if (ofRollout) {
       runs.clear();
@@ -252,7 +261,25 @@ final class ChangeEvidence {
     }
     Evidence evidence = atRuntime(source, subject);
     boolean idle = evidence.state() == State.UNREAD || evidence.state() == State.OVERRIDDEN;
-    return Optional.of(evidence).filter(one -> !(idle && subject.optional));
+    return Optional.of(evidence)
+        .filter(one -> !(idle && subject.optional))
+        .map(one -> overruled(source, one));
+  }
+
+  /** The application's lists win over the analysis, but not over a rejection or an override. */
+  private Evidence overruled(HoldfastConfigSource source, Evidence found) {
+    String name = found.property();
+    if (found.state() == State.REJECTED || found.state() == State.OVERRIDDEN) {
+      return found;
+    }
+    if (store.listed.needsRestart(name)
+        && first.isPresent()
+        && !text(source, name, first.get()).equals(text(source, name, store.snapshot()))) {
+      return new Evidence(name, State.STARTUP, ListedProperties.READER);
+    }
+    return store.listed.isLive(name) && !store.outcome().restartRequired().contains(name)
+        ? ListedProperties.applied(name)
+        : found;
   }
 
   private Evidence atRuntime(HoldfastConfigSource source, Subject subject) {

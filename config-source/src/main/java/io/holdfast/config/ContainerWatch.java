@@ -7,6 +7,7 @@ import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
@@ -78,6 +79,11 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     return sources.stream()
         .flatMap(source -> source.onceReaders(name, Long.MAX_VALUE, false).stream())
         .toList();
+  }
+
+  @Override
+  public ListedProperties listed() {
+    return sources.get(0).store().listed;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.holdfast.config.core.Change;
 import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.RolloutMembership;
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.formats.rollout.Evidence;
@@ -25,11 +26,13 @@ final class MicroProfileStore extends LiveStore {
   /** Weak, or the connection's threads would keep an application alive that is gone. */
   private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
 
+  final ListedProperties listed;
   private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
   private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
 
   private MicroProfileStore(SourceSettings settings) {
     super(settings);
+    listed = settings.listed();
   }
 
   /** See {@link LiveStore#open}. */

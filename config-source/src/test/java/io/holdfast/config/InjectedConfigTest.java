@@ -361,7 +361,9 @@ class InjectedConfigTest extends ContainerWithStore {
     assertEquals(Set.of("greeting"), observer.changes().get(0).restartRequired());
     assertEquals(
         List.of(
-            "restart required: greeting has changed, but is read only once by Greeter.greeting, the constructor of Holder"),
+            "restart required: greeting has changed, but is read only once by Greeter.greeting, the constructor of Holder."
+                + " The application can override this finding with"
+                + " holdfast.config.live-properties and holdfast.config.restart-properties"),
         logged(Level.WARNING));
   }
 

@@ -371,7 +371,9 @@ class OutcomeTest extends ContainerWithStore {
     assertTrue(
         logged(Level.WARNING)
             .contains(
-                "restart required: banner has changed, but is read only once by Producers.once()"),
+                "restart required: banner has changed, but is read only once by Producers.once()."
+                    + " The application can override this finding with"
+                    + " holdfast.config.live-properties and holdfast.config.restart-properties"),
         logged(Level.WARNING)::toString);
 
     change(Map.of("region", "us", "banner", "hello"));

@@ -64,7 +64,8 @@ final class SpringTestStore implements ContextCustomizerFactory {
             throw new ExtensionConfigurationException(
                 "@WithConfig sets "
                     + name
-                    + ", which is read only at startup; use @SpringBootTest(properties = ...)");
+                    + ", which is read only at startup; use @SpringBootTest(properties = ...), or"
+                    + " correct holdfast.config.live-properties or holdfast.config.restart-properties");
           } else if (!value.contains("${") && !value.equals(environment.getProperty(name))) {
             throw new ExtensionConfigurationException(
                 "@WithConfig sets "

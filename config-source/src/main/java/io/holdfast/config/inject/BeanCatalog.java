@@ -1,7 +1,9 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.schema.Usage;
+import io.holdfast.formats.rollout.Evidence;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.inject.Any;
@@ -17,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -42,7 +42,7 @@ final class BeanCatalog {
   private final Set<ValuePoint> ownPoints = new HashSet<>();
 
   private final List<FixedUse> fixedUses = new ArrayList<>();
-  private final SortedSet<String> warnings = new TreeSet<>();
+  private final List<LiveClass.Fixed> readOnceByApplication = new ArrayList<>();
 
   /** Long-lived beans whose instances are looked for before each change, until they exist. */
   private final Set<Bean<?>> unannounced = new HashSet<>();
@@ -131,13 +131,13 @@ final class BeanCatalog {
 
   /** The beans of frameworks are left out of the warning: the application cannot change them. */
   private static boolean isOwn(Class<?> type) {
-    return !Site.isFramework(type.getName());
+    return !Site.isFramework(type);
   }
 
   private void add(LiveClass.Fixed fixed, BooleanSupplier exists, boolean warn) {
     fixedUses.add(new FixedUse(fixed.title(), fixed.points(), exists));
     if (warn) {
-      warnings.add(fixed.title());
+      readOnceByApplication.add(fixed);
     }
   }
 
@@ -158,7 +158,7 @@ final class BeanCatalog {
   }
 
   /** Null if it has not been created. */
-  private Object instance(Bean<?> bean) {
+  Object instance(Bean<?> bean) {
     return container.getContext(bean.getScope()).get(bean);
   }
 
@@ -216,13 +216,22 @@ final class BeanCatalog {
     return found;
   }
 
-  void warnOfFixed() {
+  void warnOfFixed(ListedProperties listed) {
+    List<String> warnings =
+        readOnceByApplication.stream()
+            .filter(
+                fixed -> !fixed.points().stream().map(ValuePoint::root).allMatch(listed::isLive))
+            .map(LiveClass.Fixed::title)
+            .distinct()
+            .sorted()
+            .toList();
     if (!warnings.isEmpty()) {
       LOG.log(
           System.Logger.Level.WARNING,
           "these read configuration once, so a change needs a restart: {0}. For live"
               + " updates, inject a non-final field, a Provider or a Live, or make the bean"
-              + " @RefreshScoped",
+              + " @RefreshScoped. "
+              + Evidence.RESTART_SETTINGS,
           String.join(", ", warnings));
     }
   }

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
@@ -77,6 +78,10 @@ final class BeanEvidence implements Readers {
     }
     if (!later.isEmpty()) {
       return Optional.of(seen.is(State.UNREAD, later));
+    }
+    List<String> unknown = catalog.startupCode().possibleReadersOf(name, points);
+    if (seen.changed() && !unknown.isEmpty() && !restart.listed.needsRestart(name)) {
+      return Optional.of(ListedProperties.unknown(name, unknown));
     }
     // A dependent bean may never have been created; a mapping is injected without a lookup.
     boolean needsLookup =

@@ -61,7 +61,7 @@ final class BeanUpdater implements Follower {
   public Outcome start(StoreView view) {
     catalog.points().forEach(values::add);
     values.reader().mappings().forEach(values::add);
-    catalog.warnOfFixed();
+    catalog.warnOfFixed(restart.listed);
     ignored.start(view);
     if (view.isOverlaid()) {
       // No change will come to find out what the values are made from.
@@ -98,6 +98,7 @@ final class BeanUpdater implements Follower {
     rejections.during(after.revision(), names);
     LiveValues.Refresh refresh = values.refresh(names, rejections);
     beans.refresh(refresh.renewed(), after.revision(), rejections, notices);
+    catalog.startupCode().refreshInputs.forEach(refreshed::addInputs);
     refreshed.refresh(names, refresh.renewed(), container::createCreationalContext, rejections);
     hidden.update(names);
     ignored.update(names, after);

@@ -1,14 +1,15 @@
 package io.holdfast.config.inject;
 
-import io.holdfast.config.Live;
 import io.holdfast.config.core.classfile.CallGraph;
 import io.holdfast.config.core.classfile.CallGraph.Classes;
 import io.holdfast.config.core.classfile.CallGraph.Target;
 import io.holdfast.config.core.classfile.ClassFile.Code;
 import io.holdfast.config.core.classfile.ClassFile.Kind;
 import io.holdfast.config.core.classfile.ClassFile.Step;
+import io.holdfast.config.core.classfile.CodeWalk;
 import jakarta.inject.Inject;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,11 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/**
- * Finds the configuration that some methods of a bean read, in the class files. It follows their
- * calls into the application's classes, and the lambdas that run at once. Not thread-safe.
- */
-final class CodeReads {
+/** Finds the configuration behind the fields and calls of some code. Not thread-safe. */
+final class CodeReads extends CodeWalk {
   /**
    * A value, or a part of a group.
    *
@@ -45,9 +43,6 @@ final class CodeReads {
     }
   }
 
-  private final Classes classes;
-  private final CallGraph graph;
-
   final Set<Read> reads = new HashSet<>();
 
   /** The names that the code looks up on a Config. */
@@ -59,17 +54,20 @@ final class CodeReads {
   /** The holders that it listens to or hands on. */
   final Set<ValuePoint> followed = new HashSet<>();
 
-  /** The code that it registers with {@code Live.onChange}. */
-  final List<Step> listeners = new ArrayList<>();
+  /** The values of the holders that it reads. */
+  final Set<ValuePoint> fromHolders = new HashSet<>();
+
+  /** The parameters of all setters that assign a field which it reads. */
+  final Set<ValuePoint> fromSetters = new HashSet<>();
 
   /** Reads the code that these calls on an instance of the bean reach. */
   CodeReads(Classes classes, Class<?> bean, Collection<Step> calls) {
-    this.classes = classes;
-    this.graph = new CallGraph(classes, bean);
-    graph.visit(calls, this::read);
+    super(classes, bean);
+    follow(calls);
   }
 
-  private void read(Target target) {
+  @Override
+  protected void visit(Target target, List<Step> steps) {
     Code code = target.code();
     code.lookups().forEach(lookup -> lookups.add(lookup.name()));
     if (code.listsNames()) {
@@ -79,75 +77,53 @@ final class CodeReads {
           .family(code.name())
           .forEach(part -> prefixes.addAll(part.prefixes()));
     }
-    List<Step> steps = code.steps();
-    int index = 0;
-    while (index < steps.size()) {
-      Step step = steps.get(index);
-      List<Step> rest = steps.subList(index + 1, steps.size());
-      int used = 0;
-      if (step.kind() == Kind.READ_FIELD) {
-        used = graph.field(step).map(field -> readField(field, rest)).orElse(0);
-      } else if (step.kind() == Kind.LAMBDA) {
-        rest.stream().filter(Step::isCall).findFirst().ifPresent(taker -> lambda(step, taker));
-      } else if (step.isCall()) {
-        Optional<ValuePoint.Group> group =
-            graph.load(step.owner()).filter(Mappings::isMapping).flatMap(ValuePoint::group);
-        if (group.isPresent()) {
-          used = Math.max(0, readValue(group.get(), steps.subList(index, steps.size())) - 1);
-        } else {
-          graph.follow(step);
-        }
-      }
-      index += 1 + used;
-    }
+    super.visit(target, steps);
   }
 
-  private void lambda(Step lambda, Step taker) {
-    if (taker.owner().equals(Live.class.getName())) {
-      listeners.add(lambda);
-    } else if (graph.runsLambda(taker)) {
-      graph.follow(lambda);
-    }
+  @Override
+  protected int call(List<Step> rest) {
+    return graph
+        .load(rest.get(0).owner())
+        .filter(Mappings::isMapping)
+        .flatMap(ValuePoint::group)
+        .map(group -> Math.max(0, readValue(group, rest) - 1))
+        .orElseGet(() -> super.call(rest));
   }
 
-  /** Returns how many of the steps after it belong to the read. */
-  private int readField(Field field, List<Step> rest) {
+  @Override
+  protected int read(Field field, List<Step> rest) {
+    if (Modifier.isStatic(field.getModifiers())) {
+      return 0;
+    }
     Set<ValuePoint> held = new HashSet<>();
     String unnamed = field.getDeclaringClass().getCanonicalName() + "." + field.getName();
     LiveClass.addHolder(field, field.getGenericType(), unnamed, held, held);
     for (ValuePoint point : held) {
-      if (rest.get(0).isCall() && rest.get(0).name().equals("get")) {
+      if (!rest.isEmpty() && rest.get(0).isCall() && rest.get(0).name().equals("get")) {
+        fromHolders.add(point);
         return 1 + readValue(point, rest.subList(1, rest.size()));
       }
       followed.add(point);
     }
     Optional<ValuePoint> point = ValuePoint.of(field);
     if (point.isEmpty()) {
-      setterOf(field).forEach(one -> reads.add(new Read(one, List.of())));
+      Stream.of(field.getDeclaringClass().getDeclaredMethods())
+          .filter(method -> method.isAnnotationPresent(Inject.class))
+          .forEach(method -> readSetter(method, field));
     }
     return point.map(one -> readValue(one, rest)).orElse(0);
   }
 
-  /** The parameters of an injected method that does nothing but assign this field and others. */
-  private List<ValuePoint> setterOf(Field field) {
-    return Stream.of(field.getDeclaringClass().getDeclaredMethods())
-        .filter(method -> method.isAnnotationPresent(Inject.class))
-        .filter(
-            method -> {
-              List<Step> steps =
-                  graph
-                      .find(method.getDeclaringClass(), CallGraph.call(method))
-                      .map(target -> target.code().steps())
-                      .orElse(List.of());
-              return steps.stream().noneMatch(Step::isCall)
-                  && steps.stream()
-                      .anyMatch(
-                          step ->
-                              step.kind() == Kind.WRITE_FIELD
-                                  && step.name().equals(field.getName()));
-            })
-        .flatMap(method -> LiveClass.points(method).stream())
-        .toList();
+  /** A setter that calls other methods is taken to apply its values itself. */
+  private void readSetter(Method setter, Field field) {
+    Class<?> owner = setter.getDeclaringClass();
+    Step call = CallGraph.call(setter);
+    if (new CodeWalk(classes, owner).follow(List.of(call)).written.contains(field)) {
+      fromSetters.addAll(LiveClass.points(setter));
+      if (graph.find(owner, call).orElseThrow().code().steps().stream().noneMatch(Step::isCall)) {
+        LiveClass.points(setter).forEach(one -> reads.add(new Read(one, List.of())));
+      }
+    }
   }
 
   /** Adds a value, narrowed by the accessors that are called on it, and returns their number. */

@@ -52,7 +52,7 @@ public class PortableFollowing implements Extension {
       process.setInjectionTarget(
           new FollowedTarget<>(process.getInjectionTarget(), following, beanClass));
     }
-    if (!type.points().isEmpty()) {
+    if (!type.points().isEmpty() || StartupCode.hasCallbacks(beanClass)) {
       injected.add(beanClass);
     }
   }

@@ -8,14 +8,15 @@ import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Bean;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -23,6 +24,9 @@ import java.util.function.Function;
  */
 final class RefreshedBeans {
   private static final System.Logger LOG = System.getLogger(RefreshedBeans.class.getName());
+
+  /** Collects the beans that the one which this thread is creating uses. */
+  private static final ThreadLocal<Set<Contextual<?>>> USING = new ThreadLocal<>();
 
   /** One instance, which goes when it has been replaced and its last user is done. */
   static final class Held<T> {
@@ -80,6 +84,9 @@ final class RefreshedBeans {
   /** What each may take without a lookup: mappings, and the fields of a producer's owner. */
   private final Map<Contextual<?>, Set<ValuePoint>> inputs = new ConcurrentHashMap<>();
 
+  /** The other beans of this scope that each has used while it was created. */
+  private final Map<Contextual<?>, Set<Contextual<?>>> used = new ConcurrentHashMap<>();
+
   /** Those that were replaced, and still have their own place. */
   private final Set<Held<?>> replaced = ConcurrentHashMap.newKeySet();
 
@@ -102,6 +109,7 @@ final class RefreshedBeans {
 
   /** The instance that the present thread is to use. */
   <T> T instance(Contextual<T> bean, CreationalContext<T> context) {
+    Optional.ofNullable(USING.get()).ifPresent(beans -> beans.add(bean));
     if (requests.isPresent()) {
       try {
         return requests.get().keep(bean, () -> get(bean, context)).instance();
@@ -114,6 +122,7 @@ final class RefreshedBeans {
 
   /** The same without making one: null if there is none yet. */
   <T> Held<T> existingForThread(Contextual<T> bean) {
+    Optional.ofNullable(USING.get()).ifPresent(beans -> beans.add(bean));
     if (requests.isPresent()) {
       try {
         return requests.get().keep(bean, () -> existing(bean));
@@ -169,12 +178,21 @@ final class RefreshedBeans {
 
   private record Attempt<T>(Optional<Held<T>> held, Optional<RuntimeException> failure) {}
 
-  private static <T> Attempt<T> attempt(Contextual<T> bean, CreationalContext<T> context) {
+  private <T> Attempt<T> attempt(Contextual<T> bean, CreationalContext<T> context) {
+    Set<Contextual<?>> outer = USING.get();
+    USING.set(used.computeIfAbsent(bean, key -> ConcurrentHashMap.newKeySet()));
     try {
       return new Attempt<>(Optional.of(new Held<>(bean, context)), Optional.empty());
     } catch (RuntimeException ofBean) {
       return new Attempt<>(Optional.empty(), Optional.of(ofBean));
+    } finally {
+      USING.set(outer);
     }
+  }
+
+  /** Adds the values that the creation of a bean reads from other beans. */
+  void addInputs(Bean<?> bean, Set<ValuePoint> values) {
+    Optional.ofNullable(inputs.get(bean)).ifPresent(known -> known.addAll(values));
   }
 
   /** Replaces what was made from these properties or mappings, one after the other. */
@@ -193,17 +211,26 @@ final class RefreshedBeans {
             concerned.add(bean);
           }
         });
-    // Producers last: they may read their owner, which is then up to date.
-    concerned.stream()
-        .sorted(Comparator.comparing(this::isProduced))
-        .forEach(bean -> replace(bean, contexts, rejections));
+    Set<Contextual<?>> visited = new HashSet<>();
+    for (Contextual<?> bean : List.copyOf(used.keySet())) {
+      inOrder(bean, concerned, visited, one -> replace(one, contexts, rejections));
+    }
   }
 
-  private boolean isProduced(Contextual<?> bean) {
-    Held<?> held = existing(bean);
-    return held != null
-        && bean instanceof Bean<?> ofClass
-        && !ofClass.getBeanClass().isInstance(held.instance());
+  /** A bean is replaced after those that its creation has used, and whenever one of them is. */
+  private void inOrder(
+      Contextual<?> bean,
+      Set<Contextual<?>> concerned,
+      Set<Contextual<?>> visited,
+      Consumer<Contextual<?>> replacement) {
+    if (visited.add(bean)) {
+      Set<Contextual<?>> others = used.getOrDefault(bean, Set.of());
+      others.forEach(other -> inOrder(other, concerned, visited, replacement));
+      if (concerned.contains(bean) || !Collections.disjoint(others, concerned)) {
+        concerned.add(bean);
+        replacement.accept(bean);
+      }
+    }
   }
 
   private <T> void replace(

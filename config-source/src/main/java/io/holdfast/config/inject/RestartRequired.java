@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
@@ -7,6 +8,7 @@ import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.schema.RuntimeMappings;
+import io.holdfast.formats.rollout.Evidence;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class RestartRequired {
   private static final System.Logger LOG = System.getLogger(RestartRequired.class.getName());
   private static final Reader RUNTIME = new Reader("the runtime", Optional.empty(), true, false);
+  private static final Reader LISTED =
+      new Reader(ListedProperties.READER, Optional.empty(), true, false);
 
   /**
    * Something that reads a property once.
@@ -37,6 +41,7 @@ final class RestartRequired {
     }
   }
 
+  final ListedProperties listed;
   private final LiveValues values;
   private final LiveBeans beans;
   private final BeanCatalog catalog;
@@ -44,7 +49,10 @@ final class RestartRequired {
   private final FollowedStores stores;
   private final Map<ValuePoint, List<BeanCatalog.FixedUse>> uses = new HashMap<>();
 
-  /** The runtime's settings that contain an expression. */
+  /**
+   * The runtime's settings, and the properties listed as needing a restart, that contain an
+   * expression.
+   */
   private final Set<ValuePoint> expressions = ConcurrentHashMap.newKeySet();
 
   /** For each property on the list: who has read it, with the value that it had then. */
@@ -63,6 +71,7 @@ final class RestartRequired {
     this.catalog = catalog;
     this.mappings = mappings;
     this.stores = stores;
+    this.listed = stores.listed();
     for (BeanCatalog.FixedUse use : catalog.fixedUses()) {
       use.points().forEach(point -> uses.computeIfAbsent(point, key -> new ArrayList<>()).add(use));
     }
@@ -77,8 +86,7 @@ final class RestartRequired {
   }
 
   private void followExpression(String name) {
-    if (RuntimeSettings.isOne(name)
-        && !RuntimeSettings.isLogLevel(name)
+    if (listed.needsRestart(name, RuntimeSettings.isOne(name) && !RuntimeSettings.isLogLevel(name))
         && !RuntimeSettings.isReadBeforeStore(name)
         && RawValues.hasExpression(values.reader().config(), name)) {
       ValuePoint point = ValuePoint.Property.anyValueOf(name);
@@ -116,7 +124,8 @@ final class RestartRequired {
       if (stale.containsKey(name) && changed.contains(name)) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "restart required: {0} has changed, but is read only once by {1}",
+            "restart required: {0} has changed, but is read only once by {1}. "
+                + Evidence.RESTART_SETTINGS,
             name,
             String.join(", ", staleReadersOf(name)));
       }
@@ -143,6 +152,14 @@ final class RestartRequired {
    * @param observed the code that has looked it up once
    */
   List<Reader> readersOf(String name, Set<ValuePoint> points, List<Reads.Reader> observed) {
+    if (listed.needsRestart(name)
+        || points.stream()
+            .filter(ValuePoint.Property.class::isInstance)
+            .anyMatch(point -> listed.needsRestart(point.root()))) {
+      return List.of(LISTED);
+    } else if (listed.isLive(name)) {
+      return List.of();
+    }
     List<Reader> readers = new ArrayList<>();
     for (ValuePoint point : points) {
       Optional<String> defaultValue = defaultOf(point, name);
@@ -180,7 +197,7 @@ final class RestartRequired {
   /** A mapping that a framework takes from the Config, and not by injection. */
   private boolean isOfFramework(ValuePoint point) {
     return point instanceof ValuePoint.Group group
-        && Site.isFramework(group.type().getName())
+        && Site.isFramework(group.type())
         && !catalog.points().contains(point);
   }
 

@@ -1,13 +1,13 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
+import io.holdfast.config.RefreshScoped;
 import io.holdfast.config.core.classfile.CallGraph;
+import io.holdfast.config.core.classfile.Callbacks;
 import io.holdfast.config.core.classfile.ClassFile;
-import io.holdfast.config.core.classfile.ClassFile.Kind;
 import io.holdfast.config.core.classfile.ClassFile.Step;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.formats.keys.ListNames;
-import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.inject.Inject;
 import java.lang.reflect.Method;
@@ -24,24 +24,37 @@ import java.util.stream.Stream;
 
 /**
  * What the initialization code of an application's beans reads: their static initializers,
- * constructors, {@code @PostConstruct} methods, startup observers and producers. Immutable once it
- * is constructed, which reads the class files of all beans.
+ * constructors, {@code @PostConstruct} methods, lifecycle callbacks, startup observers and
+ * producers. Immutable once it is constructed, which reads the class files of all beans.
  */
 final class StartupCode {
   private static final System.Logger LOG = System.getLogger(StartupCode.class.getName());
+  private static final String MESSAGING = "org.eclipse.microprofile.reactive.messaging.";
+  private static final String STREAM =
+      "(java.util.concurrent.Flow|org.reactivestreams|org.eclipse.microprofile.reactive.streams).*";
 
   /**
    * Initialization code that reads a value.
    *
    * @param exists whether it may have run by now
    */
-  record Use(String title, CodeReads.Read read, BooleanSupplier exists) {}
+  record Use(String title, CodeReads.Read read, BooleanSupplier exists) {
+    void addTo(Map<String, List<Use>> uses) {
+      uses.computeIfAbsent(read.point().root(), key -> new ArrayList<>()).add(this);
+    }
+  }
 
   private final BeanCatalog catalog;
   private final CallGraph.Classes classes;
 
   /** By the name or the prefix of the value. */
   private final Map<String, List<Use>> uses = new HashMap<>();
+
+  /** The same for code of which it is not known whether it keeps the value. */
+  private final Map<String, List<Use>> possibleUses = new HashMap<>();
+
+  /** The values that the creation of each {@code RefreshScoped} bean reads, in any bean. */
+  final Map<Bean<?>, Set<ValuePoint>> refreshInputs = new HashMap<>();
 
   /** Code that reads all properties under a prefix, by that prefix. */
   private final Map<String, String> listers = new HashMap<>();
@@ -58,7 +71,7 @@ final class StartupCode {
   StartupCode(BeanCatalog catalog, Map<Class<?>, List<Bean<?>>> beans, Set<Class<?>> injected) {
     this.catalog = catalog;
     Set<Class<?>> own = new HashSet<>(injected);
-    beans.keySet().stream().filter(type -> !Site.isFramework(type.getName())).forEach(own::add);
+    beans.keySet().stream().filter(type -> !Site.isFramework(type)).forEach(own::add);
     own.removeIf(StartupCode::isLibrary);
     classes =
         new CallGraph.Classes(
@@ -71,11 +84,25 @@ final class StartupCode {
         addBeans(type, beans.getOrDefault(type, List.of()));
       } catch (LinkageError | TypeNotPresentException optionalLibrary) {
         LOG.log(System.Logger.Level.DEBUG, "cannot examine " + type, optionalLibrary);
+        if (injected.contains(type)) {
+          LiveClass.of(type)
+              .points()
+              .forEach(
+                  point ->
+                      new Use(
+                              type.getSimpleName(),
+                              new CodeReads.Read(point, List.of()),
+                              () -> true)
+                          .addTo(possibleUses));
+        }
       }
     }
-    beans.keySet().stream()
-        .filter(type -> Site.isFramework(type.getName()))
-        .forEach(this::addListers);
+    beans.keySet().stream().filter(type -> Site.isFramework(type)).forEach(this::addListers);
+  }
+
+  /** Whether the container initializes a class that need not be a bean, such as a servlet. */
+  static boolean hasCallbacks(Class<?> type) {
+    return !Site.isFramework(type) && !Callbacks.of(type).isEmpty();
   }
 
   private static boolean isLibrary(Class<?> type) {
@@ -106,19 +133,18 @@ final class StartupCode {
             .toList();
     List<Step> creation = new ArrayList<>();
     methods.stream().filter(StartupCode::initializes).map(CallGraph::call).forEach(creation::add);
-    if (classes.file(type).isEmpty()
-        && methods.stream().anyMatch(method -> initializes(method) || runsAtStart(method))) {
-      // As in a native image: it is not known which fields the code reads.
-      live.members().forEach(member -> triedByCreation.addAll(member.points()));
-    }
-    creation.addAll(calls(type, "<init>"));
+    creation.addAll(classes.calls(type, "<init>"));
     if (recreated) {
       live.fixed().forEach(fixed -> triedByCreation.addAll(fixed.points()));
-      new CodeReads(classes, type, creation).reads.forEach(one -> triedByCreation.add(one.point()));
+      addRecreated(own.get(), creation);
     }
     BooleanSupplier exists = () -> own.map(catalog::mayExist).orElse(true);
     Map<Step, BooleanSupplier> roots = new HashMap<>();
-    calls(type, "<clinit>").forEach(call -> roots.put(call, exists));
+    classes.calls(type, "<clinit>").forEach(call -> roots.put(call, exists));
+    methods.stream()
+        .filter(method -> Callbacks.of(type).contains(method.getName()))
+        .filter(method -> !isLibrary(method.getDeclaringClass()))
+        .forEach(method -> roots.put(CallGraph.call(method), exists));
     if (!recreated) {
       creation.forEach(call -> roots.put(call, exists));
       methods.stream()
@@ -128,6 +154,12 @@ final class StartupCode {
     live.producers()
         .forEach(
             (method, parameters) -> {
+              beans.stream()
+                  .filter(
+                      bean ->
+                          bean.getScope() == RefreshScoped.class
+                              && LiveClass.produces(method, bean))
+                  .forEach(bean -> addRecreated(bean, List.of(CallGraph.call(method))));
               List<Bean<?>> lasting = BeanCatalog.lastingProducts(method, beans);
               if (lasting.isEmpty()) {
                 triedByCreation.addAll(parameters.points());
@@ -137,6 +169,25 @@ final class StartupCode {
               }
             });
     addUses(type, roots, methods.stream().filter(StartupCode::observesChanges).toList());
+  }
+
+  private void addRecreated(Bean<?> bean, List<Step> creation) {
+    CodeReads code = new CodeReads(classes, bean.getBeanClass(), creation);
+    code.followTasks().followUnknown();
+    Set<ValuePoint> inputs = new HashSet<>(code.fromSetters);
+    code.reads.forEach(one -> inputs.add(one.point()));
+    if (bean.getScope() == RefreshScoped.class) {
+      inputs.removeAll(code.followed);
+      refreshInputs.computeIfAbsent(bean, key -> new HashSet<>()).addAll(inputs);
+    } else {
+      code.reads.forEach(one -> triedByCreation.add(one.point()));
+    }
+  }
+
+  private void addPossibleUses(String title, CodeReads code, CodeReads again) {
+    code.reads.stream()
+        .filter(read -> !again.reads.contains(read) && !code.fromHolders.contains(read.point()))
+        .forEach(read -> new Use(title, read, () -> true).addTo(possibleUses));
   }
 
   /** What the bean reads again when it is notified of a change is not read only once. */
@@ -150,6 +201,13 @@ final class StartupCode {
       followed.addAll(code.followed);
     }
     CodeReads again = new CodeReads(classes, type, reloading);
+    if (!LiveClass.declaresRecreated(type)) {
+      for (CallGraph.Target method : classes.methods(type)) {
+        CodeReads lazy = new CodeReads(classes, type, List.of());
+        lazy.followLazyParts(method);
+        addPossibleUses(ClassFile.title(type.getName(), method.code().name()), lazy, again);
+      }
+    }
     found.forEach(
         (root, code) -> {
           String title = ClassFile.title(root.owner(), root.name());
@@ -161,23 +219,21 @@ final class StartupCode {
                     reads.add(new CodeReads.Read(ValuePoint.Property.anyValueOf(name), List.of())));
             code.prefixes.forEach(prefix -> listers.put(prefix, title));
           }
-          for (CodeReads.Read read : reads) {
-            uses.computeIfAbsent(read.point().root(), key -> new ArrayList<>())
-                .add(new Use(title, read, roots.get(root)));
-          }
+          reads.forEach(read -> new Use(title, read, roots.get(root)).addTo(uses));
+          // A thread may read a value once, or in a loop.
+          code.reads.clear();
+          code.followTasks().followUnknown();
+          addPossibleUses(title, code, again);
         });
-  }
-
-  private List<Step> calls(Class<?> type, String name) {
-    return classes.file(type).map(ClassFile::methods).orElse(List.of()).stream()
-        .filter(code -> code.name().equals(name))
-        .map(code -> new Step(Kind.DIRECT_CALL, type.getName(), name, code.descriptor(), false))
-        .toList();
   }
 
   /** A setter that takes only configuration is called again at a change. */
   private static boolean initializes(Method method) {
-    return method.isAnnotationPresent(PostConstruct.class)
+    return Callbacks.has(
+            method,
+            "jakarta.annotation.PostConstruct",
+            "jakarta.annotation.Resource",
+            "jakarta.ejb.PostActivate")
         || (method.isAnnotationPresent(Inject.class)
             && LiveClass.points(method).size() < method.getParameterCount());
   }
@@ -185,9 +241,15 @@ final class StartupCode {
   private static boolean runsAtStart(Method method) {
     return Stream.of(method.getParameters()).anyMatch(LiveClass::observesStart)
         || (method.getReturnType() == void.class
-            && Stream.of(method.getAnnotations())
-                .anyMatch(
-                    one -> one.annotationType().getName().equals("io.quarkus.runtime.Startup")));
+            && Callbacks.has(method, "io.quarkus.runtime.Startup"))
+        || (Callbacks.has(method, MESSAGING + "Incoming", MESSAGING + "Outgoing")
+            && isStream(method.getReturnType())
+            && Stream.of(method.getParameterTypes()).allMatch(StartupCode::isStream));
+  }
+
+  /** Reactive Messaging calls a method once if it neither takes nor returns single messages. */
+  private static boolean isStream(Class<?> type) {
+    return Callbacks.supertypes(type).anyMatch(one -> one.getName().matches(STREAM));
   }
 
   private static boolean observesChanges(Method method) {
@@ -200,6 +262,15 @@ final class StartupCode {
    * @param points the injected values that are made from it
    */
   List<Use> usesOf(String name, Set<ValuePoint> points) {
+    return find(uses, name, points);
+  }
+
+  /** The code of which it is not known whether it keeps an earlier value of a property. */
+  List<String> possibleReadersOf(String name, Set<ValuePoint> points) {
+    return find(possibleUses, name, points).stream().map(Use::title).toList();
+  }
+
+  private static List<Use> find(Map<String, List<Use>> uses, String name, Set<ValuePoint> points) {
     String list = ListNames.root(name);
     return Stream.concat(Stream.of(list), points.stream().map(ValuePoint::root))
         .distinct()
@@ -222,7 +293,12 @@ final class StartupCode {
 
   /** Whether converting the value does not show that a bean can be created with it. */
   boolean isTriedByCreation(ValuePoint point) {
-    return point instanceof ValuePoint.Property && triedByCreation.contains(point);
+    return point instanceof ValuePoint.Property
+        && (triedByCreation.contains(point)
+            || refreshInputs.entrySet().stream()
+                .anyMatch(
+                    one ->
+                        one.getValue().contains(point) && catalog.instance(one.getKey()) == null));
   }
 
   /** The values that are read on demand from this property. */

@@ -1,6 +1,7 @@
 package io.holdfast.config.internal;
 
 import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.status.ApplicationStatus;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.schema.Application;
@@ -34,6 +35,9 @@ public interface FollowedStores extends ApplicationStatus {
 
   /** The code that has looked up another value of a property, and will not do so again. */
   List<Reads.Reader> onceReaders(String name);
+
+  /** The properties that the application lists as live or as requiring a restart. */
+  ListedProperties listed();
 
   /** What a start would read for a property, with the values that this thread sees. */
   Optional<String> textAtStart(String name);

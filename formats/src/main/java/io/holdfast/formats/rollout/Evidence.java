@@ -11,6 +11,11 @@ import java.util.Optional;
  *     was rejected; may be empty, and never contains a value
  */
 public record Evidence(String property, State state, String detail) {
+  /** Ends each message that says that a property requires a restart. */
+  public static final String RESTART_SETTINGS =
+      "The application can override this finding with holdfast.config.live-properties and"
+          + " holdfast.config.restart-properties";
+
   /** Only {@link #APPLIED} shows that the value was tried. */
   public enum State {
     /** The application has read and converted the new value, while running or at its start. */
@@ -23,7 +28,10 @@ public record Evidence(String property, State state, String detail) {
     OVERRIDDEN,
     /** The application has rejected the value, or the group that it belongs to. */
     REJECTED,
-    /** Nothing has read the new value so far. */
+    /**
+     * Nothing has read the new value so far, or it is not known whether some code keeps the old
+     * one.
+     */
     UNREAD;
 
     /** The name in reports and in JSON, such as {@code build-time}. */

@@ -24,28 +24,20 @@ import java.util.stream.Stream;
 
 /** Follows the calls of a bean's methods through the application's class files. Not thread-safe. */
 public final class CallGraph {
-  /** Methods of the JDK that call a lambda before they return, or as part of a stream. */
-  private static final Pattern RUNS_LAMBDA =
-      Pattern.compile(
-          "java\\.(lang\\.Iterable|util\\.(stream\\.|concurrent\\.Concurrent)?(?!Timer)\\w+)#(?!add|put|of).*");
-
-  private static final Pattern FUNCTION =
-      Pattern.compile(
-          "java\\.(util\\.function\\.\\w+|lang\\.Runnable|util\\.concurrent\\.Callable)");
-
   /** The class files of an application's code, each read once. */
   public static final class Classes {
     private final Map<Class<?>, Optional<ClassFile>> files = new HashMap<>();
+    private final Map<String, List<String>> supertypes = new HashMap<>();
     private final Set<Class<?>> beans;
     private final Set<Class<?>> recreated;
-    private final Predicate<String> framework;
+    private final Predicate<Class<?>> framework;
 
     /**
      * @param beans the classes of the application's beans
      * @param recreated those of them whose instances do not outlast a change
-     * @param framework whether a class name is that of a framework
+     * @param framework whether a class belongs to a framework
      */
-    public Classes(Set<Class<?>> beans, Set<Class<?>> recreated, Predicate<String> framework) {
+    public Classes(Set<Class<?>> beans, Set<Class<?>> recreated, Predicate<Class<?>> framework) {
       this.framework = framework;
       this.beans = beans;
       this.recreated = recreated;
@@ -54,10 +46,32 @@ public final class CallGraph {
     public Optional<ClassFile> file(Class<?> type) {
       return files.computeIfAbsent(type, ClassFile::of);
     }
+
+    /** Returns the methods that a class declares, or none if its class file is unavailable. */
+    public List<Target> methods(Class<?> type) {
+      return file(type).map(ClassFile::methods).orElse(List.of()).stream()
+          .map(code -> new Target(type, code))
+          .toList();
+    }
+
+    /** Returns a call of each constructor for {@code <init>}, or of the static initializer. */
+    public List<Step> calls(Class<?> type, String name) {
+      return methods(type).stream()
+          .map(Target::call)
+          .filter(one -> one.name().equals(name))
+          .toList();
+    }
   }
 
   /** A method, and the class that declares it. */
-  public record Target(Class<?> owner, Code code) {}
+  public record Target(Class<?> owner, Code code) {
+    Step call() {
+      return new Step(Kind.DIRECT_CALL, owner.getName(), code.name(), code.descriptor());
+    }
+  }
+
+  /** The classes that a call has reached, and whose class files are unavailable. */
+  final Set<Class<?>> unreadable = new HashSet<>();
 
   private final Classes classes;
   private final Class<?> bean;
@@ -65,25 +79,37 @@ public final class CallGraph {
   private final Deque<Target> open = new ArrayDeque<>();
 
   /** For calls on an instance of the bean. */
-  public CallGraph(Classes classes, Class<?> bean) {
+  CallGraph(Classes classes, Class<?> bean) {
     this.classes = classes;
     this.bean = bean;
   }
 
   /** Passes each method of these calls to the reader once, and each that the reader follows. */
-  public void visit(Collection<Step> calls, Consumer<Target> reader) {
+  void visit(Collection<Step> calls, Consumer<Target> reader) {
     calls.forEach(this::follow);
     while (!open.isEmpty()) {
       reader.accept(open.pop());
     }
   }
 
-  /** Whether a call runs the lambda that it is given before it returns. */
-  public boolean runsLambda(Step taker) {
-    return RUNS_LAMBDA.matcher(taker.owner() + "#" + taker.name()).matches()
-        || targets(taker).stream()
-            .flatMap(target -> target.code.steps().stream())
-            .anyMatch(step -> step.isCall() && FUNCTION.matcher(step.owner()).matches());
+  /** Whether a step is a call that matches as {@code type#name(descriptor)}, for any supertype. */
+  boolean calls(Step step, Pattern methods) {
+    return step.isCall()
+        && classes.supertypes.computeIfAbsent(step.owner(), this::supertypes).stream()
+            .anyMatch(
+                type -> methods.matcher(type + "#" + step.name() + step.descriptor()).lookingAt());
+  }
+
+  private List<String> supertypes(String name) {
+    return load(name).stream().flatMap(Callbacks::supertypes).map(Class::getName).toList();
+  }
+
+  /** Whether nothing is known about what a class does with the objects that it is given. */
+  boolean isForeign(String name) {
+    return !Callbacks.isKnown(name)
+        && load(name)
+            .filter(type -> !isInDomain(type) && !classes.beans.contains(type))
+            .isPresent();
   }
 
   /** A call of exactly this method. */
@@ -92,15 +118,11 @@ public final class CallGraph {
         MethodType.methodType(method.getReturnType(), method.getParameterTypes())
             .toMethodDescriptorString();
     return new Step(
-        Kind.VIRTUAL_CALL,
-        method.getDeclaringClass().getName(),
-        method.getName(),
-        descriptor,
-        false);
+        Kind.VIRTUAL_CALL, method.getDeclaringClass().getName(), method.getName(), descriptor);
   }
 
   /** Adds the methods that a call may run to those that are visited. */
-  public void follow(Step call) {
+  void follow(Step call) {
     for (Target target : targets(call)) {
       if (visited.add(target.owner.getName() + "." + call.name() + call.descriptor())) {
         open.push(target);
@@ -108,8 +130,8 @@ public final class CallGraph {
     }
   }
 
-  private List<Target> targets(Step call) {
-    Optional<Class<?>> owner = load(call.owner());
+  List<Target> targets(Step call) {
+    Optional<Class<?>> owner = load(call.owner()).filter(type -> !isPlatform(type));
     if (owner.isEmpty()) {
       return List.of();
     }
@@ -135,6 +157,9 @@ public final class CallGraph {
   /** The method of a call in a class or its superclasses. */
   public Optional<Target> find(Class<?> start, Step call) {
     for (Class<?> type = start; type != null && isOwn(type); type = type.getSuperclass()) {
+      if (classes.file(type).isEmpty()) {
+        unreadable.add(type);
+      }
       for (Code code : classes.file(type).map(ClassFile::methods).orElse(List.of())) {
         if (code.name().equals(call.name()) && code.descriptor().equals(call.descriptor())) {
           return Optional.of(new Target(type, code));
@@ -145,10 +170,13 @@ public final class CallGraph {
   }
 
   /** A bean's class or superclass, or an application class in its domain, as {@code com.acme}. */
-  public boolean isOwn(Class<?> type) {
-    return type != Object.class
-        && ((domain(type).equals(domain(bean)) && !classes.framework.test(type.getName()))
-            || classes.beans.stream().anyMatch(type::isAssignableFrom));
+  boolean isOwn(Class<?> type) {
+    return !isPlatform(type)
+        && (isInDomain(type) || classes.beans.stream().anyMatch(type::isAssignableFrom));
+  }
+
+  private boolean isInDomain(Class<?> type) {
+    return domain(type).equals(domain(bean)) && !classes.framework.test(type);
   }
 
   private static String domain(Class<?> type) {
@@ -157,11 +185,14 @@ public final class CallGraph {
     return end < 0 ? name : name.substring(0, end);
   }
 
-  /** Empty for a class of the platform, and for a missing one. */
+  private static boolean isPlatform(Class<?> type) {
+    return type.isArray()
+        || type.getName().startsWith("java.")
+        || type.getName().startsWith("jakarta.");
+  }
+
+  /** Empty for a missing class. */
   public Optional<Class<?>> load(String name) {
-    if (name.startsWith("java.") || name.startsWith("jakarta.") || name.startsWith("[")) {
-      return Optional.empty();
-    }
     try {
       return Optional.of(Class.forName(name, false, bean.getClassLoader()));
     } catch (ClassNotFoundException | LinkageError optionalLibrary) {
@@ -170,7 +201,7 @@ public final class CallGraph {
   }
 
   /** The field that an instruction reads or writes. */
-  public Optional<Field> field(Step step) {
+  Optional<Field> field(Step step) {
     return load(step.owner()).stream()
         .flatMap(owner -> Stream.<Class<?>>iterate(owner, Objects::nonNull, Class::getSuperclass))
         .flatMap(type -> Stream.of(type.getDeclaredFields()))

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * The methods of a class, reduced to the instructions that show which fields and properties they
- * read. Follows chapters 4 and 6 of the Java Virtual Machine Specification. Immutable.
+ * read. Immutable.
  */
 public final class ClassFile {
   private static final System.Logger LOG = Loggers.named("internal.evidence.ClassFile");
@@ -48,15 +48,16 @@ public final class ClassFile {
    *
    * @param owner a class name, with dots
    * @param guarded whether it is in a {@code try} block with a {@code catch}
+   * @param function the interface that a lambda implements
    */
-  public record Step(Kind kind, String owner, String name, String descriptor, boolean guarded) {
-    public boolean isCall() {
-      return kind == Kind.VIRTUAL_CALL || kind == Kind.DIRECT_CALL;
+  public record Step(
+      Kind kind, String owner, String name, String descriptor, boolean guarded, String function) {
+    Step(Kind kind, String owner, String name, String descriptor) {
+      this(kind, owner, name, descriptor, false, "");
     }
 
-    /** Whether it calls a method that matches as {@code owner#name}. */
-    public boolean calls(Pattern methods) {
-      return isCall() && methods.matcher(owner + "#" + name).matches();
+    public boolean isCall() {
+      return kind == Kind.VIRTUAL_CALL || kind == Kind.DIRECT_CALL;
     }
 
     public boolean reads() {
@@ -129,13 +130,13 @@ public final class ClassFile {
     this.methods = methods;
   }
 
-  /** Empty for a generated class, in a native image, and for a format of a later Java release. */
+  /** Empty for a generated class, in a native image, and for a format that ASM cannot read. */
   public static Optional<ClassFile> of(Class<?> type) {
     String resource = "/" + type.getName().replace('.', '/') + ".class";
     try (InputStream in = type.getResourceAsStream(resource)) {
       return in == null
           ? Optional.empty()
-          : Optional.of(new ClassFile(new ClassFileParser(in.readAllBytes()).methods()));
+          : Optional.of(new ClassFile(Instructions.methodsOf(in.readAllBytes())));
     } catch (IOException | RuntimeException unreadable) {
       LOG.log(System.Logger.Level.DEBUG, "cannot read " + resource, unreadable);
       return Optional.empty();

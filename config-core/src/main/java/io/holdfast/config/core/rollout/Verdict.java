@@ -54,7 +54,8 @@ final class Verdict {
         evidence,
         Evidence.State.STARTUP,
         "a restart is required for %s, so a running instance cannot try the change; start the"
-            + " rollout with --restart");
+            + " rollout with --restart. "
+            + Evidence.RESTART_SETTINGS);
   }
 
   private void failFor(List<Evidence> evidence, Evidence.State state, String reason) {

@@ -114,6 +114,17 @@ public enum ConfigSetting {
       "true",
       "Whether injected values are updated at run time. If `false`, a bean keeps the"
           + " values it was created with. Programmatic lookups are always live."),
+  /** The properties that need no restart, whatever the analysis finds. */
+  LIVE_PROPERTIES(
+      "holdfast.config.live-properties",
+      "",
+      "Comma-separated names or patterns, such as `pool.*`, of the properties that the application"
+          + " [applies live](evidence.md#override-the-analysis)."),
+  /** The properties that need a restart, whatever the analysis finds. */
+  RESTART_PROPERTIES(
+      "holdfast.config.restart-properties",
+      "",
+      "Comma-separated names or patterns of the properties that require a restart."),
   /** The stored values that Spring may evaluate. */
   ALLOW_EXPRESSIONS(
       "holdfast.config.allow-expressions",

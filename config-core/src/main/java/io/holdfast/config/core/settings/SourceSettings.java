@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param keysMax how many keys may be held
  * @param report under which names the revision in force is reported, if it is
  * @param rollouts whether an instance that reports takes part in rollouts
+ * @param listed the properties that the application lists as live or as requiring a restart
  * @param schema what the schema is published for, if it is
  */
 public record SourceSettings(
@@ -51,6 +52,7 @@ public record SourceSettings(
     int keysMax,
     Optional<InstanceReport.Names> report,
     boolean rollouts,
+    ListedProperties listed,
     Optional<SchemaTarget> schema) {
   public static final String QUARKUS_APPLICATION = "quarkus.application.name";
 
@@ -102,6 +104,7 @@ public record SourceSettings(
             settings.number(ConfigSetting.KEYS_MAX, 1),
             reportedNames(settings),
             settings.flag(ConfigSetting.ROLLOUTS),
+            ListedProperties.read(settings, dialect),
             settings.flag(ConfigSetting.PUBLISH_SCHEMA)
                 ? schemaTarget(settings, layers)
                 : Optional.empty()));

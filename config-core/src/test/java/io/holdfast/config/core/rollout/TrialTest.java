@@ -367,7 +367,10 @@ class TrialTest {
     start();
 
     String failure = answerTo(0).failure().orElseThrow();
-    assertTrue(failure.matches("a restart is required for size, .* --restart"), failure);
+    assertTrue(
+        failure.matches(
+            "a restart is required for size, .* --restart.*live-properties.*restart-properties"),
+        failure);
   }
 
   @Test

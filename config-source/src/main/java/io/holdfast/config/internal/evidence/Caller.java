@@ -1,9 +1,10 @@
 package io.holdfast.config.internal.evidence;
 
 import io.holdfast.config.core.ChangeTeller;
+import io.holdfast.config.core.classfile.Callbacks;
 import java.lang.StackWalker.StackFrame;
-import java.lang.reflect.AnnotatedElement;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
@@ -39,7 +40,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
   private static final String[] MACHINERY = {
     "java.",
     "jdk.",
-    "kotlin.",
+    // The jar relocates a constant with the name of this package.
+    "KOTLIN.".toLowerCase(Locale.ROOT),
     "org.eclipse.microprofile.config.",
     "io.smallrye.config.",
     "io.smallrye.common.",
@@ -150,8 +152,7 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
     String method = frame.getMethodName();
     return method.equals("<clinit>")
         || isIn(frame, SHARED_CONTEXTS)
-        || method.equals("contextInitialized")
-        || (method.equals("init") && isIn(frame, "jakarta.servlet.GenericServlet"))
+        || Callbacks.of(frame.getDeclaringClass()).contains(method)
         || (method.equals("doStart") && isIn(frame, "io.quarkus.runner.ApplicationImpl"))
         || initializesEjb(frame);
   }
@@ -159,16 +160,12 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
   private static boolean initializesEjb(StackFrame frame) {
     Class<?> type = frame.getDeclaringClass();
     return !isMachinery(frame)
-        && !Site.isFramework(type.getName())
-        && has(type, "jakarta.ejb.Singleton")
+        && !Site.isFramework(type)
+        && Callbacks.has(
+            type, "jakarta.ejb.Singleton", "jakarta.ejb.Stateless", "jakarta.ejb.MessageDriven")
         && Stream.of(type.getDeclaredMethods())
             .filter(method -> method.getName().equals(frame.getMethodName()))
-            .anyMatch(method -> has(method, "jakarta.annotation.PostConstruct"));
-  }
-
-  private static boolean has(AnnotatedElement element, String annotation) {
-    return Stream.of(element.getDeclaredAnnotations())
-        .anyMatch(one -> one.annotationType().getName().equals(annotation));
+            .anyMatch(method -> Callbacks.has(method, "jakarta.annotation.PostConstruct"));
   }
 
   private static boolean isCheckOfQuarkus(StackFrame frame) {

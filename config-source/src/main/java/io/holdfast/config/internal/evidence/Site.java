@@ -1,10 +1,13 @@
 package io.holdfast.config.internal.evidence;
 
 import io.holdfast.config.core.classfile.ClassFile;
+import java.io.File;
 import java.lang.ref.WeakReference;
+import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
@@ -14,14 +17,19 @@ import org.eclipse.microprofile.config.Config;
  * that method. Holds its classes weakly. Thread-safe.
  */
 public final class Site {
-  private static final Pattern FRAMEWORK =
+  /** The namespaces of the runtimes. Their vendors also publish applications in them. */
+  private static final Pattern VENDOR =
       Pattern.compile(
-          "(?!.*\\.(examples?|guides|quickstarts?|samples?|workshop)\\.)"
-              + "(io\\.(quarkus|quarkiverse|smallrye|helidon|openliberty)|com\\.ibm\\.(ws|websphere)"
+          "(io\\.(quarkus|quarkiverse|smallrye|helidon|openliberty)|com\\.ibm\\.(ws|websphere)"
               + "|fish\\.payara|org\\.(jboss|wildfly|glassfish|apache\\.camel|eclipse\\.microprofile))"
               + "\\..*");
 
-  private record Frame(WeakReference<Class<?>> type, String className, String method) {}
+  /** A directory of classes, a module of a WAR or an EAR, or the application's jar on Quarkus. */
+  private static final Pattern APPLICATION =
+      Pattern.compile("file:[^!]*/|.*(/WEB-INF/classes.*|\\.war|(\\.ear!?|/app)/[^/]+\\.jar)[!/]*");
+
+  private record Frame(
+      WeakReference<Class<?>> type, String className, String method, boolean framework) {}
 
   /**
    * What the class files show.
@@ -46,7 +54,8 @@ public final class Site {
                     new Frame(
                         new WeakReference<>(frame.getDeclaringClass()),
                         frame.getClassName(),
-                        frame.getMethodName()))
+                        frame.getMethodName(),
+                        isFramework(frame.getDeclaringClass())))
             .toList();
     title =
         frames.isEmpty()
@@ -55,8 +64,25 @@ public final class Site {
   }
 
   /** Whether a class belongs to a runtime or a framework, and not to the application. */
-  public static boolean isFramework(String className) {
-    return FRAMEWORK.matcher(className).matches();
+  public static boolean isFramework(Class<?> type) {
+    if (!VENDOR.matcher(type.getName()).matches()) {
+      return false;
+    }
+    String location = locationOf(type);
+    String mainJar = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
+    // The location says nothing if the libraries are there too, as in an uber-jar.
+    return directoryOf(location).equals(directoryOf(locationOf(Config.class)))
+        || !(APPLICATION.matcher(location).matches()
+            || (mainJar.endsWith(".jar") && location.endsWith("/" + new File(mainJar).getName())));
+  }
+
+  private static String locationOf(Class<?> type) {
+    CodeSource source = type.getProtectionDomain().getCodeSource();
+    return source == null ? "" : Objects.toString(source.getLocation(), "");
+  }
+
+  private static String directoryOf(String location) {
+    return location.substring(0, location.lastIndexOf('/') + 1);
   }
 
   String title() {
@@ -64,7 +90,7 @@ public final class Site {
   }
 
   boolean isOfFramework() {
-    return frames.isEmpty() || isFramework(frames.get(0).className);
+    return frames.isEmpty() || frames.get(0).framework;
   }
 
   /** Whether both places are in one class of the application. */
@@ -73,7 +99,7 @@ public final class Site {
   }
 
   private List<String> ownClasses() {
-    return frames.stream().map(Frame::className).filter(name -> !isFramework(name)).toList();
+    return frames.stream().filter(frame -> !frame.framework).map(Frame::className).toList();
   }
 
   /** Notes a name that this place has read once. */

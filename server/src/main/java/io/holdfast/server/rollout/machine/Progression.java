@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.machine;
 
 import com.google.common.hash.Hashing;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.Evidence.State;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -230,8 +231,8 @@ public final class Progression {
       Optional<String> untried = tally.describe(state);
       if (untried.isPresent()) {
         boolean restartHelps = state == State.STARTUP && !restarts();
-        return Optional.of(
-            rollBack(untried(untried.get() + (restartHelps ? "; start it with --restart" : ""))));
+        String remedy = "; start it with --restart. " + Evidence.RESTART_SETTINGS;
+        return Optional.of(rollBack(untried(untried.get() + (restartHelps ? remedy : ""))));
       }
     }
     Optional<String> overridden = tally.describe(State.OVERRIDDEN);

@@ -31,8 +31,14 @@ public final class SpringSettings {
   private static final System.Logger LOG = Loggers.named("SpringSettings");
   private static final Set<ConfigSetting> UNSUPPORTED =
       EnumSet.of(ConfigSetting.MORE, ConfigSetting.ORDINAL);
+  private static final List<String> LISTS =
+      List.of(
+          ConfigSetting.ALLOW_EXPRESSIONS.key(),
+          ConfigSetting.LIVE_PROPERTIES.key(),
+          ConfigSetting.RESTART_PROPERTIES.key());
   private static final Pattern ALLOWED_ELEMENT =
-      Pattern.compile(SpringNames.letters(ConfigSetting.ALLOW_EXPRESSIONS.key()) + "\\d++");
+      Pattern.compile(
+          LISTS.stream().map(SpringNames::letters).collect(Collectors.joining("|", "(", ")\\d++")));
 
   private final ConfigurableEnvironment environment;
   private final SettingReader reader;
@@ -75,6 +81,11 @@ public final class SpringSettings {
   }
 
   private Optional<String> find(String key) {
+    if (LISTS.contains(key)) {
+      List<String> entries =
+          Binder.get(environment).bind(key, Bindable.listOf(String.class)).orElse(List.of());
+      return Optional.of(String.join(",", entries));
+    }
     // The reader also tries each key after a byte order mark, which needs no search for other
     // spellings.
     boolean marked = key.charAt(0) > 'z';
@@ -141,12 +152,7 @@ public final class SpringSettings {
 
   /** The properties whose stored values may contain SpEL. Call it before the store is attached. */
   public List<String> allowedExpressions() {
-    return Binder.get(environment)
-        .bind(ConfigSetting.ALLOW_EXPRESSIONS.key(), Bindable.listOf(String.class))
-        .orElse(List.of())
-        .stream()
-        .flatMap(names -> SettingReader.list(names).stream())
-        .toList();
+    return SettingReader.list(reader.given(ConfigSetting.ALLOW_EXPRESSIONS.key()).orElse(""));
   }
 
   public Optional<SchemaOutput> schemaFile() {

@@ -45,6 +45,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
     super(settings);
     this.settings = settings;
     this.updater = updater;
+    updater.evidence().overrideWith(settings.listed());
   }
 
   /** The application starts with one revision; later ones wait for {@link #started}. */

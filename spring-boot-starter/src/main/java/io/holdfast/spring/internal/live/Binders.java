@@ -136,7 +136,8 @@ final class Binders {
   }
 
   private ConfigurationPropertySource reused(ConfigurationPropertySource fresh) {
-    if (fresh.getUnderlyingSource() instanceof StorePropertySource store) {
+    if (StorePropertySource.unwrapped(fresh.getUnderlyingSource())
+        instanceof StorePropertySource store) {
       String[] names = store.getPropertyNames();
       return ofStore.updateAndGet(
               known ->

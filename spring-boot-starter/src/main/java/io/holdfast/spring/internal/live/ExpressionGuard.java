@@ -60,7 +60,7 @@ public final class ExpressionGuard
   /** Guards a context that is not refreshed yet, if it inherits a store from its parent. */
   public static void installInChild(ConfigurableApplicationContext context) {
     for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
-      if (source instanceof StorePropertySource store) {
+      if (StorePropertySource.unwrapped(source) instanceof StorePropertySource store) {
         install(context, store);
       }
     }

@@ -143,7 +143,9 @@ final class GroupTarget implements Target {
       }
     }
     if (!isUnused()) {
-      update.keptBy(instances.creation(title()), beans.pools.remaining(beanName, update.effects));
+      String advice = isImmutable() ? " (immutable; inject Live<" + title() + "> instead)" : "";
+      update.keptBy(
+          instances.creation(title() + advice), beans.pools.remaining(beanName, update.effects));
     }
   }
 

@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.core.env.PropertyResolver;
+import org.springframework.core.env.PropertySource;
 
 /** Records which properties are looked up, and which of them by startup code. Thread-safe. */
 final class Lookups {
@@ -102,22 +104,34 @@ final class Lookups {
     read.addTo(ofProperties, SpringNames.uniform(name));
   }
 
+  /**
+   * Code that a property source calls to pass a lookup on, or to resolve the placeholders in a
+   * value, belongs to a wrapper. The caller is then the code that has asked that source.
+   */
   private Caller caller(Iterator<StackWalker.StackFrame> frames) {
     boolean binds = false;
-    while (frames.hasNext()) {
+    boolean mayBeWrapper = true;
+    Optional<Caller> found = Optional.empty();
+    while (frames.hasNext() && (found.isEmpty() || mayBeWrapper)) {
       StackWalker.StackFrame frame = frames.next();
+      Class<?> type = frame.getDeclaringClass();
       Role role = roles.computeIfAbsent(frame.getClassName(), Lookups::roleOf);
-      binds |= role == Role.AGGREGATE;
-      if (role == Role.CALLER) {
+      if (PropertySource.class.isAssignableFrom(type)) {
+        found = Optional.empty();
+        mayBeWrapper = true;
+      } else if (PropertyResolver.class.isAssignableFrom(type) || role == Role.AGGREGATE) {
+        binds |= role == Role.AGGREGATE;
+        mayBeWrapper = found.isEmpty() && frame.getMethodName().endsWith("Placeholders");
+      } else if (role == Role.CALLER && found.isEmpty()) {
         boolean levels =
-            frame.getDeclaringClass() == LoggingApplicationListener.class
+            type == LoggingApplicationListener.class
                 && frame.getMethodName().equals("setLogLevels");
-        return new Caller(levels ? Role.TRACKED : role, titleOf(frame), binds);
-      } else if (role != Role.AGGREGATE && role != Role.INFRASTRUCTURE) {
-        return new Caller(role, "a bean definition", binds);
+        found = Optional.of(new Caller(levels ? Role.TRACKED : role, titleOf(frame), binds));
+      } else if (role != Role.CALLER && role != Role.INFRASTRUCTURE) {
+        return found.orElse(new Caller(role, "a bean definition", binds));
       }
     }
-    return new Caller(Role.CALLER, "Spring", binds);
+    return found.orElse(new Caller(Role.CALLER, "Spring", binds));
   }
 
   private static String titleOf(StackWalker.StackFrame frame) {

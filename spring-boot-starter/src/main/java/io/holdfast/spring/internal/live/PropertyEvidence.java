@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.rollout.Evidence;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What the application has done with each changed property. Thread-safe. */
@@ -23,10 +24,16 @@ public final class PropertyEvidence {
   private static final int RECENT_MAX = 100;
 
   private final StorePropertySource source;
-  private final Function<String, Optional<String>> overriding;
+  private final Supplier<Sources> sources;
 
   /** By stored property, the code that runs with another value than the present one. */
   private final Map<String, Set<String>> stale = new HashMap<>();
+
+  /** The same for code of which that is not known. */
+  private final Map<String, Set<String>> unknown = new HashMap<>();
+
+  private ListedProperties listed = new ListedProperties(List.of(), List.of(), true);
+  private Values initial;
 
   private final Map<String, String> rejectedBy = new HashMap<>();
 
@@ -36,12 +43,19 @@ public final class PropertyEvidence {
   /** Deleted properties, which are forgotten once no rollout can ask for them. */
   private final Set<String> deleted = new HashSet<>();
 
-  PropertyEvidence(StorePropertySource source, Function<String, Optional<String>> overriding) {
+  PropertyEvidence(StorePropertySource source, Supplier<Sources> sources) {
     this.source = source;
-    this.overriding = overriding;
+    this.sources = sources;
+    this.initial = source.current();
+  }
+
+  /** Sets the application's own lists, which win over the analysis. */
+  public synchronized void overrideWith(ListedProperties properties) {
+    listed = properties;
   }
 
   synchronized void startWith(ConfigSnapshot first) {
+    initial = source.current();
     Stream.of(first, first.stored())
         .flatMap(one -> one.properties().keySet().stream())
         .map(SpringNames::uniform)
@@ -52,6 +66,7 @@ public final class PropertyEvidence {
   synchronized void changing(Change change) {
     for (String name : change.names) {
       stale.remove(name);
+      unknown.remove(name);
       source.lookups.unread.add(SpringNames.uniform(name));
       recent.remove(name);
       if (!change.after.snapshot.isListed(name)) {
@@ -64,9 +79,18 @@ public final class PropertyEvidence {
       }
     }
     for (Change.Effect effect : change.effects) {
-      effect
-          .causes()
-          .forEach(name -> compare(name, source.lookups.atStartup(effect.uniform()), change.after));
+      for (String name : effect.causes()) {
+        compare(name, source.lookups.atStartup(effect.uniform()), change.after);
+        if (sources.get().isCached(effect.name(), name, change.after)) {
+          compare(
+              name,
+              List.of(new StartupRead("a property source that caches " + effect.name(), initial)),
+              change.after);
+        }
+        if (listed.needsRestart(effect.name()) && initial.differsIn(name, change.after)) {
+          stale.computeIfAbsent(name, first -> new TreeSet<>()).add(ListedProperties.READER);
+        }
+      }
     }
   }
 
@@ -80,8 +104,10 @@ public final class PropertyEvidence {
   private void compare(String name, List<StartupRead> reads, Values present) {
     for (StartupRead read : reads) {
       source.lookups.unread.remove(SpringNames.uniform(name));
-      if (read.values().differsIn(name, present)) {
-        stale.computeIfAbsent(name, first -> new TreeSet<>()).add(read.title());
+      if (read.values().differsIn(name, present) && !listed.isLive(name)) {
+        (read.certain() ? stale : unknown)
+            .computeIfAbsent(name, first -> new TreeSet<>())
+            .add(read.title());
       }
     }
   }
@@ -114,17 +140,16 @@ public final class PropertyEvidence {
       return new Evidence(
           name, State.UNREAD, "it is needed before the store is read, and is ignored there");
     }
-    return overriding
-        .apply(name)
-        .map(stronger -> new Evidence(name, State.OVERRIDDEN, stronger))
-        .orElseGet(
-            () ->
-                new Evidence(
-                    name,
-                    source.lookups.unread.contains(SpringNames.uniform(name))
-                        ? State.UNREAD
-                        : State.APPLIED,
-                    ""));
+    Optional<String> overriding = sources.get().overriding(name, source);
+    if (overriding.isPresent()) {
+      return new Evidence(name, State.OVERRIDDEN, overriding.get());
+    } else if (listed.isLive(name)) {
+      return ListedProperties.applied(name);
+    } else if (unknown.containsKey(name)) {
+      return ListedProperties.unknown(name, unknown.get(name));
+    }
+    boolean unread = source.lookups.unread.contains(SpringNames.uniform(name));
+    return new Evidence(name, unread ? State.UNREAD : State.APPLIED, "");
   }
 
   /** The latest changes that were not applied. */

@@ -108,7 +108,8 @@ public final class Provenance {
   boolean isReadThrough(ConfigurableEnvironment other) {
     // Property sources are equal if their names are.
     return environment.equals(other)
-        || other.getPropertySources().get(source.getName()) instanceof StorePropertySource store
+        || StorePropertySource.unwrapped(other.getPropertySources().get(source.getName()))
+                instanceof StorePropertySource store
             && equals(store.provenance());
   }
 

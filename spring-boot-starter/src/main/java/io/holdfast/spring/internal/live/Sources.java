@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.SpringNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -57,6 +59,22 @@ record Sources(
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether a library's wrapper returns a property without asking for the stored one behind it. */
+  boolean isCached(String property, String stored, Values values) {
+    if (environment.getPropertySources().get(store.getName()) instanceof StorePropertySource) {
+      return false;
+    }
+    Set<String> asked = new HashSet<>();
+    try {
+      // The first lookup may fill the cache.
+      store.with(values, new HashSet<>(), () -> environment.getProperty(property));
+      return store.with(values, asked, () -> environment.getProperty(property)) != null
+          && !asked.contains(SpringNames.uniform(stored));
+    } catch (RuntimeException reportedByItsReaders) {
+      return false;
+    }
   }
 
   private static boolean hasElement(
@@ -124,6 +142,11 @@ record Sources(
           name -> visitor.accept(name, values.find(name).orElseThrow().value()));
     } else if (source instanceof SystemEnvironmentPropertySource variables) {
       variables.getSource().forEach(visitor);
+    } else if (source instanceof MapPropertySource map) {
+      // A wrapper that decrypts a value hides its placeholders.
+      for (String name : map.getPropertyNames()) {
+        visitor.accept(name, String.valueOf(map.getSource().get(name)));
+      }
     } else if (source instanceof EnumerablePropertySource<?> listed) {
       for (String name : listed.getPropertyNames()) {
         visitor.accept(name, source.getProperty(name));

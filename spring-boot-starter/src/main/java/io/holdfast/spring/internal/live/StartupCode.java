@@ -2,12 +2,12 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.config.Live;
 import io.holdfast.config.core.classfile.CallGraph;
+import io.holdfast.config.core.classfile.Callbacks;
 import io.holdfast.config.core.classfile.ClassFile;
-import io.holdfast.config.core.classfile.ClassFile.Kind;
 import io.holdfast.config.core.classfile.ClassFile.Step;
+import io.holdfast.config.core.classfile.CodeWalk;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.ConfigChangedEvent;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -24,8 +24,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -40,12 +43,6 @@ import org.springframework.util.ReflectionUtils;
  * built from a field does not follow it. Thread-safe.
  */
 final class StartupCode {
-  /** The types whose methods Spring calls once. */
-  static final Pattern CALLBACK =
-      Pattern.compile(
-          ".*(Configurer|Customizer|Runner|Aware|Initializer|Lifecycle|FactoryBean|MeterBinder|Registrar"
-              + "|ServletContextListener|Initializing(Bean|Singleton)|ConfigurationSupport|PostProcessor)(;.*)?");
-
   /** The organization of a package, such as {@code com.acme} or {@code io.github.acme}. */
   private static final Pattern ORGANIZATION =
       Pattern.compile(
@@ -57,6 +54,7 @@ final class StartupCode {
   private final Map<Created, Values> created = new ConcurrentHashMap<>();
   private final Map<Field, Set<StartupRead>> readers = new ConcurrentHashMap<>();
   private final Map<String, Set<StartupRead>> expressions = new ConcurrentHashMap<>();
+  private final Map<Class<?>, StartupRead> unexamined = new ConcurrentHashMap<>();
   private final Set<Class<?>> events = ConcurrentHashMap.newKeySet();
   private final Lookups lookups;
   private final Set<Field> written = ConcurrentHashMap.newKeySet();
@@ -124,10 +122,10 @@ final class StartupCode {
   }
 
   List<StartupRead> readersOf(Field field) {
-    return Stream.concat(
-            readers.getOrDefault(field, Set.of()).stream(),
-            expressions.getOrDefault(SpringNames.letters(field.getName()), Set.of()).stream())
-        .toList();
+    List<StartupRead> all = new ArrayList<>(readers.getOrDefault(field, Set.of()));
+    all.addAll(expressions.getOrDefault(SpringNames.letters(field.getName()), Set.of()));
+    Optional.ofNullable(unexamined.get(field.getDeclaringClass())).ifPresent(all::add);
+    return all;
   }
 
   /** Whether startup code assigns the field after injection and binding. */
@@ -154,9 +152,8 @@ final class StartupCode {
     return assigned.computeIfAbsent(
         setter,
         first -> {
-          FieldAccess access =
-              new FieldAccess(
-                  classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter)));
+          CodeWalk access =
+              walk(classes(), setter.getDeclaringClass(), List.of(CallGraph.call(setter)));
           access.read.stream()
               .filter(field -> field.getType().getName().endsWith("Builder"))
               .forEach(access.written::add);
@@ -171,7 +168,11 @@ final class StartupCode {
             .filter(this::isOwn)
             .collect(Collectors.toSet()),
         Set.of(),
-        name -> !isOwn(name));
+        type -> !isOwn(type));
+  }
+
+  private static CodeWalk walk(CallGraph.Classes classes, Class<?> bean, List<Step> calls) {
+    return new CodeWalk(classes, bean).follow(calls).followTasks();
   }
 
   synchronized void examineNewBeans() {
@@ -199,6 +200,7 @@ final class StartupCode {
                 examine(classes, bean.type, initializers(classes, bean), values);
               }
             } catch (LinkageError | TypeNotPresentException missingClass) {
+              unexamined.put(bean.type, new StartupRead(bean.type.getSimpleName(), values, false));
               System.getLogger(StartupCode.class.getName())
                   .log(
                       System.Logger.Level.WARNING,
@@ -215,18 +217,7 @@ final class StartupCode {
         calls(
             bean.type,
             method -> bean.initMethods.contains(method.getName()) || runsOnce(method, bean.type));
-    classes.file(bean.type).stream()
-        .flatMap(file -> file.methods().stream())
-        .filter(code -> code.name().equals("<init>"))
-        .forEach(
-            code ->
-                calls.add(
-                    new Step(
-                        Kind.DIRECT_CALL,
-                        bean.type.getName(),
-                        code.name(),
-                        code.descriptor(),
-                        false)));
+    calls.addAll(classes.calls(bean.type, "<init>"));
     return calls;
   }
 
@@ -240,38 +231,34 @@ final class StartupCode {
   }
 
   static boolean isAutowired(Method method) {
-    return has(method, "Autowired") || has(method, "Inject");
+    return Callbacks.has(
+        method, Autowired.class.getName(), "jakarta.inject.Inject", "javax.inject.Inject");
   }
 
-  /** By name, since the annotations of Jakarta are optional. */
-  private static boolean has(AnnotatedElement element, String annotation) {
-    for (Annotation present : element.getDeclaredAnnotations()) {
-      if (present.annotationType().getSimpleName().equals(annotation)) {
-        return true;
-      }
-    }
-    return false;
+  private static boolean hasValue(AnnotatedElement element) {
+    return element.isAnnotationPresent(Value.class);
   }
 
   private boolean runsOnce(Method method, Class<?> bean) {
-    return has(method, "PostConstruct")
-        || has(method, "Cacheable")
+    return Callbacks.has(
+            method, "jakarta.annotation.PostConstruct", "javax.annotation.PostConstruct")
+        || method.isAnnotationPresent(Cacheable.class)
         || receivesStartupEvent(method)
-        || method.getName().matches("init(FilterBean|ServletBean)?")
         || (isAutowired(method)
-            && !has(method, "Value")
-            && !Stream.of(method.getParameters()).allMatch(one -> has(one, "Value")))
+            && !hasValue(method)
+            && !Stream.of(method.getParameters()).allMatch(StartupCode::hasValue))
         || listensTo(method, SpringApplicationEvent.class)
         || listensTo(method, ContextRefreshedEvent.class)
-        || Stream.concat(
-                Stream.of(ClassUtils.getAllInterfacesForClass(bean))
-                    .flatMap(one -> Stream.concat(Stream.of(one), Stream.of(one.getInterfaces()))),
-                Stream.of(bean.getSuperclass()))
-            .anyMatch(
-                type ->
-                    CALLBACK.matcher(type.getName()).matches()
-                        && ReflectionUtils.findMethod(type, method.getName(), (Class<?>[]) null)
-                            != null);
+        || Callbacks.of(bean).contains(method.getName());
+  }
+
+  /** Whether a method implements that of a library which may call it once, or for each use. */
+  private boolean isCalledByLibrary(Method method, Class<?> bean) {
+    return isOwn(method.getDeclaringClass())
+        && Callbacks.supertypes(bean)
+            .filter(type -> !isOwn(type) && !Callbacks.isKnown(type.getName()))
+            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+            .anyMatch(declared -> declared.getName().equals(method.getName()));
   }
 
   private boolean receivesStartupEvent(Method method) {
@@ -294,37 +281,46 @@ final class StartupCode {
 
   /** What the bean reads again when it is notified of a change is not read only once. */
   private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
-    FieldAccess again =
-        new FieldAccess(
-            classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)));
-    BiConsumer<String, FieldAccess> record =
+    CodeWalk again =
+        walk(classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)));
+    BiConsumer<String, CodeWalk> doubt =
+        (title, access) ->
+            access.followUnknown().read.stream()
+                .filter(field -> !again.read.contains(field))
+                .forEach(field -> new StartupRead(title, values, false).addTo(readers, field));
+    BiConsumer<String, CodeWalk> record =
         (title, access) -> {
           access.read.removeAll(again.read);
           access.read.forEach(field -> new StartupRead(title, values).addTo(readers, field));
-          access.lookups.keySet().removeAll(again.lookups.keySet());
-          access.lookups.forEach(
+          access.environmentLookups.keySet().removeAll(again.environmentLookups.keySet());
+          access.environmentLookups.forEach(
               (name, method) -> lookups.recordKept(name, new StartupRead(method, values)));
+          access.read.clear();
+          doubt.accept(title, access);
         };
     for (Step call : calls) {
-      FieldAccess access = new FieldAccess(classes, bean, List.of(call));
+      CodeWalk access = walk(classes, bean, List.of(call));
       written.addAll(access.written);
       record.accept(ClassFile.title(call.owner(), call.name()), access);
     }
     if (!examinedClasses.add(bean)) {
       return;
     }
-    for (Step setter : calls(bean, method -> has(method, "Value"))) {
+    for (Step call : calls(bean, method -> isCalledByLibrary(method, bean))) {
+      doubt.accept(ClassFile.title(call.owner(), call.name()), walk(classes, bean, List.of(call)));
+    }
+    for (Step setter : calls(bean, StartupCode::hasValue)) {
       // It is not called again when another field changes.
-      FieldAccess access = new FieldAccess(classes, bean, List.of(setter));
+      CodeWalk access = walk(classes, bean, List.of(setter));
       access.read.removeIf(
           field -> access.written.contains(field) || field.getType().getName().endsWith("Builder"));
       record.accept(ClassFile.title(setter.owner(), setter.name()), access);
     }
     for (Class<?> type = bean; type != null && isOwn(type); type = type.getSuperclass()) {
-      for (ClassFile.Code method : classes.file(type).map(ClassFile::methods).orElse(List.of())) {
+      for (CallGraph.Target method : classes.methods(type)) {
         record.accept(
-            ClassFile.title(type.getName(), method.name()),
-            FieldAccess.ofLazyInitialization(classes, bean, new CallGraph.Target(type, method)));
+            ClassFile.title(type.getName(), method.code().name()),
+            new CodeWalk(classes, bean).followLazyParts(method).followTasks());
       }
       StartupRead expression =
           new StartupRead("a SpEL expression in " + type.getSimpleName(), values);

@@ -8,8 +8,13 @@ import java.util.concurrent.CopyOnWriteArraySet;
  * Code that has read a property, and will not read it again.
  *
  * @param values those at the time
+ * @param certain false if it is not known whether the code keeps the value
  */
-record StartupRead(String title, Values values) {
+record StartupRead(String title, Values values, boolean certain) {
+  StartupRead(String title, Values values) {
+    this(title, values, true);
+  }
+
   <K> void addTo(Map<K, Set<StartupRead>> reads, K key) {
     reads.computeIfAbsent(key, first -> new CopyOnWriteArraySet<>()).add(this);
   }

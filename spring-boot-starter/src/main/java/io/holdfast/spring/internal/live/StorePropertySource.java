@@ -11,6 +11,7 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
 
 /**
  * The values that the application has accepted. A thread can try others without affecting the rest.
@@ -21,6 +22,11 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   private static final ThreadLocal<Attempt> ATTEMPT = new ThreadLocal<>();
 
   private record Attempt(Lookups owner, Values values, Set<String> names) {}
+
+  /** The underlying object, which wrappers pass on as their own. */
+  private static final class Handle {
+    StorePropertySource store;
+  }
 
   private record KeyOrigin(String key, long revision) implements Origin {
     @Override
@@ -35,8 +41,18 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   private final Provenance provenance;
 
   StorePropertySource(ConfigurableEnvironment environment) {
-    super("holdfast");
+    super("holdfast", new Handle());
+    ((Handle) source).store = this;
     provenance = new Provenance(this, environment);
+  }
+
+  /** Returns the store if a property source wraps it, and otherwise the argument. */
+  public static Object unwrapped(Object candidate) {
+    Object inner = candidate;
+    while (inner instanceof PropertySource<?> wrapper) {
+      inner = wrapper.getSource();
+    }
+    return inner instanceof Handle handle ? handle.store : candidate;
   }
 
   public Provenance provenance() {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.live;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.rollout.Evidence;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +47,7 @@ public final class Updater {
     source = new StorePropertySource(environment);
     offered = source.current();
     sources = new Sources(environment, source);
-    evidence = new PropertyEvidence(source, name -> sources.overriding(name, source));
+    evidence = new PropertyEvidence(source, () -> sources);
   }
 
   public StorePropertySource source() {
@@ -159,7 +160,9 @@ public final class Updater {
             name ->
                 LOG.log(
                     System.Logger.Level.WARNING,
-                    "restart required for {0}: it was read at startup by {1}",
+                    "restart required for {0}: it was read at startup by {1}. For live updates,"
+                        + " inject a Live<T>. "
+                        + Evidence.RESTART_SETTINGS,
                     name,
                     evidence.of(name).detail()));
     return new Outcome(reasons, evidence.restartRequired(), reasons.isEmpty(), reasons.isEmpty());

@@ -73,7 +73,7 @@ final class ValueTarget implements Target {
 
   @Override
   public List<Declaration> declarations() {
-    boolean live = startupReads().isEmpty();
+    boolean live = startupReads().stream().noneMatch(StartupRead::certain);
     return points.stream()
         .<Declaration>map(
             point ->

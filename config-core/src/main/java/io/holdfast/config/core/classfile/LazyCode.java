@@ -1,6 +1,5 @@
-package io.holdfast.spring.internal.live;
+package io.holdfast.config.core.classfile;
 
-import io.holdfast.config.core.classfile.CallGraph;
 import io.holdfast.config.core.classfile.ClassFile.Kind;
 import io.holdfast.config.core.classfile.ClassFile.Step;
 import java.util.ArrayList;
@@ -12,10 +11,14 @@ import java.util.regex.Pattern;
 /** Finds the parts of a method that run on first use, and whose result is kept. */
 final class LazyCode {
   private static final Pattern FILLS_CACHE =
-      Pattern.compile(".*#(computeIfAbsent|withInitial)|.*Cache#get|.*Caffeine#build");
-  private static final Pattern TESTS_REFERENCE = Pattern.compile(".*AtomicReference#get");
+      Callbacks.anyOf(
+          """
+      java.(util.Map#computeIfAbsent|lang.ThreadLocal#withInitial)
+      (org.springframework|com.google.common|com.github.benmanes.caffeine).cache.(Cache#get|Caffeine#build)
+      """);
+  private static final Pattern TESTS_REFERENCE = Pattern.compile("java.*AtomicReference#get[(]");
   private static final Pattern SETS_REFERENCE =
-      Pattern.compile(".*AtomicReference#(set|compareAndSet)");
+      Pattern.compile("java.*AtomicReference#(set|compareAndSet)");
 
   private LazyCode() {}
 
@@ -23,7 +26,7 @@ final class LazyCode {
    * The instructions between testing a field and assigning it, the loaders of caches, and the
    * static initializers of the classes whose constants the method reads.
    */
-  static List<List<Step>> in(CallGraph.Target method) {
+  static List<List<Step>> in(CallGraph graph, CallGraph.Target method) {
     List<List<Step>> parts = new ArrayList<>();
     List<Step> steps = method.code().steps();
     Map<String, Integer> tests = new HashMap<>();
@@ -32,11 +35,11 @@ final class LazyCode {
       Step next = steps.get(index + 1);
       if (step.kind() == Kind.READ_STATIC) {
         parts.add(call(step.owner(), "<clinit>", "()V"));
-      } else if (step.kind() == Kind.LAMBDA && next.calls(FILLS_CACHE)) {
+      } else if (step.kind() == Kind.LAMBDA && graph.calls(next, FILLS_CACHE)) {
         parts.add(call(step.owner(), step.name(), step.descriptor()));
-      } else if (step.calls(TESTS_REFERENCE)) {
+      } else if (graph.calls(step, TESTS_REFERENCE)) {
         tests.putIfAbsent(step.owner(), index);
-      } else if (step.calls(SETS_REFERENCE) && tests.containsKey(step.owner())) {
+      } else if (graph.calls(step, SETS_REFERENCE) && tests.containsKey(step.owner())) {
         parts.add(steps.subList(tests.get(step.owner()), index));
       }
       if (step.reads()
@@ -68,6 +71,6 @@ final class LazyCode {
   }
 
   private static List<Step> call(String owner, String name, String descriptor) {
-    return List.of(new Step(Kind.DIRECT_CALL, owner, name, descriptor, false));
+    return List.of(new Step(Kind.DIRECT_CALL, owner, name, descriptor));
   }
 }
