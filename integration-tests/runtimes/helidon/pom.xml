@@ -22,6 +22,11 @@
       <version>${helidon.version}</version>
     </dependency>
     <dependency>
+      <groupId>org.eclipse.microprofile.fault-tolerance</groupId>
+      <artifactId>microprofile-fault-tolerance-api</artifactId>
+      <version>4.1.2</version>
+    </dependency>
+    <dependency>
       <groupId>io.helidon.microprofile.health</groupId>
       <artifactId>helidon-microprofile-health</artifactId>
       <version>${helidon.version}</version>

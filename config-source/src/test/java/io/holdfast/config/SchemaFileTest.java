@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.SchemaJson;
+import io.holdfast.formats.schema.ValueRules;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.PropertiesConfigSource;
@@ -327,6 +328,7 @@ class SchemaFileTest {
         weights.* double in weights.*
         """,
         lines(schema));
+    assertEquals(ValueRules.SMALLRYE, schema.rules());
     assertEquals(List.of(), schema.overridden());
     assertEquals(Optional.empty(), schema.provided());
   }

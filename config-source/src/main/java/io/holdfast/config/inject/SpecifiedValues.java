@@ -1,11 +1,15 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.schema.Implementation;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -14,17 +18,54 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigValue;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.config.spi.Converter;
 
-/** For every Config, by nothing but what MicroProfile specifies. */
+/**
+ * Reads through the MicroProfile API, and follows Open Liberty, Helidon and Payara where their
+ * injection differs from a lookup. A live value is thus the one that a restart would inject.
+ */
 final class SpecifiedValues implements ValueReader {
+  private static final Pattern COMMA = Pattern.compile("(?<!\\\\),");
+
   private final Config config;
+  private final Implementation runtime;
+
+  /** The method by which SmallRye Config injects, where this library cannot link to it. */
+  private final Optional<Method> injection;
 
   SpecifiedValues(Config config) {
     this.config = config;
+    this.runtime = Implementation.of(config);
+    this.injection = runtime == Implementation.SMALLRYE ? injectionOf(config) : Optional.empty();
+  }
+
+  private static Optional<Method> injectionOf(Config config) {
+    try {
+      return Optional.of(
+          Class.forName(
+                  "io.smallrye.config.inject.ConfigProducerUtil",
+                  false,
+                  config.getClass().getClassLoader())
+              .getMethod("getValue", String.class, Type.class, String.class, Config.class));
+    } catch (ReflectiveOperationException | NoClassDefFoundError withoutInjection) {
+      return Optional.empty();
+    }
+  }
+
+  private Object inject(Method method, ValuePoint.Property property) {
+    try {
+      return method.invoke(
+          null, property.name(), property.type(), property.defaultValue().orElse(null), config);
+    } catch (ReflectiveOperationException failure) {
+      throw failure.getCause() instanceof RuntimeException invalid
+          ? invalid
+          : new IllegalStateException("cannot read " + property.name(), failure);
+    }
   }
 
   @Override
@@ -35,12 +76,12 @@ final class SpecifiedValues implements ValueReader {
   @Override
   public Object read(ValuePoint point) {
     if (point instanceof ValuePoint.Property property) {
-      return read(property);
+      return read(property, false);
     }
     return readGroup((ValuePoint.Group) point);
   }
 
-  private Object read(ValuePoint.Property property) {
+  private Object read(ValuePoint.Property property, boolean inGroup) {
     Type type = property.type();
     Class<?> raw = ValuePoint.rawType(type);
     if (raw == ConfigValue.class) {
@@ -49,15 +90,18 @@ final class SpecifiedValues implements ValueReader {
           ? new DefaultValue(property.name(), property.defaultValue().get())
           : value;
     }
+    if (injection.isPresent()) {
+      return inject(injection.get(), property);
+    }
     if (raw == OptionalInt.class || raw == OptionalLong.class || raw == OptionalDouble.class) {
-      return find(property).<Object>map(value -> value).orElseGet(() -> emptyOf(raw));
+      return find(property, inGroup).<Object>map(value -> value).orElseGet(() -> emptyOf(raw));
     }
     if (raw == Optional.class) {
       ValuePoint.Property inner =
           new ValuePoint.Property(property.name(), argument(type), property.defaultValue());
-      return find(inner);
+      return find(inner, inGroup);
     }
-    return find(property)
+    return find(property, inGroup)
         .orElseThrow(() -> new NoSuchElementException("there is no value for " + property.name()));
   }
 
@@ -79,9 +123,75 @@ final class SpecifiedValues implements ValueReader {
     }
   }
 
-  private Optional<?> find(ValuePoint.Property property) {
+  private Optional<?> find(ValuePoint.Property property, boolean inGroup) {
+    if (runtime == Implementation.PAYARA) {
+      return findOnPayara(property);
+    }
+    if (runtime == Implementation.HELIDON && !inGroup) {
+      Optional<String> text = config.getOptionalValue(property.name(), String.class);
+      if (text.isPresent()) {
+        return convertOnHelidon(text.get(), property.type());
+      }
+    }
+    return lookUp(property);
+  }
+
+  /** Helidon converts the empty elements of an injected collection too. */
+  private Optional<?> convertOnHelidon(String text, Type type) {
+    return isCollection(type)
+        ? Optional.of(collect(split(text), type))
+        : Optional.ofNullable(converter(boxed(ValuePoint.rawType(type))).convert(text));
+  }
+
+  /**
+   * Payara trims what it injects. It also replaces an invalid value with the default, which is
+   * reported as a rejection here.
+   */
+  private Optional<?> findOnPayara(ValuePoint.Property property) {
+    ConfigValue found = config.getConfigValue(property.name());
+    Optional<String> text =
+        (found.getRawValue() == null
+                ? property.defaultValue()
+                : Optional.ofNullable(found.getValue()))
+            .filter(value -> !value.isEmpty());
+    Type type = property.type();
+    Class<?> raw = ValuePoint.rawType(type);
+    if (isCollection(type) || (raw.isArray() && text.isPresent())) {
+      return Optional.of(
+          collect(split(text.orElse("")).filter(one -> !one.isEmpty()).map(String::trim), type));
+    }
+    return text.map(value -> converter(boxed(raw)).convert(value.trim()));
+  }
+
+  private static boolean isCollection(Type type) {
+    return ValuePoint.rawType(type) == List.class || ValuePoint.rawType(type) == Set.class;
+  }
+
+  private static Stream<String> split(String text) {
+    return text.isEmpty()
+        ? Stream.empty()
+        : Stream.of(COMMA.split(text, -1)).map(one -> one.replace("\\,", ","));
+  }
+
+  /** Converts elements to a list, a set or an array. */
+  private Object collect(Stream<String> texts, Type type) {
+    Class<?> raw = ValuePoint.rawType(type);
+    Class<?> element = raw.isArray() ? raw.getComponentType() : ValuePoint.rawType(argument(type));
+    List<Object> values =
+        texts.<Object>map(text -> converter(boxed(element)).convert(text)).toList();
+    if (!raw.isArray()) {
+      return raw == Set.class ? new LinkedHashSet<>(values) : new ArrayList<>(values);
+    }
+    Object array = Array.newInstance(element, values.size());
+    for (int i = 0; i < values.size(); i++) {
+      Array.set(array, i, values.get(i));
+    }
+    return array;
+  }
+
+  private Optional<?> lookUp(ValuePoint.Property property) {
     Class<?> raw = ValuePoint.rawType(property.type());
-    if (raw == List.class || raw == Set.class) {
+    if (isCollection(raw)) {
       Class<?> element = ValuePoint.rawType(argument(property.type()));
       Optional<? extends List<?>> present = config.getOptionalValues(property.name(), element);
       return present
@@ -104,7 +214,9 @@ final class SpecifiedValues implements ValueReader {
   }
 
   private List<?> elements(String text, Class<?> element) {
-    return List.of((Object[]) converter(element.arrayType()).convert(text));
+    return text.isEmpty()
+        ? List.of()
+        : List.of((Object[]) converter(element.arrayType()).convert(text));
   }
 
   private Converter<?> converter(Class<?> type) {
@@ -156,8 +268,22 @@ final class SpecifiedValues implements ValueReader {
     ValuePoint.Property property =
         new ValuePoint.Property(prefix + name, field.getGenericType(), defaultValue);
     // A field may have its default where it is declared.
-    if (initial == null || find(property).isPresent() || defaultValue.isPresent()) {
-      field.set(filled, read(property));
+    if (!runtime.isDefault(field.getType(), initial)
+        || defaultValue.isPresent()
+        || isSet(property)) {
+      field.set(filled, read(property, true));
     }
+  }
+
+  /** For SmallRye Config, an empty value hides the initial value of a field. */
+  private boolean isSet(ValuePoint.Property property) {
+    if (runtime == Implementation.SMALLRYE
+        && config.getConfigValue(property.name()).getRawValue() != null) {
+      return true;
+    }
+    boolean list = isCollection(property.type()) || ValuePoint.rawType(property.type()).isArray();
+    return list
+        ? config.getOptionalValues(property.name(), String.class).isPresent()
+        : config.getOptionalValue(property.name(), String.class).isPresent();
   }
 }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *     itself
  * @param unchecked the checks that cannot be made, each with its reason
  * @param dialect whose rules apply to names, values and references
+ * @param rules refines the dialect of a MicroProfile application
  */
 public record ApplicationSchema(
     String application,
@@ -39,7 +40,8 @@ public record ApplicationSchema(
     List<String> runtimeProfiles,
     RuntimeSchema runtime,
     List<String> unchecked,
-    Dialect dialect) {
+    Dialect dialect,
+    ValueRules rules) {
   public static final int BYTES_MAX = 512 << 10;
 
   private static final int VERSION_CHARS_MAX = 80;
@@ -80,7 +82,8 @@ public record ApplicationSchema(
         profiles,
         RuntimeSchema.NONE,
         List.of(),
-        Dialect.SMALLRYE);
+        Dialect.SMALLRYE,
+        ValueRules.UNSTATED);
   }
 
   public ApplicationSchema withRuntime(RuntimeSchema other) {
@@ -96,7 +99,8 @@ public record ApplicationSchema(
         runtimeProfiles,
         other,
         unchecked,
-        dialect);
+        dialect,
+        rules);
   }
 
   /**
@@ -119,7 +123,8 @@ public record ApplicationSchema(
         Stream.concat(variant, active.stream()).distinct().toList(),
         runtime,
         unchecked,
-        dialect);
+        dialect,
+        rules);
   }
 
   /** Whether it is small enough for the store. */

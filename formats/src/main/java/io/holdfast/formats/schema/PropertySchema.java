@@ -37,6 +37,14 @@ public record PropertySchema(
     REQUIRED("required"),
     /** An empty value is accepted. Otherwise it is not, even if there is a default. */
     MAY_BE_EMPTY("mayBeEmpty"),
+    /** On Payara, a value of only white space is accepted, although its type has no such value. */
+    MAY_BE_BLANK("mayBeBlank"),
+    /**
+     * It is read as by {@code Config.getValue}, which on Helidon and Payara differs from injection.
+     */
+    LOOKUP("lookup"),
+    /** Its release of SmallRye Config does not trim a URI. */
+    UNTRIMMED("untrimmed"),
     SECRET("secret"),
     RESTART_REQUIRED("restartRequired"),
     /** The build has fixed it: a stored value has no effect. */

@@ -65,12 +65,11 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
           aliases);
     }
 
-    /** Whether some text is not a valid value. Any text is a boolean. */
+    /** Whether some text is not a valid value. */
     public boolean canRefuse() {
       ValueType type = property.type();
       return type != ValueType.UNCHECKED
-          && ((type != ValueType.STRING && type != ValueType.BOOLEAN)
-              || !property.is(Trait.MAY_BE_EMPTY));
+          && (type != ValueType.STRING || !property.is(Trait.MAY_BE_EMPTY));
     }
   }
 

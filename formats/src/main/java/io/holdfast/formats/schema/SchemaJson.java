@@ -42,6 +42,10 @@ public final class SchemaJson {
     } else {
       json.addProperty(FORMAT_FIELD, 1);
     }
+    if (schema.rules() != ValueRules.UNSTATED) {
+      json.addProperty("rules", schema.rules().toString());
+    }
+    String prefix = schema.rules().prefix();
     json.addProperty("application", schema.application());
     json.addProperty("version", schema.version());
     json.add("profiles", array(schema.profiles()));
@@ -50,11 +54,11 @@ public final class SchemaJson {
     }
     json.addProperty("documents", schema.documents());
     JsonArray properties = new JsonArray();
-    schema.properties().forEach(property -> properties.add(tree(property)));
+    schema.properties().forEach(property -> properties.add(tree(property, prefix)));
     json.add("properties", properties);
     json.add("mappings", array(schema.mappings()));
     json.add("overridden", array(schema.overridden()));
-    schema.provided().ifPresent(names -> json.add("provided", array(names)));
+    schema.provided().ifPresent(names -> json.add(prefix + "provided", array(names)));
     if (!schema.unchecked().isEmpty()) {
       json.add("unchecked", array(schema.unchecked()));
     }
@@ -66,10 +70,11 @@ public final class SchemaJson {
     return new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create().toJson(json) + "\n";
   }
 
-  private static JsonElement tree(PropertySchema property) {
+  private static JsonElement tree(PropertySchema property, String prefix) {
     JsonObject json = new JsonObject();
     json.addProperty("name", property.name());
-    json.addProperty("type", property.type().toString());
+    json.addProperty(
+        "type", (property.type() == ValueType.UNCHECKED ? "" : prefix) + property.type());
     json.addProperty("javaType", property.javaType());
     Arrays.stream(Trait.values())
         .filter(property::is)
@@ -123,19 +128,22 @@ public final class SchemaJson {
   }
 
   private static ApplicationSchema schema(Tree.Mapping json) {
+    ValueRules rules = ValueRules.of(json.text("rules").orElse(""));
+    String provided = rules.prefix() + "provided";
     return new ApplicationSchema(
         json.text("application").orElse(""),
         json.text("version").orElse(""),
         texts(json, "profiles"),
         !json.text("documents").equals(Optional.of("false")),
-        objects(json, "properties", SchemaJson::property),
+        objects(json, "properties", one -> property(one, rules.prefix())),
         texts(json, "mappings"),
         texts(json, "overridden"),
-        json.get("provided").map(present -> texts(json, "provided")),
+        json.get(provided).map(present -> texts(json, provided)),
         texts(json, json.get("runtimeProfiles").isPresent() ? "runtimeProfiles" : "profiles"),
         json.get(RUNTIME_FIELD).map(SchemaJson::runtime).orElse(RuntimeSchema.NONE),
         texts(json, "unchecked"),
-        isSpring(json) ? Dialect.SPRING : Dialect.SMALLRYE);
+        isSpring(json) ? Dialect.SPRING : Dialect.SMALLRYE,
+        rules);
   }
 
   private static RuntimeSchema runtime(Tree json) {
@@ -151,10 +159,11 @@ public final class SchemaJson {
     return new RuntimeSchema(sections);
   }
 
-  private static PropertySchema property(Tree.Mapping json) {
+  private static PropertySchema property(Tree.Mapping json, String prefix) {
+    String type = json.text("type").orElse("");
     return new PropertySchema(
         json.text("name").orElse(""),
-        ValueType.of(json.text("type").orElse("")),
+        ValueType.of(type.startsWith(prefix) ? type.substring(prefix.length()) : type),
         json.text("javaType").orElse(""),
         Arrays.stream(Trait.values())
             .filter(trait -> json.text(trait.toString()).equals(Optional.of("true")))

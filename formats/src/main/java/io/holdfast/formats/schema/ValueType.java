@@ -5,8 +5,8 @@ import java.util.Locale;
 
 /**
  * How an application converts a value. Each stands for a converter whose behavior the store knows:
- * that of SmallRye Config for the Java type of the same name, unless stated otherwise. In a Spring
- * schema it is that of Spring Boot, or of its scheduler.
+ * that of the schema's {@link ValueRules} for the Java type of the same name, unless stated
+ * otherwise. In a Spring schema it is that of Spring Boot, or of its scheduler.
  */
 public enum ValueType {
   STRING,

@@ -47,6 +47,22 @@ class SchemaJsonTest {
   }
 
   @Test
+  void aReleaseThatDoesNotKnowTheRulesChecksNeitherTypesNorReferences() {
+    String text =
+        """
+    {"holdfastSchema": 1, "application": "shop", "rules": "helidon", "helidon:provided": [],
+     "properties": [{"name": "size", "type": "helidon:int"}]}
+    """;
+    ApplicationSchema known = SchemaJson.read(text).orElseThrow();
+    assertEquals(ValueType.INT, known.properties().get(0).type());
+    assertEquals(Optional.of(List.of()), known.provided());
+    ApplicationSchema unknown =
+        SchemaJson.read(SchemaJson.write(known).replace("helidon", "later")).orElseThrow();
+    assertEquals(ValueType.UNCHECKED, unknown.properties().get(0).type());
+    assertEquals(Optional.empty(), unknown.provided());
+  }
+
+  @Test
   void everyTypeTraitAndRuleSurvivesARoundTrip() {
     List<PropertySchema> properties = new ArrayList<>();
     for (ValueType type : ValueType.values()) {
@@ -71,7 +87,8 @@ class SchemaJsonTest {
                 List.of(),
                 new RuntimeSchema(new TreeMap<>(Map.of("quarkus.http", "{port=int}"))),
                 List.of("any value: a reason"),
-                Dialect.SMALLRYE))) {
+                Dialect.SMALLRYE,
+                ValueRules.HELIDON))) {
       assertEquals(Optional.of(schema), SchemaJson.read(SchemaJson.write(schema)));
     }
   }

@@ -385,25 +385,15 @@ abstract class PortableCases extends WithApplication {
   @Order(RESTARTS)
   void theSchemaIsPublished() throws IOException {
     KeyRange schemas = KeyRange.prefix("holdfast/schemas/" + OWN + "@application/");
-    restartApplication("-Dholdfast.config.publish-schema=true");
+    put(PortableVerdicts.REQUIRED);
+    restartApplication("-Dholdfast.config.publish-schema=true", PortableVerdicts.OPTION);
     try {
       KeyValue stored =
           application
               .await(() -> connection.range(schemas).keyValues(), all -> !all.isEmpty(), "a schema")
               .get(0);
       JsonObject schema = RunningApplication.json(stored.value().asUtf8());
-      Map<String, Set<String>> types =
-          schema.getJsonArray("properties").getValuesAs(JsonObject.class).stream()
-              .collect(
-                  Collectors.groupingBy(
-                      property -> property.getString("name"),
-                      Collectors.mapping(
-                          property -> property.getString("type"), Collectors.toSet())));
-      boolean checked =
-          Set.of(ServerRuntime.QUARKUS, ServerRuntime.JAVA_SE, ServerRuntime.WILDFLY)
-              .contains(runtime);
-      assertEquals(
-          Set.of(checked ? "boolean" : "unchecked"), types.get("guard.open"), schema::toString);
+      new PortableVerdicts(this).check();
       assertEquals(List.of(), application.logLines("every property as unchecked"));
       checkWrites(schema);
     } finally {

@@ -74,7 +74,12 @@ final class QuarkusVerdicts {
     for (int i = 0; i < VALUES; i++) {
       String pattern = pick(pick(byType));
       String name = pattern.replace("[*]", "[0]").replace("*", pick(KEYS));
-      compareSetting(name, pick(valuesOf(types.get(pattern))));
+      String value = pick(valuesOf(types.get(pattern)));
+      if (types.get(pattern).startsWith("boolean") && value.matches("two|a,b|,")) {
+        record("boolean", name, value, "read as false", false);
+      } else {
+        compareSetting(name, value);
+      }
       compareCron();
     }
     System.out.println("verdicts: " + counts);

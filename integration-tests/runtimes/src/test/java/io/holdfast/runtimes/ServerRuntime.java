@@ -58,6 +58,7 @@ enum ServerRuntime implements Launcher {
             <featureManager>
               <feature>cdi-4.0</feature>
               <feature>mpConfig-3.1</feature>
+              <feature>mpFaultTolerance-4.0</feature>
               <feature>mpHealth-4.0</feature>
               <feature>restfulWS-3.1</feature>
             </featureManager>

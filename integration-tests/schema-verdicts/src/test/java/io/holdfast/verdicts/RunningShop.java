@@ -73,11 +73,22 @@ final class RunningShop implements AutoCloseable {
     container.select(Shop.class).get().open();
   }
 
-  /** What the application rejects once it has applied this revision. */
+  /**
+   * What the application rejects once it has applied this revision. A misspelled boolean counts
+   * too, although the application reads it as false.
+   */
   Map<String, String> rejectionsAt(long revision) {
     await(
         () -> ConfigStatus.of(config).get(0).revision() >= revision && ConfigWatch.isQuiet(config));
-    return container.select(Following.class).get().rejections();
+    Map<String, String> rejections = container.select(Following.class).get().rejections();
+    return rejections.isEmpty() && hasMisspelledFlag()
+        ? Map.of("flag", "read as false")
+        : rejections;
+  }
+
+  private boolean hasMisspelledFlag() {
+    return !config.getOptionalValue("flag", Boolean.class).orElse(true)
+        && !config.getValue("flag", String.class).trim().matches("(?i)false|no|n|off|0");
   }
 
   static void await(BooleanSupplier condition) {

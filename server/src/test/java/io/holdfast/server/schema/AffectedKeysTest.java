@@ -282,7 +282,8 @@ class AffectedKeysTest {
     return Stream.concat(
             results.stream()
                 .map(FullCheck.Result::finding)
-                .filter(one -> one.violation() || one.isWithoutEffect() || one.suggestsName())
+                .filter(
+                    one -> one.violation() || one.noteForWriter().isPresent() || one.suggestsName())
                 .map(one -> one.violation() + " " + one),
             check.viewer().notes().stream())
         .toList();

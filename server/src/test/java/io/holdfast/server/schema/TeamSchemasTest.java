@@ -124,6 +124,27 @@ class TeamSchemasTest {
   }
 
   @Test
+  void anUnknownBooleanIsStoredWithAWarningUnderTheSchemaOfAnEarlierLibrary() {
+    set(
+        SHOP,
+        shop("", "'name':'flag','type':'boolean'", "'name':'all','type':'boolean','list':true"));
+    List<String> notes =
+        logged(
+            "io.holdfast.driver.notes",
+            () -> {
+              try (Connection writer = store.connect("editor", "")) {
+                writer.put(SHOP + "flag", "off");
+                writer.put(SHOP + "flag", "ture");
+                writer.put(SHOP + "all", "true,${word}");
+                writer.put(SHOP + "word", "ture");
+              }
+            });
+    assertEquals(2, notes.size(), notes::toString);
+    assertTrue(notes.get(0).contains("flag is neither true nor false"), notes::toString);
+    assertTrue(notes.get(1).contains("all is neither true nor false"), notes::toString);
+  }
+
+  @Test
   void aSettingThatTheBuildHasFixedIsStoredWithAWarning() {
     set(SHOP, shop("'runtimeV1':{'quarkus.ui':'{*=fixed enabled=boolean}'}", SIZE));
     List<String> notes =

@@ -7,7 +7,7 @@ import org.eclipse.microprofile.config.Config;
 /**
  * What a started application reads, and how.
  *
- * @param smallRye whether SmallRye Config converts its values, as it does in the store
+ * @param smallRye whether this library can use the classes of a recent SmallRye Config
  * @param declaredSecret whether the Config treats a property as a secret
  * @param reportsUnknown whether an unknown name under the prefix of a mapping is an error
  */
@@ -16,4 +16,9 @@ public record Application(
     boolean smallRye,
     List<Usage> usages,
     Predicate<String> declaredSecret,
-    boolean reportsUnknown) {}
+    boolean reportsUnknown) {
+
+  Implementation implementation() {
+    return Implementation.of(config);
+  }
+}

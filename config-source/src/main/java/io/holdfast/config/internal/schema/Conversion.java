@@ -19,7 +19,6 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.Converter;
@@ -37,10 +36,6 @@ record Conversion(
     boolean acceptsEmpty,
     List<String> constants,
     Optional<String> whyUnchecked) {
-  private static final Pattern OF_SMALLRYE =
-      Pattern.compile(
-          "io\\.smallrye\\.config\\.[\\w$]*\\$"
-              + "(BuiltIn|StaticMethod|Constructor|HyphenateEnum|Array)Converter");
 
   private static final String NO_CONVERTER = "only the application has the converter";
   private static final String QUARKUS = "io.quarkus.runtime.";
@@ -94,19 +89,19 @@ record Conversion(
         ValueType.UNCHECKED, declared.is(Flag.LIST), true, List.of(), Optional.of(reason));
   }
 
-  /** For SmallRye Config. */
   static Conversion of(Declaration declared, Config config) {
     Class<?> element = declared.element();
     boolean list = declared.is(Flag.LIST);
     if (declared.is(Flag.UNCHECKED)) {
       return unknown(declared, "the declaration does not show whether or how it is converted");
     }
+    Implementation runtime = Implementation.of(config);
     Optional<Conversion> known;
     if (declared.converter().isPresent()) {
-      known = create(declared.converter().get()).map(own -> of(Object.class, list, own));
+      known = create(declared.converter().get()).map(own -> of(Object.class, list, own, runtime));
     } else if (!element.isArray()) {
       known = of(element, list, config);
-    } else if (!list && config.getConverter(element).filter(Conversion::isOfSmallRye).isPresent()) {
+    } else if (!list && config.getConverter(element).filter(runtime::provides).isPresent()) {
       known = of(element.getComponentType(), true, config);
     } else {
       known = Optional.empty();
@@ -116,11 +111,14 @@ record Conversion(
 
   private static Optional<Conversion> of(Class<?> element, boolean list, Config config) {
     Class<?> boxed = MethodType.methodType(element).wrap().returnType();
-    return config.getConverter(boxed).map(converter -> of(boxed, list, converter));
+    return config
+        .getConverter(boxed)
+        .map(converter -> of(boxed, list, converter, Implementation.of(config)));
   }
 
-  private static Conversion of(Class<?> element, boolean list, Converter<?> converter) {
-    ValueType type = typeOf(element, converter);
+  private static Conversion of(
+      Class<?> element, boolean list, Converter<?> converter, Implementation runtime) {
+    ValueType type = typeOf(element, converter, runtime);
     List<String> constants =
         type == ValueType.ENUM
             ? Stream.of(element.getEnumConstants()).map(one -> ((Enum<?>) one).name()).toList()
@@ -128,27 +126,29 @@ record Conversion(
     return new Conversion(
         type,
         list,
-        acceptsEmpty(converter),
+        runtime == Implementation.SMALLRYE && acceptsEmpty(converter),
         constants,
         Optional.of(NO_CONVERTER).filter(reason -> type == ValueType.UNCHECKED));
   }
 
-  private static ValueType typeOf(Class<?> type, Converter<?> converter) {
+  private static ValueType typeOf(Class<?> type, Converter<?> converter, Implementation runtime) {
     String name = converter.getClass().getName();
-    if (!isOfSmallRye(converter)) {
+    if (!runtime.provides(converter)) {
       return OF_QUARKUS.getOrDefault(name, ValueType.UNCHECKED);
     }
     // Before Quarkus had a converter for it, SmallRye called its factory method.
     if (type.getName().equals(QUARKUS + "logging.InheritableLevel")) {
       return ValueType.CATEGORY_LOG_LEVEL;
     }
-    return name.endsWith("HyphenateEnumConverter")
-        ? ValueType.ENUM
-        : TYPES.getOrDefault(type, ValueType.UNCHECKED);
+    boolean byConstant =
+        name.endsWith("HyphenateEnumConverter")
+            || (type.isEnum() && (runtime == Implementation.HELIDON || !hasFactory(type)));
+    return byConstant ? ValueType.ENUM : TYPES.getOrDefault(type, ValueType.UNCHECKED);
   }
 
-  private static boolean isOfSmallRye(Converter<?> converter) {
-    return OF_SMALLRYE.matcher(converter.getClass().getName()).matches();
+  /** An implicit converter prefers a method {@code of} to {@code valueOf}. */
+  private static boolean hasFactory(Class<?> type) {
+    return Stream.of(type.getMethods()).anyMatch(method -> method.getName().equals("of"));
   }
 
   private static Optional<Converter<?>> create(Class<?> converter) {

@@ -30,7 +30,11 @@ record Declaration(
 
   /** Whether the value may be missing or empty, whatever its converter does. */
   boolean isOptional() {
-    return is(PropertyPath.Flag.OPTIONAL) || element.getName().startsWith("java.util.Optional");
+    return is(PropertyPath.Flag.OPTIONAL) || isOptionalNumber();
+  }
+
+  boolean isOptionalNumber() {
+    return element.getName().startsWith("java.util.Optional");
   }
 
   /** The declared type without packages and enclosing classes. */

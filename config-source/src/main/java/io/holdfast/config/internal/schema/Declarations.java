@@ -3,11 +3,14 @@ package io.holdfast.config.internal.schema;
 import io.holdfast.config.core.schema.Types;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,19 +22,24 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /** Finds the properties of injection points and {@code @ConfigProperties} classes. */
 final class Declarations {
   private final List<Declaration> found = new ArrayList<>();
+  private final boolean smallRye;
+  private final Implementation runtime;
 
   /** What all properties of one field or parameter have in common. */
   private record Member(Type type, Optional<AnnotatedType> annotated, Optional<String> fallback) {}
 
-  private Declarations() {}
+  private Declarations(Application application) {
+    smallRye = application.smallRye();
+    runtime = application.implementation();
+  }
 
   static List<Declaration> of(Application application) {
-    Declarations all = new Declarations();
+    Declarations all = new Declarations(application);
     for (Usage usage : application.usages()) {
       if (usage instanceof Usage.Value value) {
         all.addValue(value);
       } else if (usage instanceof Usage.Group group && !group.type().isInterface()) {
-        all.addClass(group, application.smallRye());
+        all.addClass(group);
       } else if (usage instanceof Usage.Group mapping && application.smallRye()) {
         all.found.addAll(MappingDeclarations.of(mapping));
       }
@@ -41,19 +49,43 @@ final class Declarations {
 
   private void addValue(Usage.Value value) {
     // Unlike that of a mapping, this default is not expanded.
-    Optional<String> literal = value.defaultValue().map(text -> text.replace("$", "\\$"));
+    Optional<String> literal = value.defaultValue().map(Declarations::literal);
     add(
         PropertyPath.of(value.name(), value).with(Flag.OPTIONAL, value.lazy()),
         value.type(),
         new Member(value.type(), Optional.empty(), literal));
   }
 
-  private void addClass(Usage.Group group, boolean smallRye) {
-    // SmallRye lists the initial value of a field among its defaults; other runtimes do not.
+  private static String literal(String text) {
+    return text.replace("$", "\\$");
+  }
+
+  /** The fields whose initial value is a default. */
+  private Set<Field> initialized(Class<?> type) {
+    try {
+      Constructor<?> constructor = type.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      Object instance = constructor.newInstance();
+      Set<Field> fields = new HashSet<>();
+      for (Field field : type.getDeclaredFields()) {
+        field.setAccessible(true);
+        if (runtime.isDefault(field.getType(), field.get(instance))) {
+          fields.add(field);
+        }
+      }
+      return fields;
+    } catch (ReflectiveOperationException | InaccessibleObjectException anyMayHaveOne) {
+      return Set.of(type.getDeclaredFields());
+    }
+  }
+
+  private void addClass(Usage.Group group) {
+    // A recent SmallRye lists the initial value of a field among its defaults.
+    Set<Field> initialized = smallRye ? Set.of() : initialized(group.type());
     PropertyPath root =
         PropertyPath.of(group.prefix(), group)
             .with(Flag.VALIDATED, group.validated())
-            .with(Flag.NOT_REQUIRED, !smallRye);
+            .with(Flag.LOOKUP, runtime == Implementation.HELIDON);
     for (Field field : group.type().getDeclaredFields()) {
       if (Modifier.isStatic(field.getModifiers()) || field.isSynthetic()) {
         continue;
@@ -62,11 +94,12 @@ final class Declarations {
           Optional.ofNullable(field.getAnnotation(ConfigProperty.class));
       PropertyPath place =
           root.member(
-              property
-                  .map(ConfigProperty::name)
-                  .filter(name -> !name.isBlank())
-                  .or(() -> smallRye ? MappingDeclarations.nameOf(field) : Optional.empty())
-                  .orElse(field.getName()));
+                  property
+                      .map(ConfigProperty::name)
+                      .filter(name -> !name.isBlank())
+                      .or(() -> smallRye ? MappingDeclarations.nameOf(field) : Optional.empty())
+                      .orElse(field.getName()))
+              .with(Flag.NOT_REQUIRED, initialized.contains(field));
       boolean assigned = (field.getModifiers() & (Modifier.FINAL | Modifier.VOLATILE)) == 0;
       add(
           hasOwnConverter(field) || !assigned ? place.unknown() : place,
@@ -76,7 +109,8 @@ final class Declarations {
               Optional.of(field.getAnnotatedType()),
               property
                   .map(ConfigProperty::defaultValue)
-                  .filter(text -> !text.equals(ConfigProperty.UNCONFIGURED_VALUE))));
+                  .filter(text -> !text.equals(ConfigProperty.UNCONFIGURED_VALUE))
+                  .map(text -> runtime == Implementation.SMALLRYE ? text : literal(text))));
     }
   }
 
@@ -90,14 +124,16 @@ final class Declarations {
     if (raw == Optional.class && !place.is(Flag.LIST)) {
       add(place.with(Flag.OPTIONAL), argument(type, 0), member);
     } else if ((raw == List.class || raw == Set.class) && !place.is(Flag.LIST)) {
-      add(place.with(Flag.LIST), argument(type, 0), member);
+      // Payara injects an empty collection if there is no value.
+      boolean optional = place.is(Flag.OPTIONAL) || runtime == Implementation.PAYARA;
+      add(place.with(Flag.LIST).with(Flag.OPTIONAL, optional), argument(type, 0), member);
     } else if (raw == Map.class && !place.is(Flag.LIST)) {
       // A map is either one value, as in a=1;b=2, or a property for each entry.
       add(place.unknown(), String.class, member);
       Type entry = argument(type, 1);
       PropertyPath entries = place.mapEntry().with(Flag.OPTIONAL, false);
       add(
-          entry instanceof Class<?> ? entries : entries.unknown(),
+          smallRye && entry instanceof Class<?> ? entries : entries.unknown(),
           entry,
           new Member(member.type(), member.annotated(), Optional.empty()));
     } else {

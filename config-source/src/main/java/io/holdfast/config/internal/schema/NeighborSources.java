@@ -25,7 +25,17 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 final class NeighborSources {
   /** The names of sources that are files; only their values are published. */
   private static final Pattern FILE =
-      Pattern.compile("(Properties|Yaml)ConfigSource\\[source=(jar|file|vfs|wsjar|quarkus):.*");
+      Pattern.compile(
+          "(Properties|Yaml)ConfigSource\\[source=(jar|file|vfs|wsjar|quarkus):.*"
+              // Helidon names a source after its URL.
+              + "|(jar|file):.*/(microprofile-config|application)[^/]*\\.(properties|yaml)\\)?");
+
+  private static final String PAYARA = "fish.payara.nucleus.microprofile.config.source.";
+  private static final Set<String> ENVIRONMENTS =
+      Set.of(
+          "io.smallrye.config.EnvConfigSource",
+          "io.helidon.config.mp.MpEnvironmentVariablesSource",
+          PAYARA + "EnvironmentConfigSource");
 
   /**
    * A source without names may be empty, or unable to list them. Those of these packages are empty,
@@ -34,6 +44,7 @@ final class NeighborSources {
   private static final Pattern EMPTY_IF_UNLISTED =
       Pattern.compile(
           "io\\.(smallrye|quarkus(?!\\.(vault|sample|workshop)))\\..*"
+              + "|io\\.openliberty\\.microprofile\\.config\\.internal\\..*"
               + "|io\\.holdfast\\.config\\.(DeferredSources|internal\\.schema\\.SchemaFile)");
 
   private static final String UNDEFINED_NAME = "holdfast-undefined.property";
@@ -106,7 +117,11 @@ final class NeighborSources {
             .toList();
     boolean unloadedFiles =
         profiles.stream().filter(one -> !active.contains(one)).anyMatch(NeighborSources::hasFile);
-    return new NeighborSources(List.of(), files, profiles, unloadedFiles, false);
+    // Only SmallRye has a source for the file of a profile that can be left out.
+    boolean mergedFiles =
+        Implementation.of(config) != Implementation.SMALLRYE
+            && leftOut.stream().anyMatch(NeighborSources::hasFile);
+    return new NeighborSources(List.of(), files, profiles, unloadedFiles || mergedFiles, false);
   }
 
   /** Those that select names such as {@code %prod.greeting}, the strongest first. */
@@ -125,7 +140,8 @@ final class NeighborSources {
   }
 
   private static boolean isFile(ConfigSource source) {
-    return FILE.matcher(source.getName()).matches();
+    return FILE.matcher(source.getName()).matches()
+        || source.getClass().getName().equals(PAYARA + "PropertiesConfigSource");
   }
 
   private static boolean isOfProfile(ConfigSource file, String profile) {
@@ -163,7 +179,7 @@ final class NeighborSources {
 
   private static boolean isEnvironment(ConfigSource source) {
     return Stream.<Class<?>>iterate(source.getClass(), type -> type != null, Class::getSuperclass)
-        .anyMatch(type -> type.getName().equals("io.smallrye.config.EnvConfigSource"));
+        .anyMatch(type -> ENVIRONMENTS.contains(type.getName()));
   }
 
   private Optional<String> withoutProfile(String name) {
@@ -190,7 +206,10 @@ final class NeighborSources {
    */
   Fallback fallback(Declaration declared, boolean allListed) {
     String name = declared.name();
-    if (hidesValues || hasSharedProfileValue(name) || lowerNames.contains(name + "[0]")) {
+    if (hidesValues
+        || hasSharedProfileValue(name)
+        || lowerNames.contains(name + "[0]")
+        || (declared.is(PropertyPath.Flag.LIST) && has(name + ".0"))) {
       return Fallback.UNKNOWN;
     }
     if (name.contains("*")) {
@@ -293,7 +312,7 @@ final class NeighborSources {
     return Optional.of(
             deployed
                 ? "the application has a second Holdfast config source"
-                : "the file of an inactive profile was not read")
+                : "the active profiles have other files than those of the schema")
         .filter(reason -> hidesValues);
   }
 

@@ -18,6 +18,8 @@ record PropertyPath(String name, Optional<String> group, Set<Flag> flags) {
     NOT_REQUIRED,
     /** It is not known whether or how the value is converted. */
     UNCHECKED,
+    /** The runtime looks the value up instead of injecting it. */
+    LOOKUP,
     VALIDATED,
     SECRET,
     RESTART_REQUIRED

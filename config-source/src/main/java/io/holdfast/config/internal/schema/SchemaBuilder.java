@@ -15,6 +15,7 @@ import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.holdfast.formats.schema.ValueType;
 import java.lang.reflect.AnnotatedType;
+import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
@@ -41,6 +42,8 @@ final class SchemaBuilder {
   private final Application application;
   private final NeighborSources surroundings;
   private final Map<Declaration, Conversion> schedules;
+  private final Implementation implementation;
+  private final Set<Declaration> faultTolerance;
   private final List<Declaration> declarations;
   private final Set<String> secrets = new HashSet<>();
   private final Unchecked unchecked = new Unchecked();
@@ -56,15 +59,16 @@ final class SchemaBuilder {
     this.surroundings = surroundings;
     this.schedules = Schedules.of(application);
     Set<String> scheduled = new HashSet<>(namesOf(schedules.keySet()));
-    this.declarations =
+    this.implementation = application.implementation();
+    this.faultTolerance = FaultTolerance.of(application);
+    Stream<Declaration> own =
         Stream.concat(
                 Declarations.of(application).stream()
                     .filter(one -> !(one.is(Flag.UNCHECKED) && scheduled.contains(one.name()))),
                 schedules.keySet().stream())
-            .filter(one -> !one.name().isEmpty() && !RuntimeSettings.isOne(one.name()))
-            .toList();
-    this.interception =
-        application.smallRye() ? Interceptors.deviation(application.config()) : Optional.empty();
+            .filter(one -> !one.name().isEmpty() && !RuntimeSettings.isOne(one.name()));
+    this.declarations = Stream.concat(own, faultTolerance.stream()).toList();
+    this.interception = Interceptors.deviation(application.config());
     interception.ifPresent(
         reason ->
             LOG.log(
@@ -72,9 +76,9 @@ final class SchemaBuilder {
                 "the schema of this application marks every property as unchecked: {0}",
                 reason));
     this.whyNoValues =
-        application.smallRye()
-            ? interception
-            : Optional.of("the runtime does not use a recent SmallRye Config");
+        implementation == Implementation.OTHER
+            ? Optional.of("the store does not know this implementation of MicroProfile Config")
+            : interception;
     this.whyNamesAreMissing = surroundings.whyNamesAreMissing(namesOf(declarations));
     findSecrets();
   }
@@ -150,7 +154,8 @@ final class SchemaBuilder {
         surroundings.profiles(),
         runtime,
         reasons.lines(),
-        Dialect.SMALLRYE);
+        Dialect.SMALLRYE,
+        implementation.rules());
   }
 
   private Optional<List<String>> provided() {
@@ -167,6 +172,7 @@ final class SchemaBuilder {
         surroundings.provided(
             namesOf(
                 declarations.stream()
+                    .filter(one -> implementation == Implementation.SMALLRYE)
                     .filter(one -> one.annotated().isPresent() && one.defaultValue().isPresent())
                     .toList())));
   }
@@ -258,7 +264,8 @@ final class SchemaBuilder {
             ? NeighborSources.Fallback.UNKNOWN
             : surroundings.fallback(declared, whyNamesAreMissing.isEmpty());
     boolean optional =
-        declared.isOptional() || (application.smallRye() && conversion.acceptsEmpty());
+        declared.isOptional()
+            || (implementation == Implementation.SMALLRYE && conversion.acceptsEmpty());
     if (isMemberOfEntry(name)
         && !optional
         && declared.defaultValue().isEmpty()
@@ -268,7 +275,7 @@ final class SchemaBuilder {
           name,
           "another config source sets it with quotes, an index or an unusual name");
     }
-    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    Set<Trait> traits = traitsOfRuntime(declared, fallback);
     Map.of(
             Trait.LIST,
             conversion.list(),
@@ -303,6 +310,45 @@ final class SchemaBuilder {
         constraints(declared, conversion.type()));
   }
 
+  /** What the other runtimes do differently from a recent SmallRye Config. */
+  private Set<Trait> traitsOfRuntime(Declaration declared, NeighborSources.Fallback fallback) {
+    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    if (implementation == Implementation.SMALLRYE) {
+      if (declared.element() == URI.class
+          && application
+              .config()
+              .getConverter(URI.class)
+              .filter(one -> one.getClass().getSimpleName().equals("ConstructorConverter"))
+              .isPresent()) {
+        traits.add(Trait.UNTRIMMED);
+      }
+      // The release in Open Liberty prefers the comma-separated value to the elements.
+      if (!application.smallRye() && declared.is(Flag.LIST)) {
+        traits.add(Trait.ARRAY);
+      }
+      return traits;
+    }
+    boolean payara = implementation == Implementation.PAYARA;
+    // An empty value selects the default in the code. Payara asks the lower sources first.
+    if (declared.is(Flag.NOT_REQUIRED)
+        || (payara && fallback.exists())
+        || declared
+            .defaultValue()
+            .filter(text -> !text.isEmpty() || declared.is(Flag.LIST))
+            .isPresent()) {
+      traits.add(Trait.MAY_BE_EMPTY);
+    }
+    if (payara
+        && (declared.isOptionalNumber()
+            || (declared.isOptional() && declared.element() == Character.class))) {
+      traits.add(Trait.MAY_BE_BLANK);
+    }
+    if (declared.is(Flag.LOOKUP)) {
+      traits.add(Trait.LOOKUP);
+    }
+    return traits;
+  }
+
   private Conversion conversion(Declaration declared) {
     if (whyNoValues.isPresent()) {
       return Conversion.unknown(declared, whyNoValues.get());
@@ -324,6 +370,9 @@ final class SchemaBuilder {
   }
 
   private List<Constraint> constraints(Declaration declared, ValueType type) {
+    if (faultTolerance.contains(declared)) {
+      return FaultTolerance.constraints(declared);
+    }
     if (!declared.is(Flag.VALIDATED) || type == ValueType.UNCHECKED) {
       return List.of();
     }

@@ -12,8 +12,6 @@ import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
-import io.holdfast.formats.schema.PropertySchema.Trait;
-import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
@@ -21,11 +19,9 @@ import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.rule.Finding.Topic;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,9 +34,6 @@ import java.util.stream.Stream;
 public record ApplicationRule(
     ApplicationKeys place, Declarations version, List<String> profiles, List<Declarations> others) {
   private static final int SUGGESTIONS_MAX = 200;
-
-  private static final Pattern BOOLEAN =
-      Pattern.compile("true|false|yes|no|y|n|on|off|1|0|ja|j|oui|sim|.*\\$.*|", Pattern.DOTALL);
 
   /**
    * Whether a write of one key is valid whatever the other keys hold.
@@ -122,7 +115,7 @@ public record ApplicationRule(
     declared.retainAll(version.exactNames());
     check.run(declared);
     return findings.all().stream()
-        .noneMatch(one -> one.violation() || one.isWithoutEffect() || one.suggestsName());
+        .noneMatch(one -> one.violation() || one.noteForWriter().isPresent() || one.suggestsName());
   }
 
   private static Optional<Boolean> presence(EffectiveConfig config, String name) {
@@ -207,11 +200,7 @@ public record ApplicationRule(
           String message = problem + (isNew ? "" : " (as before)");
           findings.add(
               new Finding(
-                  key,
-                  problem.name(),
-                  message,
-                  isNew && !problem.isUnchecked(),
-                  problem.advisory() ? Topic.ADVISORY : Topic.OTHER),
+                  key, problem.name(), message, isNew && !problem.isUnchecked(), problem.topic()),
               origin);
         }
       }
@@ -261,15 +250,7 @@ public record ApplicationRule(
                 key, name, name + Finding.FIXED_AT_BUILD_TIME, false, Topic.WITHOUT_EFFECT));
       }
       if (!isUnknown(name, dependencies)) {
-        String value = claim.property().value().trim().toLowerCase(Locale.ROOT);
-        boolean odd =
-            version instanceof SmallRyeDeclarations lenient
-                && !BOOLEAN.matcher(value).matches()
-                && lenient.rulesOf(name).stream()
-                    .map(ValueRule::property)
-                    .anyMatch(one -> one.type() == ValueType.BOOLEAN && !one.is(Trait.LIST));
-        String message = name + " is neither true nor false, and is read as false";
-        return odd ? Optional.of(new Finding(key, name, message, false)) : Optional.empty();
+        return Optional.empty();
       }
       boolean inMapping = version.isInMapping(name);
       if (!inMapping && !place.isOwn(key)) {

@@ -142,7 +142,7 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
     for (PropertySchema property : schema.properties()) {
       if (unexplained && property.type() == ValueType.UNCHECKED) {
         all.add("the value of " + property.name() + ": the store does not know its type");
-      } else if (new ValueRule(property).skipsPattern()) {
+      } else if (new ValueRule(property, schema.rules()).skipsPattern()) {
         all.add("the pattern of " + property.name() + ": it is beyond RE2 syntax");
       }
     }

@@ -3,6 +3,7 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.text.WorkMeter;
 import io.smallrye.common.expression.Expression;
 import io.smallrye.common.expression.ResolveContext;
@@ -12,8 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
-/** Expands {@code ${...}} as SmallRye Config does, as far as the store knows the values. */
+/**
+ * Expands {@code ${...}} as SmallRye Config does, as far as the store knows the values. For Helidon
+ * and Payara, a check expands only the syntax that all three share.
+ */
 final class Expansion {
   /** What an application gets. */
   sealed interface Result {}
@@ -36,6 +41,13 @@ final class Expansion {
   /** It refers to itself, or through more properties than SmallRye Config follows. */
   record Circular() implements Result {}
 
+  private static final Pattern PLAIN_REFERENCE =
+      Pattern.compile("\\$\\{[\\w.\\[\\]/-]++(:(?!:)[^${}\\\\]*+)?}");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\[${}]");
+
+  /** Payara drops the colons in a default. */
+  private static final Pattern COLON_IN_DEFAULT = Pattern.compile("\\$\\{[^$:}]*+:[^$:}]*+:");
+
   private static final int DEPTH_MAX = 32;
   private static final long REFERENCE_BYTES = 100;
 
@@ -57,6 +69,7 @@ final class Expansion {
   private final SmallRyeDeclarations declarations;
   private final Map<String, Optional<Result>> referenced = new HashMap<>();
   private final boolean partial;
+  private final ValueRules rules;
   private final Predicate<String> isSecret;
   private final Map<String, Boolean> secrets = new HashMap<>();
   private long chars;
@@ -73,6 +86,7 @@ final class Expansion {
     this.config = config;
     this.declarations = declarations;
     this.partial = partial;
+    this.rules = partial ? ValueRules.SMALLRYE : declarations.schema().rules();
     this.isSecret = isSecret;
   }
 
@@ -98,7 +112,10 @@ final class Expansion {
   }
 
   private Result expand(String raw, int depth) {
-    if (raw.indexOf('$') < 0) {
+    if (!rules.isSmallRye() && !hasSharedSyntax(raw)) {
+      return new Unknown();
+    }
+    if (!raw.contains(rules.isSmallRye() ? "$" : "${")) {
       return new Text(raw, false);
     }
     WorkMeter.hold(raw.length() + REFERENCE_BYTES * raw.chars().filter(one -> one == '$').count());
@@ -111,7 +128,33 @@ final class Expansion {
                 Expression.Flag.NO_SMART_BRACES,
                 Expression.Flag.DOUBLE_COLON)
             .evaluate(evaluation::append);
-    return evaluation.failure.orElse(new Text(value, evaluation.secret));
+    // On Helidon and Payara, the meaning of an empty result depends on the injection point.
+    return evaluation.failure.orElse(
+        value.isEmpty() && !rules.isSmallRye()
+            ? new Unknown()
+            : new Text(value, evaluation.secret));
+  }
+
+  private boolean hasSharedSyntax(String raw) {
+    return !ESCAPE.matcher(raw).find()
+        && !(raw.contains("${") && PLAIN_REFERENCE.matcher(raw).replaceAll("").contains("$"))
+        && !(rules == ValueRules.HELIDON
+            ? raw.equals("${EMPTY}")
+            : COLON_IN_DEFAULT.matcher(raw).find());
+  }
+
+  /**
+   * Helidon takes an empty or unresolved value for a missing one, and Payara asks other sources.
+   */
+  private Optional<Result> asReferenced(Optional<Result> found) {
+    boolean missing =
+        found.isEmpty()
+            || found.get() instanceof Undefined
+            || (found.get() instanceof Text text && text.value().isEmpty());
+    if (!missing || rules.isSmallRye()) {
+      return found;
+    }
+    return rules == ValueRules.HELIDON ? Optional.empty() : Optional.of(new Unknown());
   }
 
   /** Empty if no source has the name. */
@@ -164,7 +207,7 @@ final class Expansion {
       if (failure.isPresent()) {
         return;
       }
-      Optional<Result> result = lookUp(name, depth + 1);
+      Optional<Result> result = asReferenced(lookUp(name, depth + 1));
       if (result.isEmpty() && reference.hasDefault()) {
         reference.expandDefault();
       } else if (result.isPresent() && result.get() instanceof Text text) {

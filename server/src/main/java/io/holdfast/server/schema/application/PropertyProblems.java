@@ -6,6 +6,7 @@ import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.HashMap;
@@ -35,9 +36,18 @@ final class PropertyProblems {
       this(name, rule, value, false);
     }
 
-    /** Whether it is not known if the application would reject the property. */
+    /** Whether the application accepts the property, or may do so. */
     boolean isUnchecked() {
-      return rule.equals(UNCHECKED) || advisory;
+      return rule.equals(UNCHECKED) || topic() != Finding.Topic.OTHER;
+    }
+
+    Finding.Topic topic() {
+      if (advisory) {
+        return Finding.Topic.ADVISORY;
+      }
+      return rule.equals(Finding.READ_AS_FALSE)
+          ? Finding.Topic.UNKNOWN_BOOLEAN
+          : Finding.Topic.OTHER;
     }
 
     @Override
@@ -103,9 +113,17 @@ final class PropertyProblems {
 
   private void check(String name, ValueRule rule) {
     PropertySchema property = rule.property();
-    boolean indexed = property.is(Trait.LIST) && !property.is(Trait.ARRAY);
+    ValueRules rules = declarations.schema().rules();
+    boolean indexed = rules.isSmallRye() && property.is(Trait.LIST) && !property.is(Trait.ARRAY);
     List<String> elements = indexed ? config.elementsOf(name) : List.of();
     Optional<String> stored = raw(name);
+    if (rules == ValueRules.HELIDON
+        && property.is(Trait.LIST)
+        && stored.orElse("").isEmpty()
+        && raw(name + ".0").isPresent()) {
+      // Helidon then reads name.0, name.1 and so on, which are not checked.
+      return;
+    }
     if (!elements.isEmpty()) {
       for (String element : elements) {
         checkValue(element, raw(element).orElseThrow(), rule, false);
@@ -143,7 +161,12 @@ final class PropertyProblems {
     if (result instanceof Expansion.Text text) {
       String after = text.value().equals(raw) ? "" : " after ${...} is expanded";
       (whole ? rule.check(text.value()) : rule.checkElement(text.value(), false))
-          .ifPresent(broken -> problems.add(new Problem(name, broken + after, text.value())));
+          .map(broken -> broken + after)
+          .or(
+              () ->
+                  Optional.of(Finding.READ_AS_FALSE)
+                      .filter(any -> rule.isReadAsFalse(text.value())))
+          .ifPresent(broken -> problems.add(new Problem(name, broken, text.value())));
     } else if (result instanceof Expansion.Unread) {
       problems.add(new Problem(name, UNCHECKED, raw));
     } else if (result instanceof Expansion.Circular) {

@@ -55,7 +55,7 @@ final class SmallRyeDeclarations extends Declarations {
     Map<String, List<PropertySchema>> required = new LinkedHashMap<>();
     Set<String> lists = new HashSet<>();
     for (PropertySchema property : schema.properties()) {
-      ValueRule rule = new ValueRule(property);
+      ValueRule rule = new ValueRule(property, schema.rules());
       if (property.name().contains("*")) {
         wildcards.add(property.name(), rule);
       } else {
@@ -112,7 +112,12 @@ final class SmallRyeDeclarations extends Declarations {
       rules = wildcards.matching(name);
     }
     return rules.isEmpty()
-        ? schema.runtime().find(name).map(one -> new ValueRule(one.property())).stream().toList()
+        ? schema
+            .runtime()
+            .find(name)
+            .map(one -> new ValueRule(one.property(), schema.rules()))
+            .stream()
+            .toList()
         : rules;
   }
 
@@ -215,7 +220,7 @@ final class SmallRyeDeclarations extends Declarations {
   private boolean accepts(String name, String value) {
     List<ValueRule> rules = rulesOf(name);
     for (ValueRule rule : rules) {
-      if (rule.check(value).isPresent()) {
+      if (rule.check(value).isPresent() || rule.isReadAsFalse(value)) {
         return false;
       }
     }

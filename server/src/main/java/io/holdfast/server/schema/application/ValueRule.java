@@ -3,17 +3,15 @@ package io.holdfast.server.schema.application;
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.rule.LinearPattern;
-import io.smallrye.config.Converters;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.eclipse.microprofile.config.spi.Converter;
 
 /** Checks the expanded value of one declared property. Its messages follow the property's name. */
 final class ValueRule {
@@ -28,17 +26,23 @@ final class ValueRule {
 
   private final PropertySchema property;
   private final Conversion conversion;
+  private final ValueRules rules;
 
   /** Without those that only Java's backtracking can match, which are left unchecked. */
   private final Map<String, LinearPattern> patterns = new HashMap<>();
 
   private final Map<String, BigDecimal> limits = new HashMap<>();
 
-  ValueRule(PropertySchema property) {
-    this(property, Conversion.of(property));
+  ValueRule(PropertySchema property, ValueRules rules) {
+    this(property, MicroProfileValues.conversion(property, rules), rules);
   }
 
   ValueRule(PropertySchema property, Conversion conversion) {
+    this(property, conversion, ValueRules.UNSTATED);
+  }
+
+  private ValueRule(PropertySchema property, Conversion conversion, ValueRules rules) {
+    this.rules = rules;
     this.property = property;
     this.conversion = conversion;
     for (Constraint constraint : property.constraints()) {
@@ -82,13 +86,14 @@ final class ValueRule {
       return checkElement(value, true);
     }
     WorkMeter.hold(ELEMENT_BYTES * value.chars().filter(one -> one == ',').count());
-    Converter<String> asWritten = element -> isEmpty(element) ? null : element;
-    List<String> elements =
-        Converters.<String, List<String>>newCollectionConverter(asWritten, ArrayList::new)
-            .convert(value);
-    if (elements == null) {
-      return whenEmpty();
+    Optional<List<String>> split = MicroProfileValues.elements(property, rules, value);
+    if (split.isEmpty()) {
+      // Helidon cannot inject an array of only commas, even if it has a default.
+      return rules == ValueRules.HELIDON && !property.is(Trait.LOOKUP)
+          ? Optional.of(EMPTY)
+          : whenEmpty();
     }
+    List<String> elements = split.get();
     return elements.stream()
         .flatMap(element -> checkElement(element, false).stream())
         .findFirst()
@@ -96,8 +101,11 @@ final class ValueRule {
         .or(() -> checkSize(elements.size()));
   }
 
-  private boolean isEmpty(String element) {
-    return property.type() == ValueType.STRING ? element.isEmpty() : element.trim().isEmpty();
+  /** Whether a valid value has a word that only a schema without rules accepts as a boolean. */
+  boolean isReadAsFalse(String value) {
+    return rules == ValueRules.UNSTATED
+        && property.type() == ValueType.BOOLEAN
+        && new ValueRule(property, ValueRules.SMALLRYE).check(value).isPresent();
   }
 
   private Optional<String> whenEmpty() {

@@ -1,5 +1,6 @@
 package io.holdfast.server.schema.rule;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +17,8 @@ public record Finding(String key, String property, String message, boolean viola
     WITHOUT_EFFECT,
     /** A value that is invalid if it is read. A write returns this warning. */
     ADVISORY,
+    /** A boolean that is neither true nor false. A write returns this warning. */
+    UNKNOWN_BOOLEAN,
     /** It names what was probably meant. A refusal includes this warning. */
     SUGGESTION,
     OTHER
@@ -30,6 +33,9 @@ public record Finding(String key, String property, String message, boolean viola
 
   /** Ends the warning about an invalid value of a setting that the application may not use. */
   public static final String IF_READ = ", if the application reads it";
+
+  /** Describes a boolean that only the schema of an earlier library accepts. */
+  public static final String READ_AS_FALSE = "is neither true nor false, and is read as false";
 
   private static final int MESSAGE_CHARS_MAX = 600;
   private static final long OVERHEAD_BYTES = 200;
@@ -52,12 +58,14 @@ public record Finding(String key, String property, String message, boolean viola
     return OVERHEAD_BYTES + key.length() + property.length() + message.length();
   }
 
-  public boolean isWithoutEffect() {
-    return topic == Topic.WITHOUT_EFFECT;
-  }
-
-  public boolean isAdvisory() {
-    return topic == Topic.ADVISORY;
+  /** The warning that a write returns. Other warnings are reported only by a check. */
+  public Optional<String> noteForWriter() {
+    return switch (topic) {
+      case WITHOUT_EFFECT -> Optional.of(property + FIXED_AT_BUILD_TIME);
+      case ADVISORY -> Optional.of(property + " has an invalid value" + IF_READ);
+      case UNKNOWN_BOOLEAN -> Optional.of(property + " " + READ_AS_FALSE);
+      case SUGGESTION, OTHER -> Optional.empty();
+    };
   }
 
   public boolean suggestsName() {

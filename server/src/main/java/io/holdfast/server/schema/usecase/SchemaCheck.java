@@ -211,14 +211,8 @@ public final class SchemaCheck implements WriteCheck {
   private static List<String> warningsForWriter(List<FullCheck.Result> results) {
     return results.stream()
         .map(FullCheck.Result::finding)
-        .filter(finding -> finding.isWithoutEffect() || finding.isAdvisory())
-        .map(
-            finding ->
-                "accepted, but "
-                    + finding.property()
-                    + (finding.isAdvisory()
-                        ? " has an invalid value" + Finding.IF_READ
-                        : Finding.FIXED_AT_BUILD_TIME))
+        .flatMap(finding -> finding.noteForWriter().stream())
+        .map(note -> "accepted, but " + note)
         .distinct()
         .limit(DETAIL_FINDINGS_MAX)
         .toList();

@@ -11,6 +11,7 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.spring.internal.Declaration;
 import io.holdfast.spring.internal.live.Provenance;
@@ -208,7 +209,8 @@ public final class SpringSchema {
         target.layers().runtimeProfiles(),
         runtime,
         unchecked.lines(),
-        Dialect.SPRING);
+        Dialect.SPRING,
+        ValueRules.UNSTATED);
   }
 
   /**

@@ -1,0 +1,39 @@
+package io.holdfast.formats.schema;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/** The implementation of MicroProfile Config whose rules apply to the values of a schema. */
+public enum ValueRules {
+  /** The schema names none. SmallRye's rules apply, and any word is accepted as a boolean. */
+  UNSTATED,
+  SMALLRYE,
+  HELIDON,
+  PAYARA;
+
+  /** Rules that a later release added count as unstated. */
+  static ValueRules of(String name) {
+    return Arrays.stream(values())
+        .filter(one -> one.toString().equals(name))
+        .findAny()
+        .orElse(UNSTATED);
+  }
+
+  public boolean isSmallRye() {
+    return this == UNSTATED || this == SMALLRYE;
+  }
+
+  /**
+   * Precedes the types and the field {@code provided} in the JSON form. A member that does not know
+   * these rules then skips both, instead of checking them by SmallRye's.
+   */
+  String prefix() {
+    return isSmallRye() ? "" : this + ":";
+  }
+
+  /** The name in a schema. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
