@@ -105,9 +105,14 @@ final class Interceptors {
 
   private static List<Object> chain(Config config) throws ReflectiveOperationException {
     List<Object> chain = new ArrayList<>();
+    Class<?> context =
+        Class.forName(
+            SMALLRYE + ".ConfigSourceInterceptorContext",
+            false,
+            config.getClass().getClassLoader());
     Object sources = field(config, "configSources");
     for (Object link = field(sources, "interceptorChain");
-        link != null && isA(link, "SmallRyeConfigSourceInterceptorContext");
+        context.isInstance(link);
         link = field(link, "next")) {
       chain.add(field(link, "interceptor"));
     }
