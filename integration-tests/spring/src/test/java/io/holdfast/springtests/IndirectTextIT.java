@@ -176,6 +176,7 @@ class IndirectTextIT extends WithStore {
     assertEquals(
         new Client("http://h.d:80/a?b=c,x", List.of("http://h.d:80/a?b=c", "x")),
         clients.getInstance("first", Client.class));
+    clients.destroy();
     change("url=" + AFTER_QUOTE.replace("(", "${n:(}"));
     assertRejected("url", () -> clients.getInstance("second", Client.class));
     clients.destroy();

@@ -75,6 +75,30 @@ class StartupIT extends WithStore {
     assertEquals("found", property("title"));
   }
 
+  @Test
+  void aLaterImportWinsDespiteTheFileOfAProfile(@TempDir Path folder) throws IOException {
+    Files.writeString(Files.createDirectory(folder.resolve("earlier")).resolve("a"), "tree");
+    Files.writeString(Files.createDirectory(folder.resolve("later")).resolve("b"), "tree");
+    String tree = "configtree:" + folder.toString().replace('\\', '/');
+    Files.writeString(
+        folder.resolve("application.properties"),
+        "spring.config.import="
+            + String.join(
+                ",",
+                tree + "/earlier/",
+                settings.remove("spring.config.import").toString(),
+                tree + "/later/"));
+    Files.writeString(folder.resolve("application-prod.properties"), "c=file");
+    arguments.addAll(
+        List.of("--spring.config.location=" + folder + "/", "--spring.profiles.active=prod"));
+    change("a=store", "b=store", "c=store");
+    start(Complete.class);
+    List<String> expected = List.of("store", "tree", "store");
+    assertEquals(expected, Stream.of("a", "b", "c").map(this::property).toList());
+    bean(ContextRefresher.class).refresh();
+    assertEquals(expected, Stream.of("a", "b", "c").map(this::property).toList());
+  }
+
   private void importAnAbsentStore(String prefix) {
     settings.put(
         "spring.config.import", prefix + "holdfast:etcd://127.0.0.1:" + Ports.free(1).get(0));

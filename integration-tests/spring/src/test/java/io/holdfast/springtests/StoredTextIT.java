@@ -276,13 +276,15 @@ public class StoredTextIT extends WithStore {
 
   @Test
   void beansThatAreCreatedLaterAreGuarded() {
-    change("copy=#{ " + CALL + "}");
+    change("copy=#{ " + CALL + "}", "late=" + CODE, "fresh=" + CODE);
     start(Late.class, Fresh.class, Definitions.class);
-    change("late=" + CODE, "fresh=" + CODE, "copy");
+    change("copy");
     assertRejected("late", () -> bean(Late.class));
     assertRejected("fresh", () -> bean(Fresh.class));
     assertRejected("copy", () -> context.getBean("copied"));
     assertRejected("late", () -> evaluated(property("late")));
+    change("late", "fresh");
+    assertChangeRejected("late", "late=" + CODE);
   }
 
   @Test

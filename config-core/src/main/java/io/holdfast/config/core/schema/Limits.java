@@ -65,24 +65,35 @@ public final class Limits {
 
   /** The constraints on the innermost type of a member, and on the list that holds it. */
   public static List<Constraint> of(AnnotatedType member, ValueType type) {
+    return of(member, member, type);
+  }
+
+  /**
+   * Takes the outermost constraints from a field or getter, since Kotlin does not annotate its
+   * type.
+   */
+  public static List<Constraint> of(
+      AnnotatedElement declaration, AnnotatedType member, ValueType type) {
+    AnnotatedElement annotated = declaration;
     Limits limits = new Limits();
     AnnotatedType inner = member;
     while (inner instanceof AnnotatedParameterizedType container) {
       Class<?> raw = Types.rawType(container.getType());
       if (raw == List.class || raw == Set.class) {
         // A set is smaller than its value if that repeats an element.
-        limits.addSizes(container, Rule.MIN_SIZE, raw == List.class ? Rule.MAX_SIZE : null);
+        limits.addSizes(annotated, Rule.MIN_SIZE, raw == List.class ? Rule.MAX_SIZE : null);
       } else if (raw != Map.class && raw != Optional.class) {
         return List.of();
       }
       inner = container.getAnnotatedActualTypeArguments()[raw == Map.class ? 1 : 0];
+      annotated = inner;
     }
     if (NUMBERS.contains(type)) {
-      limits.addBounds(inner);
+      limits.addBounds(annotated);
     } else if (type == ValueType.STRING) {
-      limits.addSizes(inner, Rule.MIN_LENGTH, Rule.MAX_LENGTH);
-      enforced(inner, NotBlank.class).forEach(one -> limits.add(Rule.NOT_BLANK, ""));
-      enforced(inner, Pattern.class)
+      limits.addSizes(annotated, Rule.MIN_LENGTH, Rule.MAX_LENGTH);
+      enforced(annotated, NotBlank.class).forEach(one -> limits.add(Rule.NOT_BLANK, ""));
+      enforced(annotated, Pattern.class)
           .filter(pattern -> pattern.flags().length == 0)
           .forEach(pattern -> limits.add(Rule.PATTERN, pattern.regexp()));
     }
@@ -95,7 +106,7 @@ public final class Limits {
   }
 
   /** The names of the constraints on a member that {@link #of} never returns. */
-  public static List<String> unsupported(AnnotatedType member) {
+  public static List<String> unsupported(AnnotatedElement member) {
     List<String> names = new ArrayList<>();
     for (Annotation annotation : member.getAnnotations()) {
       Class<? extends Annotation> kind = annotation.annotationType();
@@ -112,7 +123,7 @@ public final class Limits {
     return names;
   }
 
-  private void addBounds(AnnotatedType type) {
+  private void addBounds(AnnotatedElement type) {
     enforced(type, Min.class).forEach(min -> add(Rule.MINIMUM, min.value()));
     enforced(type, Max.class).forEach(max -> add(Rule.MAXIMUM, max.value()));
     enforced(type, DecimalMin.class)
@@ -136,7 +147,7 @@ public final class Limits {
   /**
    * @param max null to leave the upper limit out
    */
-  private void addSizes(AnnotatedType type, Rule min, Rule max) {
+  private void addSizes(AnnotatedElement type, Rule min, Rule max) {
     for (Size size : enforced(type, Size.class).toList()) {
       if (size.min() > 0) {
         add(min, size.min());

@@ -36,6 +36,7 @@ public final class SchemaPublisher implements AutoCloseable {
   private Optional<StoredSchemas> stored = Optional.empty();
   private boolean published;
   private boolean superseded;
+  private boolean outdated;
   private int turns;
   private boolean warned;
 
@@ -59,6 +60,16 @@ public final class SchemaPublisher implements AutoCloseable {
       writer.execute(() -> derive(derivation, loader));
       writer.repeat(Duration.ZERO, this::turn, this::failed);
     }
+  }
+
+  /** Publishes another schema in place of the first, after the application has grown. */
+  public void replace(Derivation derivation) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    writer.execute(
+        () -> {
+          derive(derivation, loader);
+          outdated = true;
+        });
   }
 
   /** The store was wiped or restored from a backup, in which the lease may still exist. */
@@ -105,6 +116,10 @@ public final class SchemaPublisher implements AutoCloseable {
     }
     if (replaced.getAndSet(false)) {
       writer.abandonLease();
+    }
+    if (outdated) {
+      writer.revokeLease();
+      outdated = false;
     }
     if (!published || !writer.hasLease()) {
       published = false;

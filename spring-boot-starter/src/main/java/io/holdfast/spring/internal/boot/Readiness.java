@@ -1,11 +1,13 @@
 package io.holdfast.spring.internal.boot;
 
 import io.holdfast.config.core.rollout.ReadinessCheck;
-import java.util.ArrayList;
+import io.holdfast.spring.internal.live.Contexts;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -23,38 +25,53 @@ final class Readiness {
 
   private Readiness() {}
 
-  static List<ReadinessCheck> checks(ApplicationContext context) {
-    List<ReadinessCheck> checks = new ArrayList<>();
-    context
-        .getBeanProvider(ApplicationAvailability.class)
-        .ifUnique(
-            state -> {
-              checks.add(
-                  new ReadinessCheck(
-                      "readinessState",
-                      () ->
-                          new ReadinessCheck.Response(
-                              "readinessState",
-                              state.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC)));
-              checks.add(
-                  new ReadinessCheck(
-                      "liveness",
-                      "livenessState",
-                      () ->
-                          new ReadinessCheck.Response(
-                              "livenessState", state.getLivenessState() == LivenessState.CORRECT)));
-            });
-    if (context.containsBean(ENDPOINT)) {
-      // Boot's own readiness group has no health indicators, so it counts only if it is configured.
-      boolean grouped =
-          Binder.get(context.getEnvironment())
-              .bind("management.endpoint.health.group.readiness.include", String[].class)
-              .isBound();
-      String[] path = grouped ? new String[] {"readiness"} : new String[0];
-      checks.add(
-          new ReadinessCheck("health", "Actuator", () -> health(context.getBean(ENDPOINT), path)));
+  /** Each check covers the contexts that exist when it runs. */
+  static List<ReadinessCheck> checks(Contexts contexts) {
+    return List.of(
+        new ReadinessCheck(
+            "readinessState",
+            () ->
+                new ReadinessCheck.Response(
+                    "readinessState",
+                    states(contexts)
+                        .allMatch(
+                            one -> one.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC))),
+        new ReadinessCheck(
+            "liveness",
+            "livenessState",
+            () ->
+                new ReadinessCheck.Response(
+                    "livenessState",
+                    states(contexts)
+                        .allMatch(one -> one.getLivenessState() == LivenessState.CORRECT))),
+        new ReadinessCheck("health", "Actuator", () -> health(contexts)));
+  }
+
+  /** Boot never marks the context of a library as ready. */
+  private static Stream<ApplicationAvailability> states(Contexts contexts) {
+    return contexts.refreshed().stream()
+        .filter(one -> !one.isAdopted())
+        .map(one -> one.context().getBeanProvider(ApplicationAvailability.class).getIfUnique())
+        .filter(Objects::nonNull);
+  }
+
+  private static ReadinessCheck.Response health(Contexts contexts)
+      throws ReflectiveOperationException {
+    for (ApplicationContext context : contexts.withAncestors()) {
+      if (context.containsLocalBean(ENDPOINT)) {
+        // Boot's own readiness group has no indicators, so it counts only if it is configured.
+        boolean grouped =
+            Binder.get(context.getEnvironment())
+                .bind("management.endpoint.health.group.readiness.include", String[].class)
+                .isBound();
+        ReadinessCheck.Response response =
+            health(context.getBean(ENDPOINT), grouped ? new String[] {"readiness"} : new String[0]);
+        if (!response.up()) {
+          return response;
+        }
+      }
     }
-    return checks;
+    return new ReadinessCheck.Response("Actuator", true);
   }
 
   /** By reflection, since the classes differ between Boot 3 and 4. */

@@ -9,7 +9,6 @@ import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.live.Names;
-import io.holdfast.spring.internal.live.Updater;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -108,16 +107,13 @@ public final class SpringSettings {
     }
   }
 
-  /** Connects to the store and waits for its values; empty if none is configured. */
-  public Optional<SpringStore> open(Updater updater) {
-    Optional<SourceSettings> settings = SourceSettings.read(reader, profiles, Dialect.SPRING);
-    if (settings.isPresent()) {
-      check();
-    }
-    return settings.map(one -> SpringStore.opened(one, updater));
+  /** Returns the settings of the store, if one is configured. */
+  Optional<SourceSettings> store() {
+    return SourceSettings.read(reader, profiles, Dialect.SPRING);
   }
 
-  private void check() {
+  /** Rejects unsupported settings, and warns of unknown ones. */
+  void check() {
     for (ConfigSetting setting : UNSUPPORTED) {
       if (reader.given(setting.key()).isPresent()) {
         throw new IllegalArgumentException(

@@ -36,6 +36,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   private final Updater updater;
   private final Applier applier = new Applier();
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private final AtomicBoolean begun = new AtomicBoolean();
   private volatile boolean following;
 
   /** What the application was given last. Used by the starting thread, then by the applier's. */
@@ -70,13 +71,17 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   }
 
   /**
-   * The context is refreshed: begins to apply changes, and publishes the schema if that is asked
-   * for.
+   * Begins to apply changes, and publishes the schema if that is asked for. Each context that
+   * starts later replaces the schema.
    */
   public void started(
       ApplicationEventPublisher events,
       Supplier<List<ReadinessCheck>> checks,
       SchemaPublisher.Derivation schema) {
+    if (begun.getAndSet(true)) {
+      publisher().ifPresent(publisher -> publisher.replace(schema));
+      return;
+    }
     applier.publish(Outcome.APPLIED, Map.of(this, offered), Map.of(this, offered));
     applier.begin(
         this::apply,

@@ -1,16 +1,9 @@
 package io.holdfast.spring.internal.boot;
 
-import io.holdfast.config.core.schema.SchemaOutput;
-import io.holdfast.config.core.schema.SchemaTarget;
-import io.holdfast.formats.schema.ApplicationSchema;
-import io.holdfast.spring.internal.live.BeanTracker;
 import io.holdfast.spring.internal.live.ExpressionGuard;
-import io.holdfast.spring.internal.live.Provenance;
-import io.holdfast.spring.internal.live.Updater;
-import io.holdfast.spring.internal.schema.SpringSchema;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -24,31 +17,30 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
 
-/** Takes the store through the life of one {@code SpringApplication}. */
+/** Passes the events of one {@code SpringApplication} on to its {@link Instance}. */
 public final class StoreLifecycle implements ApplicationListener<ApplicationEvent> {
   private static final System.Logger LOG = System.getLogger(StoreLifecycle.class.getName());
 
-  private record Run(
-      Updater updater,
-      Optional<SpringStore> store,
-      Optional<SchemaOutput> schemaFile,
-      boolean follows) {}
-
   private volatile boolean mayOpen;
-  private volatile Optional<Run> run = Optional.empty();
-  private volatile Optional<BeanTracker> beans = Optional.empty();
+  private volatile boolean starting;
+  private volatile boolean follows;
+
+  /** The application has started only when the last context of its builder has. */
+  private volatile boolean isLast;
+
+  private volatile Optional<Instance> instance = Optional.empty();
+  private volatile Optional<ConfigurableApplicationContext> context = Optional.empty();
 
   /** Does nothing for Spring Cloud's refresh and its bootstrap context, or in an AOT build. */
-  void open(ConfigurableEnvironment environment) {
+  void open(ConfigurableEnvironment environment, SpringApplication application) {
     MutablePropertySources sources = environment.getPropertySources();
     List<StoreImport.Marker> markers =
         sources.stream()
             .filter(StoreImport.Marker.class::isInstance)
             .map(StoreImport.Marker.class::cast)
             .toList();
-    if (mayOpen && !sources.contains("bootstrap") && !Boolean.getBoolean("spring.aot.processing")) {
+    if (mayOpen && !sources.contains("bootstrap") && !AheadOfTime.isProcessing()) {
       mayOpen = false;
       Optional<StoreImport.Location> strongest =
           markers.stream().findFirst().map(marker -> marker.location);
@@ -63,29 +55,14 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
             System.Logger.Level.INFO,
             "several stores are imported; using the one with the highest precedence");
       }
-      Updater updater = new Updater(environment);
-      updater.source().provenance().allow(settings.allowedExpressions());
-      Optional<SchemaOutput> schemaFile = settings.schemaFile();
-      boolean follows = settings.follows();
-      Optional<SpringStore> store = settings.open(updater);
-      run = Optional.of(new Run(updater, store, schemaFile, follows));
-      if (store.isPresent()) {
-        sources.stream()
-            .filter(StoreLifecycle::isBelowStore)
-            .findFirst()
-            .ifPresentOrElse(
-                first -> sources.addBefore(first.getName(), updater.source()),
-                () -> sources.addLast(updater.source()));
+      follows = settings.follows();
+      Instance opened = Instance.of(environment, settings, Hierarchy.parentOf(application));
+      instance = Optional.of(opened);
+      if (opened.store.isPresent()) {
+        Precedence.insert(opened.updater.source(), sources);
       }
     }
     markers.forEach(marker -> sources.remove(marker.getName()));
-  }
-
-  /** Whichever file has the import, the store overrides all files. */
-  private static boolean isBelowStore(PropertySource<?> source) {
-    return source instanceof StoreImport.Marker
-        || source.getName().startsWith("Config resource ")
-        || source.getName().equals("defaultProperties");
   }
 
   @Override
@@ -100,12 +77,23 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
     }
     if (event instanceof ApplicationStartingEvent) {
       mayOpen = true;
-      return;
-    }
-    run.ifPresent(one -> advance(one, event));
-    if (event instanceof ApplicationContextInitializedEvent initialized
-        && run.flatMap(Run::store).isEmpty()) {
-      ExpressionGuard.installInChild(initialized.getApplicationContext());
+      starting = true;
+      isLast = !Hierarchy.hasNextContext();
+    } else if (event instanceof ApplicationContextInitializedEvent initialized) {
+      prepare(initialized.getApplicationContext(), initialized.getSpringApplication());
+    } else if (event instanceof ApplicationStartedEvent) {
+      reach(Instance.Phase.REFRESHED);
+    } else if (event instanceof AvailabilityChangeEvent<?> change
+        && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+      starting = false;
+      reach(Instance.Phase.READY);
+    } else if (event instanceof ApplicationFailedEvent failed) {
+      end(false);
+      Hierarchy.parentOf(failed.getSpringApplication()).stream()
+          .flatMap(Instance::relatedTo)
+          .forEach(Instance::nextContextFailed);
+    } else if (event instanceof ContextClosedEvent) {
+      end(true);
     }
   }
 
@@ -113,59 +101,45 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   private boolean isOwn(Object source) {
     return source instanceof SpringApplication application
         ? application.getListeners().contains(this)
-        : beans.filter(one -> one.context().equals(source)).isPresent();
+        : context.filter(source::equals).isPresent();
   }
 
-  private void advance(Run current, ApplicationEvent event) {
-    if (event instanceof ApplicationContextInitializedEvent initialized) {
-      prepare(current, initialized.getApplicationContext(), initialized.getSpringApplication());
-    } else if (event instanceof ApplicationStartedEvent) {
-      started(current, beans.orElseThrow());
-    } else if (event instanceof AvailabilityChangeEvent<?> change
-        && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-      current.updater.startupEnded();
-      current.store.ifPresent(SpringStore::ready);
-    } else if (event instanceof ApplicationFailedEvent || event instanceof ContextClosedEvent) {
-      current.store.ifPresent(store -> store.stop(event instanceof ContextClosedEvent));
+  private void reach(Instance.Phase phase) {
+    ConfigurableApplicationContext own = context.orElseThrow();
+    instance.ifPresent(one -> one.reached(own, phase));
+    if (isLast) {
+      // Other instances in the hierarchy may have waited for this context.
+      Stream.concat(instance.stream(), Instance.relatedTo(own)).forEach(Instance::advance);
     }
   }
 
-  private void prepare(
-      Run current, ConfigurableApplicationContext context, SpringApplication application) {
-    BeanTracker tracker =
-        current.updater.attach(context, application.getAllSources(), current.follows);
-    beans = Optional.of(tracker);
-    if (current.store.isPresent() || current.schemaFile.isPresent()) {
-      tracker.install();
+  private void prepare(ConfigurableApplicationContext own, SpringApplication application) {
+    context = Optional.of(own);
+    if (instance.filter(one -> one.store.isEmpty()).isPresent()
+        && own.getParent() instanceof ConfigurableApplicationContext parent) {
+      Instance.inheritedBy(own)
+          .ifPresent(
+              inherited -> {
+                instance = Optional.of(inherited);
+                Precedence.inherit(
+                    inherited.updater.source(),
+                    parent.getEnvironment().getPropertySources(),
+                    own.getEnvironment().getPropertySources());
+              });
     }
-    current.store.ifPresent(
-        store -> {
-          ExpressionGuard.install(context, current.updater.source());
-          context.getBeanFactory().registerSingleton("holdfastConfig", store);
+    instance.ifPresent(
+        one -> {
+          one.updater.source().startingWhile(() -> starting);
+          one.add(own, application.getAllSources(), follows);
         });
+    if (instance.flatMap(one -> one.store).isEmpty()) {
+      ExpressionGuard.installInChild(own);
+      AheadOfTime.prepare(own.getBeanFactory());
+    }
   }
 
-  private static void started(Run current, BeanTracker tracker) {
-    ConfigurableApplicationContext context = tracker.context();
-    Provenance provenance = current.updater.source().provenance();
-    Function<SchemaTarget, ApplicationSchema> schema =
-        target ->
-            current
-                .updater
-                .source()
-                .unrecorded(
-                    () -> SpringSchema.build(context, target, tracker.declarations(), provenance));
-    current.schemaFile.ifPresent(
-        file ->
-            file.write(
-                current
-                    .updater
-                    .source()
-                    .unrecorded(
-                        () ->
-                            SpringSchema.buildForFile(
-                                context, file.target(), tracker.declarations(), provenance))));
-    current.store.ifPresent(
-        store -> store.started(context, () -> Readiness.checks(context), schema::apply));
+  private void end(boolean requested) {
+    starting = false;
+    instance.ifPresent(one -> one.remove(context, requested));
   }
 }

@@ -60,7 +60,7 @@ public abstract class StoreOpener implements Ordered {
     try {
       for (ApplicationListener<?> listener : application.getListeners()) {
         if (listener instanceof StoreLifecycle lifecycle) {
-          lifecycle.open(environment);
+          lifecycle.open(environment, application);
         }
       }
     } finally {

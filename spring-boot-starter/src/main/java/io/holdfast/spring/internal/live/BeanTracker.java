@@ -13,22 +13,29 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.ScannedGenericBeanDefinition;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds what each bean reads, as Spring creates it. Thread-safe. */
+/** Finds what each bean of one context reads, as Spring creates it. Thread-safe. */
 public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   /** The values at the time when each bean that this thread is populating was instantiated. */
   private static final ThreadLocal<Map<String, Values>> INSTANTIATED =
@@ -43,6 +50,13 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   final ConfigurableListableBeanFactory factory;
   private final ConfigurableApplicationContext context;
   private final boolean follows;
+  private final BeanDefinitions definitions = new BeanDefinitions(this);
+  private final Set<String> tracked = ConcurrentHashMap.newKeySet();
+  private volatile boolean refreshed;
+
+  /** If a library has created the context, these are the values before its first lookup. */
+  private final Optional<Values> adoptedWith;
+
   private final Map<Class<?>, List<Member>> members = new ConcurrentHashMap<>();
 
   /**
@@ -51,14 +65,31 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
    */
   private final Map<Object, Target> targets = new LinkedHashMap<>();
 
-  BeanTracker(
-      ConfigurableApplicationContext context, Updater updater, StartupCode code, boolean follows) {
+  private BeanTracker(
+      ConfigurableApplicationContext context,
+      Updater updater,
+      StartupCode code,
+      boolean follows,
+      Optional<Values> adoptedWith) {
+    this.adoptedWith = adoptedWith;
     this.context = context;
     this.factory = context.getBeanFactory();
     this.updater = updater;
     this.code = code;
     this.follows = follows;
-    this.binders = new Binders(context);
+    this.binders = new Binders(context, updater.source());
+  }
+
+  static BeanTracker attach(
+      ConfigurableApplicationContext context,
+      Updater updater,
+      StartupCode code,
+      boolean follows,
+      Optional<Values> adoptedWith) {
+    BeanTracker tracker = new BeanTracker(context, updater, code, follows, adoptedWith);
+    LiveFactory.register(tracker);
+    updater.contexts().add(tracker);
+    return tracker;
   }
 
   public ConfigurableApplicationContext context() {
@@ -74,6 +105,68 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
       pools.install(this);
     }
     context.addApplicationListener(code::published);
+    context.addApplicationListener(new RefreshListener());
+  }
+
+  /** Tracks a child that a library is refreshing, possibly in another thread. */
+  BeanTracker adopt(ConfigurableApplicationContext child) {
+    boolean observed =
+        updater
+            .contexts()
+            .active()
+            .anyMatch(one -> one.context.getEnvironment().equals(child.getEnvironment()));
+    BeanTracker tracker =
+        attach(child, updater, code, follows, Optional.of(updater.source().current()));
+    tracker.factory.addBeanPostProcessor(tracker);
+    if (!observed) {
+      TypedLookup.observe(tracker);
+    }
+    return tracker;
+  }
+
+  /** Returns whether a library has created the context, and not a {@code SpringApplication}. */
+  public boolean isAdopted() {
+    return adoptedWith.isPresent();
+  }
+
+  boolean isRefreshing() {
+    return context.isActive() && !isRefreshed();
+  }
+
+  boolean isRefreshed() {
+    return refreshed;
+  }
+
+  /** The events of children arrive here too. */
+  private final class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+      // A child that has read nothing yet can be found only until another one takes its id.
+      updater.source().provenance().guardChildren();
+      updater
+          .contexts()
+          .active()
+          .filter(one -> !one.refreshed && one.context.equals(event.getApplicationContext()))
+          .forEach(BeanTracker::finishRefresh);
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+      return false;
+    }
+  }
+
+  /** Tracks the singletons whose creation had begun before the context was adopted. */
+  private void finishRefresh() {
+    for (String name : factory.getBeanDefinitionNames()) {
+      if (isAdopted() && !tracked.contains(name) && factory.containsSingleton(name)) {
+        Stream.iterate(
+                factory.getSingleton(name), Objects::nonNull, AopProxyUtils::getSingletonTarget)
+            .reduce((proxy, target) -> target)
+            .ifPresent(bean -> track(bean, name, adoptedWith.orElseThrow()));
+      }
+    }
+    refreshed = true;
   }
 
   /** The target with this key, created if there is none. */
@@ -89,14 +182,24 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     }
   }
 
+  boolean isOnlyInjectedAsLive(Class<?> type, String name) {
+    return updater.contexts().active().anyMatch(one -> one.hasTarget(type))
+        && updater
+            .contexts()
+            .active()
+            .allMatch(one -> one.factory.getDependentBeans(name).length == 0);
+  }
+
   List<Target> targets() {
+    // In this order, a bean that is being created is in at least one of the lists.
+    List<Target> defined = refreshed ? definitions.targetsExcept(tracked) : List.of();
     code.examineNewBeans();
     synchronized (targets) {
-      return List.copyOf(targets.values());
+      return Stream.concat(targets.values().stream(), defined.stream()).toList();
     }
   }
 
-  /** What the beans that were created so far ask for. */
+  /** Returns what the beans ask for, including those that do not exist yet. */
   public List<Declaration> declarations() {
     return targets().stream().flatMap(target -> target.declarations().stream()).toList();
   }
@@ -106,7 +209,7 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     return follows && code.isOwn(type);
   }
 
-  private Optional<RootBeanDefinition> definition(String name) {
+  Optional<RootBeanDefinition> definition(String name) {
     return name != null
             && factory.containsBeanDefinition(name)
             && factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition root
@@ -121,14 +224,20 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   @Override
   public Object postProcessBeforeInstantiation(Class<?> type, String name) {
     if (definition(name).filter(BeanTracker::isLasting).isPresent()) {
-      updater.source().lookups.creating(name, factory::isCurrentlyInCreation);
+      updater.source().lookups.creating(() -> factory.isCurrentlyInCreation(name));
+    }
+    if (definition(name).filter(RootBeanDefinition::isSingleton).isPresent()) {
+      // A constructor gets its values during instantiation, and so do fields after AOT processing.
+      INSTANTIATED.get().put(name, updater.source().current());
     }
     return null;
   }
 
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String name) {
-    if (definition(name).isPresent()) {
+    if (definition(name).filter(RootBeanDefinition::isSingleton).isPresent()) {
+      INSTANTIATED.get().putIfAbsent(name, updater.source().current());
+    } else if (definition(name).isPresent()) {
       INSTANTIATED.get().put(name, updater.source().current());
     } else {
       // An object that is autowired by hand is not always initialized.
@@ -139,9 +248,14 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
+    Values values = INSTANTIATED.get().remove(name);
     // Spring does not populate records.
-    Values values =
-        bean instanceof Record ? updater.source().current() : INSTANTIATED.get().remove(name);
+    if (values == null && bean instanceof Record) {
+      values = updater.source().current();
+    }
+    if (values == null && isRefreshing() && definition(name).isPresent()) {
+      values = adoptedWith.orElse(null);
+    }
     // Spring Cloud initializes existing beans again.
     if (values != null && !factory.containsSingleton(name)) {
       track(bean, name, values);
@@ -156,17 +270,11 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     boolean lasting =
         definition.filter(BeanTracker::isLasting).isPresent()
             || updater.source().lookups.isStartupCode();
-    if (definition.isPresent()
-        && factory.getBeanDefinition(name) instanceof ScannedGenericBeanDefinition) {
-      code.addPackageOf(type);
-    }
+    definition.ifPresent(one -> noteIfScanned(name, one, type));
     if (lasting) {
       code.add(type, definition, values);
     }
-    List<Member> injected = new ArrayList<>(members.computeIfAbsent(type, BeanTracker::membersOf));
-    factoryMethod.ifPresent(method -> injected.removeIf(Constructor.class::isInstance));
-    factoryMethod.filter(BeanTracker::hasValueParameter).ifPresent(injected::add);
-    for (Member member : injected) {
+    for (Member member : injectedMembers(type, factoryMethod)) {
       boolean creates =
           member instanceof Constructor<?> || factoryMethod.equals(Optional.of(member));
       ValueTarget target =
@@ -185,6 +293,27 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
       target.add(bean, values, lasting, factoryMethod.isPresent());
       updater.created(target, values);
     }
+    definition.ifPresent(one -> tracked.add(name));
+  }
+
+  /** After AOT processing, only its short name tells a scanned component from an imported one. */
+  void noteIfScanned(String name, RootBeanDefinition definition, Class<?> type) {
+    if (factory.getBeanDefinition(name) instanceof ScannedGenericBeanDefinition
+        || (AotDetector.useGeneratedArtifacts()
+            && !isAdopted()
+            && !name.contains(".")
+            && definition.getResolvedFactoryMethod() == null
+            && isAnnotated(type, Component.class))) {
+      code.addPackageOf(type);
+    }
+  }
+
+  /** Returns the fields, methods and constructors through which a bean gets a {@code @Value}. */
+  List<Member> injectedMembers(Class<?> type, Optional<Method> factoryMethod) {
+    List<Member> injected = new ArrayList<>(members.computeIfAbsent(type, BeanTracker::membersOf));
+    factoryMethod.ifPresent(method -> injected.removeIf(Constructor.class::isInstance));
+    factoryMethod.filter(BeanTracker::hasValueParameter).ifPresent(injected::add);
+    return injected;
   }
 
   private static List<Member> membersOf(Class<?> type) {

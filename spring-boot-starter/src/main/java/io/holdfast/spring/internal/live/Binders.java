@@ -1,6 +1,8 @@
 package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.spring.internal.Declaration;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
@@ -39,6 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.core.env.PropertySource;
@@ -57,6 +61,7 @@ import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
  */
 final class Binders {
   private final ConfigurableApplicationContext context;
+  private final StorePropertySource stored;
   private final Supplier<List<ConversionService>> conversions =
       SingletonSupplier.of(this::conversionServices);
   private final Supplier<Validator> beanValidation;
@@ -80,7 +85,8 @@ final class Binders {
   private final Map<PropertySource<?>, ConfigurationPropertySource> adapters =
       new ConcurrentHashMap<>();
 
-  Binders(ConfigurableApplicationContext context) {
+  Binders(ConfigurableApplicationContext context, StorePropertySource stored) {
+    this.stored = stored;
     this.context = context;
     this.advisors =
         SingletonSupplier.of(
@@ -104,11 +110,12 @@ final class Binders {
   }
 
   private PropertySources findPropertySources() {
-    PropertySourcesPlaceholderConfigurer configurer =
-        context.getBeanProvider(PropertySourcesPlaceholderConfigurer.class).getIfUnique();
-    return configurer == null
-        ? context.getEnvironment().getPropertySources()
-        : configurer.getAppliedPropertySources();
+    // The configurer of a parent does not have the sources of its child.
+    Collection<PropertySourcesPlaceholderConfigurer> own =
+        context.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values();
+    return own.size() == 1
+        ? own.iterator().next().getAppliedPropertySources()
+        : context.getEnvironment().getPropertySources();
   }
 
   Binder binder() {
@@ -171,6 +178,37 @@ final class Binders {
     return services;
   }
 
+  /** Describes a type, if it or its factory method has {@code @ConfigurationProperties}. */
+  static Optional<Bindable<Object>> bindable(ResolvableType type, Optional<Method> factoryMethod) {
+    List<Annotation> found = new ArrayList<>();
+    for (Class<? extends Annotation> kind :
+        List.of(ConfigurationProperties.class, Validated.class)) {
+      factoryMethod
+          .<Annotation>map(method -> AnnotationUtils.findAnnotation(method, kind))
+          .or(() -> Optional.ofNullable(AnnotationUtils.findAnnotation(type.toClass(), kind)))
+          .ifPresent(found::add);
+    }
+    return Optional.of(Bindable.of(type).withAnnotations(found.toArray(Annotation[]::new)))
+        .filter(one -> one.getAnnotation(ConfigurationProperties.class) != null);
+  }
+
+  /** Creates the value or the object that is declared. */
+  Object evaluate(Declaration declaration) {
+    if (!(declaration instanceof Declaration.Value value)) {
+      return bind(((Declaration.Group) declaration).target());
+    }
+    ConfigurableListableBeanFactory factory = context.getBeanFactory();
+    Object result =
+        factory
+            .getBeanExpressionResolver()
+            .evaluate(
+                factory.resolveEmbeddedValue(value.expression()),
+                new BeanExpressionContext(factory, null));
+    return factory
+        .getTypeConverter()
+        .convertIfNecessary(result, value.type().getType(), value.type());
+  }
+
   /** Binds and validates a new object. */
   <T> T bind(Bindable<T> type) {
     ConfigurationProperties annotation = type.getAnnotation(ConfigurationProperties.class);
@@ -180,7 +218,7 @@ final class Binders {
       T empty = (T) BeanUtils.instantiateClass(type.getType().toClass());
       target = type.withExistingValue(empty);
     }
-    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
+    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler(new LateinitCheck(stored));
     if (annotation.ignoreInvalidFields()) {
       handler = new IgnoreErrorsBindHandler(handler);
     }

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.live;
 
 import java.lang.ref.Reference;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -10,16 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds and guards the contexts that libraries create with the application's properties. Spring
- * tells a parent of a child only after its beans exist, but every context enters its bean factory
- * in a static map when its refresh begins. Thread-safe.
+ * Finds, guards and tracks the contexts that libraries create with the application's properties.
+ * Spring tells a parent of a child only after its beans exist, but every context enters its bean
+ * factory in a static map when its refresh begins. Thread-safe.
  */
 final class ChildContexts {
   private static final String ENVIRONMENT = ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME;
@@ -28,6 +34,8 @@ final class ChildContexts {
   private final Map<?, ?> factories = springsFactories();
   private final Set<Object> seen = ConcurrentHashMap.newKeySet();
   private final Set<ExpressionGuard> guards = Collections.newSetFromMap(new WeakHashMap<>());
+
+  private final Set<BeanTracker> refreshing = ConcurrentHashMap.newKeySet();
 
   ChildContexts(Provenance provenance) {
     this.provenance = provenance;
@@ -55,15 +63,68 @@ final class ChildContexts {
         environmentOf(factory).ifPresent(environment -> guard(entry, factory, environment));
       }
     }
+    if (!refreshing.isEmpty()) {
+      refreshing.removeIf(one -> !one.isRefreshing());
+      if (isInRefresh()) {
+        List<BeanTracker> children = List.copyOf(refreshing);
+        children.forEach(
+            one ->
+                one.updater
+                    .source()
+                    .startingWhile(() -> children.stream().anyMatch(BeanTracker::isRefreshing)));
+      }
+    }
+  }
+
+  /** A library may refresh a child in the thread of a request, which then runs startup code. */
+  private static boolean isInRefresh() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames.anyMatch(
+                    frame ->
+                        frame.getMethodName().equals("refresh")
+                            && frame
+                                .getClassName()
+                                .equals(AbstractApplicationContext.class.getName())));
   }
 
   private synchronized void guard(
       Object entry, ConfigurableListableBeanFactory factory, ConfigurableEnvironment environment) {
     if (readsStore(factory)) {
       ExpressionGuard.installLate(factory, environment, provenance).ifPresent(guards::add);
+      nearestTracker(factory)
+          .filter(
+              one ->
+                  !one.factory.equals(factory)
+                      && provenance.equals(one.updater.source().provenance()))
+          .flatMap(parent -> contextOf(factory).map(parent::adopt))
+          .ifPresent(refreshing::add);
     }
     seen.retainAll(new HashSet<>(factories.values()));
     seen.add(entry);
+  }
+
+  private static Optional<BeanTracker> nearestTracker(BeanFactory factory) {
+    return factory instanceof AbstractBeanFactory known
+        ? known.getBeanPostProcessors().stream()
+            .filter(BeanTracker.class::isInstance)
+            .map(BeanTracker.class::cast)
+            .findFirst()
+            .or(() -> nearestTracker(known.getParentBeanFactory()))
+        : Optional.empty();
+  }
+
+  /** A post-processor of each context hands the context to the beans that ask for it. */
+  private static Optional<ConfigurableApplicationContext> contextOf(BeanFactory factory) {
+    List<ApplicationContext> found = new ArrayList<>();
+    ApplicationContextAware probe = found::add;
+    ((AbstractBeanFactory) factory)
+        .getBeanPostProcessors().stream()
+            .filter(
+                one -> one.getClass().getSimpleName().equals("ApplicationContextAwareProcessor"))
+            .forEach(one -> one.postProcessBeforeInitialization(probe, "probe"));
+    return found.stream().findFirst().map(ConfigurableApplicationContext.class::cast);
   }
 
   private boolean readsStore(ConfigurableListableBeanFactory factory) {

@@ -18,9 +18,7 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.beans.factory.config.PlaceholderConfigurerSupport;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
-import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.expression.StandardBeanExpressionResolver;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
@@ -81,13 +79,6 @@ public final class ExpressionGuard
     context.addBeanFactoryPostProcessor(guard);
     guard.factory.addBeanPostProcessor(guard);
     guard.provenance.watchChildren();
-    // A child that has read nothing yet can be found only until another one takes its id.
-    context.addApplicationListener(
-        (ApplicationEvent event) -> {
-          if (event instanceof ContextRefreshedEvent) {
-            guard.provenance.guardChildren();
-          }
-        });
   }
 
   /** Guards a bean factory whose refresh has begun; empty if it has a guard. */
@@ -125,7 +116,8 @@ public final class ExpressionGuard
       provenance.expectUnknownTemplates();
       return;
     }
-    factory.addEmbeddedValueResolver(text -> provenance.resolving(text, configurers > 1));
+    factory.addEmbeddedValueResolver(
+        text -> provenance.resolving(text, environment.get(), configurers > 1));
     // The context adds this one only if there is no other, and would count the guard's.
     if (configurers == 0) {
       factory.addEmbeddedValueResolver(environment.get()::resolvePlaceholders);

@@ -64,7 +64,7 @@ final class GroupTarget implements Target {
     instances.add(bean, values, lasting);
     reproducible =
         isImmutable()
-            || (isPlain()
+            || (isPlain(type)
                 && (!fromFactoryMethod
                     || (beans.code.isOwn(type)
                         && Fields.same(bean, BeanUtils.instantiateClass(type)))));
@@ -74,7 +74,7 @@ final class GroupTarget implements Target {
     return bindable.getBindMethod() == BindMethod.VALUE_OBJECT;
   }
 
-  private boolean isPlain() {
+  static boolean isPlain(Class<?> type) {
     return !AutoCloseable.class.isAssignableFrom(type)
         && Stream.of(type.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0)
         && Stream.of(type.getDeclaredFields())
@@ -97,9 +97,7 @@ final class GroupTarget implements Target {
 
   /** Whether the application reads the properties only through a {@code Live}. */
   private boolean isUnused() {
-    return beans.hasTarget(type)
-        && beans.factory.getDependentBeans(beanName).length == 0
-        && !beans.code.isProvided(type);
+    return beans.isOnlyInjectedAsLive(type, beanName) && !beans.code.isProvided(type);
   }
 
   @Override

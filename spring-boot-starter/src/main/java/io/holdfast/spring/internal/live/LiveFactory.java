@@ -3,26 +3,19 @@ package io.holdfast.spring.internal.live;
 import io.holdfast.config.Live;
 import io.holdfast.spring.LiveValue;
 import io.holdfast.spring.internal.Declaration;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Member;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
-import org.springframework.beans.factory.config.BeanExpressionContext;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.TypeDescriptor;
-import org.springframework.validation.annotation.Validated;
 
 /** Creates a {@link Live} for each injection point, also in test slices and without a store. */
 final class LiveFactory implements ObjectFactory<Live<?>> {
@@ -53,15 +46,12 @@ final class LiveFactory implements ObjectFactory<Live<?>> {
     ResolvableType type = ((DependencyDescriptor) point).getResolvableType().getGeneric(0);
     LiveValue annotation = point.getAnnotation(LiveValue.class);
     LiveTarget target =
-        annotation == null
-            ? beans.target(type.toClass(), LiveTarget.class, () -> ofGroup(type, point))
-            : beans.target(
-                new InjectionPointKey(point.getMember(), annotation, type),
-                LiveTarget.class,
-                () ->
-                    ofValue(
-                        annotation.value(),
-                        new TypeDescriptor(type, null, point.getAnnotations())));
+        beans.target(
+            annotation == null
+                ? type.toClass()
+                : new InjectionPointKey(point.getMember(), annotation, type),
+            LiveTarget.class,
+            () -> newTarget(type, (DependencyDescriptor) point));
     LiveHolder<Object> holder = target.newHolder();
     if (beans.updater.source().lookups.isStartupCode()) {
       lasting.add(holder);
@@ -71,48 +61,39 @@ final class LiveFactory implements ObjectFactory<Live<?>> {
 
   private record InjectionPointKey(Member member, LiveValue annotation, ResolvableType type) {}
 
-  private LiveTarget ofValue(String expression, TypeDescriptor type) {
-    ConfigurableListableBeanFactory factory = beans.factory;
+  private LiveTarget newTarget(ResolvableType type, DependencyDescriptor point) {
+    Declaration declaration =
+        declarationOf(point)
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "the Live in "
+                            + ValueTarget.titleOf(point.getMember())
+                            + " needs @LiveValue(\"${name}\"), or a type with @ConfigurationProperties"));
     return new LiveTarget(
-        beans,
-        type.getType(),
-        new Declaration.Value(expression, type, true),
-        () -> {
-          Object value =
-              factory
-                  .getBeanExpressionResolver()
-                  .evaluate(
-                      factory.resolveEmbeddedValue(expression),
-                      new BeanExpressionContext(factory, null));
-          return factory.getTypeConverter().convertIfNecessary(value, type.getType(), type);
-        });
+        beans, type.toClass(), declaration, () -> beans.binders.evaluate(declaration));
   }
 
-  private LiveTarget ofGroup(ResolvableType type, InjectionPoint point) {
-    Class<?> raw = type.toClass();
-    ConfigurationProperties annotation =
-        AnnotationUtils.findAnnotation(raw, ConfigurationProperties.class);
-    if (annotation == null) {
-      throw new IllegalStateException(
-          "the Live in "
-              + ValueTarget.titleOf(point.getMember())
-              + " needs @LiveValue(\"${name}\"), or a type with @ConfigurationProperties");
+  /** Returns what an injection point of the type {@code Live} asks for, unless it is invalid. */
+  static Optional<Declaration> declarationOf(DependencyDescriptor point) {
+    ResolvableType type = point.getResolvableType().getGeneric(0);
+    LiveValue value = point.getAnnotation(LiveValue.class);
+    if (value != null) {
+      return Optional.of(
+          new Declaration.Value(
+              value.value(), new TypeDescriptor(type, null, point.getAnnotations()), true));
     }
-    Bindable<?> annotated =
-        Bindable.of(type)
-            .withAnnotations(
-                Stream.of(annotation, AnnotationUtils.findAnnotation(raw, Validated.class))
-                    .filter(Objects::nonNull)
-                    .toArray(Annotation[]::new));
-    Bindable<?> bindable =
-        annotated.withBindMethod(
-            BindConstructorProvider.DEFAULT.getBindConstructor(raw, false) == null
-                ? BindMethod.JAVA_BEAN
-                : BindMethod.VALUE_OBJECT);
-    return new LiveTarget(
-        beans,
-        raw,
-        new Declaration.Group(annotation.prefix(), bindable, true),
-        () -> beans.binders.bind(bindable));
+    return Binders.bindable(type, Optional.empty())
+        .map(
+            one ->
+                one.withBindMethod(
+                    BindConstructorProvider.DEFAULT.getBindConstructor(type.toClass(), false)
+                            == null
+                        ? BindMethod.JAVA_BEAN
+                        : BindMethod.VALUE_OBJECT))
+        .map(
+            one ->
+                new Declaration.Group(
+                    one.getAnnotation(ConfigurationProperties.class).prefix(), one, true));
   }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
@@ -18,7 +18,7 @@ import org.springframework.core.env.PropertySource;
 
 /** Records which properties are looked up, and which of them by startup code. Thread-safe. */
 final class Lookups {
-  private static final ThreadLocal<String> CREATING = new ThreadLocal<>();
+  private static final ThreadLocal<BooleanSupplier> CREATING = new ThreadLocal<>();
   private static final ThreadLocal<String> LAST_NAME = new ThreadLocal<>();
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -54,25 +54,25 @@ final class Lookups {
   final Set<String> unread = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<Thread> starter = Optional.of(Thread.currentThread());
-  private volatile Predicate<String> inCreation = name -> false;
 
   void startupEnded() {
     starter = Optional.empty();
   }
 
-  /** This thread begins to create a singleton, which may be long after the start. */
-  void creating(String bean, Predicate<String> isInCreation) {
-    inCreation = isInCreation;
+  /** This thread begins to create a singleton or a context, which may be long after the start. */
+  void creating(BooleanSupplier isInCreation) {
     if (!isStartupCode()) {
-      CREATING.set(bean);
+      CREATING.set(isInCreation);
     }
   }
 
   /** Whether what this thread reads is likely to be kept. */
   boolean isStartupCode() {
-    String bean = CREATING.get();
-    return Thread.currentThread().equals(starter.orElse(null))
-        || (bean != null && inCreation.test(bean));
+    BooleanSupplier creating = CREATING.get();
+    if (creating != null && !creating.getAsBoolean()) {
+      CREATING.remove();
+    }
+    return Thread.currentThread().equals(starter.orElse(null)) || CREATING.get() != null;
   }
 
   void record(String name, Values values) {

@@ -47,6 +47,7 @@ public final class Provenance {
   private static final class Pending {
     Optional<String> template = Optional.empty();
     boolean expandsAgain;
+    Optional<ConfigurableEnvironment> environment = Optional.empty();
     final Map<String, Origin> ofTemplate = new HashMap<>();
     final Set<Origin> ofEnvironment = new HashSet<>();
   }
@@ -128,13 +129,14 @@ public final class Provenance {
    *
    * @param expandsAgain whether it has several placeholder configurers
    */
-  String resolving(String template, boolean expandsAgain) {
+  String resolving(String template, ConfigurableEnvironment in, boolean expandsAgain) {
     Pending state = pending();
     state.expandsAgain = expandsAgain;
+    state.environment = Optional.of(in);
     state.template = Optional.of(template);
     state.ofTemplate.clear();
     if (expandsAgain) {
-      trace(template, environment).ifPresent(TracedText::checkLiterals);
+      trace(template, in).ifPresent(TracedText::checkLiterals);
     }
     return template;
   }
@@ -285,7 +287,10 @@ public final class Provenance {
       return new TracedText(text);
     }
     Optional<TracedText> exact =
-        state.template.flatMap(one -> trace(one, environment)).filter(one -> one.text.equals(text));
+        state
+            .template
+            .flatMap(one -> trace(one, state.environment.orElseThrow()))
+            .filter(one -> one.text.equals(text));
     TracedText traced = exact.orElseGet(() -> new TracedText(text));
     if (exact.isEmpty()) {
       traced.assume(state.ofTemplate.values(), state.expandsAgain);

@@ -4,12 +4,14 @@ import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.SpringNames;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
@@ -19,21 +21,34 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** The store among the other property sources. Thread-safe. */
+/** The store among the other property sources of each environment. Thread-safe. */
 record Sources(
-    ConfigurableEnvironment environment,
+    List<ConfigurableEnvironment> environments,
     StorePropertySource store,
     Map<String, ConfigurationPropertySource> adapters) {
   private static final System.Logger LOG = System.getLogger(Sources.class.getName());
 
-  Sources(ConfigurableEnvironment environment, StorePropertySource store) {
-    this(environment, store, new ConcurrentHashMap<>());
+  Sources(List<ConfigurableEnvironment> environments, StorePropertySource store) {
+    this(environments, store, new ConcurrentHashMap<>());
+  }
+
+  /** Returns the environment of the first context. */
+  ConfigurableEnvironment environment() {
+    return environments.get(0);
   }
 
   /**
    * The name of a source above the given one that has the property, or the list that it is part of.
+   * It is empty unless each environment has such a source.
    */
   Optional<String> overriding(String name, PropertySource<?> below) {
+    List<String> found =
+        environments.stream().flatMap(one -> overriding(one, name, below).stream()).toList();
+    return found.size() == environments.size() ? Optional.of(found.get(0)) : Optional.empty();
+  }
+
+  private Optional<String> overriding(
+      ConfigurableEnvironment environment, String name, PropertySource<?> below) {
     String list =
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
     ConfigurationPropertyName whole =
@@ -63,6 +78,11 @@ record Sources(
 
   /** Whether a library's wrapper returns a property without asking for the stored one behind it. */
   boolean isCached(String property, String stored, Values values) {
+    return environments.stream().anyMatch(one -> isCached(one, property, stored, values));
+  }
+
+  private boolean isCached(
+      ConfigurableEnvironment environment, String property, String stored, Values values) {
     if (environment.getPropertySources().get(store.getName()) instanceof StorePropertySource) {
       return false;
     }
@@ -88,6 +108,18 @@ record Sources(
    * those names.
    */
   Map<String, Set<String>> referringTo(Set<String> changed, Values values) {
+    Map<String, Set<String>> found = new HashMap<>();
+    for (ConfigurableEnvironment environment : environments) {
+      referringTo(environment, changed, values)
+          .forEach(
+              (name, referenced) ->
+                  found.computeIfAbsent(name, first -> new HashSet<>()).addAll(referenced));
+    }
+    return found;
+  }
+
+  private Map<String, Set<String>> referringTo(
+      ConfigurableEnvironment environment, Set<String> changed, Values values) {
     return store.with(
         values,
         new HashSet<>(),
@@ -106,7 +138,8 @@ record Sources(
                         source instanceof SystemEnvironmentPropertySource
                             ? ConfigurationPropertyName.adapt(name, '_').toString()
                             : name;
-                    if (!referenced.isEmpty() && overriding(property, source).isEmpty()) {
+                    if (!referenced.isEmpty()
+                        && overriding(environment, property, source).isEmpty()) {
                       found.put(property, referenced);
                     }
                   }
@@ -114,6 +147,13 @@ record Sources(
           }
           return found;
         });
+  }
+
+  /** Returns the uniform names that the placeholders of a text look up in any environment. */
+  Set<String> referencesOf(String text) {
+    return environments.stream()
+        .flatMap(one -> references(store.current(), () -> one.resolvePlaceholders(text)).stream())
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -65,9 +65,12 @@ final class StartupCode {
   private final Set<Class<?>> examinedClasses = new HashSet<>();
   private final Set<Class<?>> examinedEvents = new HashSet<>();
 
-  /** Takes the sources of the {@code SpringApplication}. */
-  StartupCode(Set<Object> sources, Lookups lookups) {
+  StartupCode(Lookups lookups) {
     this.lookups = lookups;
+  }
+
+  /** Takes the sources of a {@code SpringApplication}. */
+  void addSources(Set<Object> sources) {
     for (Object source : sources) {
       String name =
           ClassUtils.getPackageName(

@@ -6,6 +6,7 @@ import io.holdfast.formats.keys.StoredProperty;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
@@ -57,6 +58,11 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
 
   public Provenance provenance() {
     return provenance;
+  }
+
+  /** Counts the lookups of this thread as those of startup code while the condition holds. */
+  public void startingWhile(BooleanSupplier condition) {
+    lookups.creating(condition);
   }
 
   Values current() {

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -32,10 +32,12 @@ public final class Updater {
 
   private final StorePropertySource source;
   private final PropertyEvidence evidence;
+  private final StartupCode code;
+  private final Contexts contexts = new Contexts();
   private final Queue<Late> late = new ConcurrentLinkedQueue<>();
   final Listeners listeners = new Listeners();
   private volatile Sources sources;
-  private volatile Supplier<List<Target>> targets = List::of;
+
   private volatile Runnable wake = () -> {};
   private volatile boolean applying;
 
@@ -46,7 +48,8 @@ public final class Updater {
   public Updater(ConfigurableEnvironment environment) {
     source = new StorePropertySource(environment);
     offered = source.current();
-    sources = new Sources(environment, source);
+    sources = new Sources(List.of(environment), source);
+    code = new StartupCode(source.lookups);
     evidence = new PropertyEvidence(source, () -> sources);
   }
 
@@ -58,14 +61,17 @@ public final class Updater {
     return evidence;
   }
 
+  public Contexts contexts() {
+    return contexts;
+  }
+
   Sources sources() {
     return sources;
   }
 
   /** The uniform names that the placeholders of a text look up in the store. */
   public Set<String> referencesOf(String text) {
-    return sources.references(
-        source.current(), () -> sources.environment().resolvePlaceholders(text));
+    return sources.referencesOf(text);
   }
 
   /** Sets the first values. {@code requestApply} has {@link #apply} called again. */
@@ -76,17 +82,21 @@ public final class Updater {
     evidence.startWith(first);
   }
 
-  /** Connects the context, whose environment may be a converted one. */
+  /** Connects a context, whose environment may be a converted one. */
   public BeanTracker attach(
       ConfigurableApplicationContext context, Set<Object> applicationSources, boolean follows) {
-    sources = new Sources(context.getEnvironment(), source);
-    source.provenance().attach(context.getEnvironment());
-    BeanTracker tracker =
-        new BeanTracker(
-            context, this, new StartupCode(applicationSources, source.lookups), follows);
-    LiveFactory.register(tracker);
-    targets = tracker::targets;
-    return tracker;
+    sources =
+        new Sources(
+            Stream.concat(
+                    contexts.active().filter(one -> !one.isAdopted()).map(BeanTracker::context),
+                    Stream.of(context))
+                .map(ConfigurableApplicationContext::getEnvironment)
+                .distinct()
+                .toList(),
+            source);
+    source.provenance().attach(sources.environment());
+    code.addSources(applicationSources);
+    return BeanTracker.attach(context, this, code, follows, Optional.empty());
   }
 
   public void startupEnded() {
@@ -127,7 +137,7 @@ public final class Updater {
             || snapshot.revision() != offered.snapshot.revision()
             || !snapshot.differences(offered.snapshot).isEmpty();
     try {
-      List<Target> all = targets.get();
+      List<Target> all = contexts.targets();
       if (applying) {
         offer(offered.changedTo(snapshot), all);
       }

@@ -21,15 +21,13 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
-import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.Validated;
 
@@ -53,18 +51,16 @@ final class BoundClass {
       Optional<String> group,
       boolean validated,
       boolean created,
-      Supplier<Optional<Object>> initial) {
-    static Place ofNew(String name, ResolvableType type, boolean validated) {
-      return new Place(name, Optional.of(name), validated, true, blank(type));
-    }
-  }
+      Supplier<Optional<Object>> initial) {}
 
   private final Conversions conversions;
+  private final Defaults defaults;
   private final Unchecked unchecked;
   private final List<Draft> found = new ArrayList<>();
   private final Deque<Class<?>> enclosing = new ArrayDeque<>();
 
-  private BoundClass(Conversions conversions, Unchecked unchecked) {
+  private BoundClass(Conversions conversions, Binder current, Unchecked unchecked) {
+    this.defaults = new Defaults(current);
     this.conversions = conversions;
     this.unchecked = unchecked;
   }
@@ -79,8 +75,12 @@ final class BoundClass {
    * @param fromFactory whether a {@code @Bean} method creates it, which may set defaults
    */
   static List<Draft> of(
-      Declaration.Group group, boolean fromFactory, Conversions conversions, Unchecked unchecked) {
-    BoundClass walk = new BoundClass(conversions, unchecked);
+      Declaration.Group group,
+      boolean fromFactory,
+      Conversions conversions,
+      Binder current,
+      Unchecked unchecked) {
+    BoundClass walk = new BoundClass(conversions, current, unchecked);
     String prefix = group.prefix();
     ResolvableType type = group.target().getType();
     ConfigurationProperties options = group.target().getAnnotation(ConfigurationProperties.class);
@@ -93,7 +93,7 @@ final class BoundClass {
               Optional.empty(),
               isValidated(group),
               group.target().getBindMethod() == BindMethod.VALUE_OBJECT,
-              fromFactory ? Optional::empty : blank(type));
+              fromFactory ? Optional::empty : walk.defaults.of(prefix, type));
       if (Conversions.isList(type) && !prefix.isEmpty()) {
         walk.add(root, type, NONE);
       } else if (Map.class.isAssignableFrom(type.toClass())) {
@@ -123,16 +123,8 @@ final class BoundClass {
     return walk.found;
   }
 
-  /** Runs the constructor, so it is used only for a class with constraints. */
-  private static Supplier<Optional<Object>> blank(ResolvableType type) {
-    return SingletonSupplier.of(
-        () -> {
-          try {
-            return Optional.of(new Binder(List.of()).bindOrCreate("blank", Bindable.of(type)));
-          } catch (BindException needsValues) {
-            return Optional.empty();
-          }
-        });
+  private Place ofNew(String name, ResolvableType type, boolean validated) {
+    return new Place(name, Optional.of(name), validated, true, defaults.of(name, type));
   }
 
   /** Any name below this one is accepted. */
@@ -156,7 +148,7 @@ final class BoundClass {
       // The binder may turn the names below it into a map.
       draft.type = isList ? ValueType.UNCHECKED : draft.type;
     } else if (isList && hasMembers(inner)) {
-      add(Place.ofNew(place.name + BoundNames.INDEX, inner, place.validated), inner, NONE);
+      add(ofNew(place.name + BoundNames.INDEX, inner, place.validated), inner, NONE);
     } else if (hasMembers(inner)
         && (draft.type == ValueType.GROUP || !inner.toClass().isInterface())) {
       addMembers(place, type, false);
@@ -186,7 +178,7 @@ final class BoundClass {
     if (BoundNames.pattern(map.name).size() > 2 * DEPTH_MAX) {
       value = ResolvableType.forClass(Object.class);
     }
-    return add(Place.ofNew(entriesOf(map.name, value), value, map.validated), value, NONE);
+    return add(ofNew(entriesOf(map.name, value), value, map.validated), value, NONE);
   }
 
   /** The binder allows dots in a key only for some types of values. */
@@ -239,30 +231,68 @@ final class BoundClass {
     }
   }
 
+  private Place placeOf(String name, Place owner, Member member, boolean constructed) {
+    ResolvableType type = member.type();
+    boolean validated = owner.validated && Validation.cascades(member);
+    if (member.required()) {
+      return new Place(name, owner.group, validated, true, defaults.of(name, type));
+    }
+    Place fresh = ofNew(name, type, validated);
+    if (!validated
+        || owner.initial.get().isEmpty()
+        || member.field().filter(Field::trySetAccessible).isEmpty()) {
+      return constructed
+          ? fresh
+          : new Place(name, Optional.of(name), validated, false, Optional::empty);
+    }
+    Object initial =
+        ReflectionUtils.getField(member.field().orElseThrow(), owner.initial.get().orElseThrow());
+    // The binder replaces the default of a Kotlin parameter as soon as one of its members is set.
+    if (initial == null
+        || (constructed
+            && KotlinDetector.isKotlinType(type.toClass())
+            && !fresh.initial.get().equals(Optional.of(initial)))) {
+      return fresh;
+    }
+    return new Place(
+        name, owner.group, true, constructed, () -> Optional.of(initial).filter(type::isInstance));
+  }
+
+  /** In an optional object, a {@code lateinit} property may never have been meant to be bound. */
+  private static boolean needsLateValue(Place owner, Member member) {
+    return member.isLateinit()
+        && owner.group.isEmpty()
+        && member.annotation(Value.class).isEmpty()
+        && member
+            .field()
+            .filter(Field::trySetAccessible)
+            .flatMap(
+                field ->
+                    owner
+                        .initial
+                        .get()
+                        .filter(blank -> ReflectionUtils.getField(field, blank) == null))
+            .isPresent();
+  }
+
   private void addMember(Place owner, Member member, boolean constructed) {
     ResolvableType type = member.type();
     if (!member.settable() && !hasMembers(type)) {
       return;
     }
     String name = SpringNames.child(owner.name, member.name());
-    boolean validated = owner.validated && Validation.cascades(member);
-    Place place = new Place(name, Optional.of(name), validated, constructed, Optional::empty);
-    if (validated
-        && owner.initial.get().isPresent()
-        && member.field().filter(Field::trySetAccessible).isPresent()) {
-      Object initial =
-          ReflectionUtils.getField(member.field().get(), owner.initial.get().orElseThrow());
-      place =
-          initial == null
-              ? Place.ofNew(name, type, true)
-              : new Place(
-                  name,
-                  owner.group,
-                  true,
-                  constructed,
-                  () -> Optional.of(initial).filter(type::isInstance));
+    int start = found.size();
+    Draft draft =
+        add(placeOf(name, owner, member, constructed), type, member.annotations().toArray(NONE));
+    if (member.required() || needsLateValue(owner, member)) {
+      if (draft.name.equals(name) && (draft.type != ValueType.GROUP || draft.is(Trait.LIST))) {
+        draft.require();
+      } else if (found.stream()
+          .skip(start)
+          .noneMatch(one -> one.is(Trait.REQUIRED) && one.group.equals(owner.group))) {
+        unchecked.add("whether a value is required for", name, "any one of its members is enough");
+      }
     }
-    Draft draft = add(place, type, member.annotations().toArray(NONE));
     if (draft.name.equals(name)) {
       draft.group = owner.group;
       draft.defaultValue =

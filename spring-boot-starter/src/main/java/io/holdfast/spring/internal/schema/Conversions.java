@@ -86,8 +86,12 @@ final class Conversions {
 
   Conversions(ConfigurableListableBeanFactory beans) {
     ConversionService service = beans.getConversionService();
-    replaced = service == null || service.getClass() != ApplicationConversionService.class;
-    added = targetsOf(replaced ? standard : service);
+    // The context of a library has none. Its binder uses Boot's, and editors convert @Value.
+    replaced =
+        service == null
+            ? beans.getParentBeanFactory() == null
+            : service.getClass() != ApplicationConversionService.class;
+    added = targetsOf(replaced || service == null ? standard : service);
     targetsOf(standard).forEach(added::remove);
     ApplicationConversionService.addBeans(
         converterBeans, beans, ConfigurationPropertiesBinding.VALUE);

@@ -41,6 +41,12 @@ final class Draft {
     return traits.contains(trait);
   }
 
+  /** An empty value would be bound as null, unless it is a list or text. */
+  void require() {
+    set(Trait.REQUIRED, true);
+    set(Trait.MAY_BE_EMPTY, is(Trait.LIST) && is(Trait.MAY_BE_EMPTY));
+  }
+
   /** Sets the nanoseconds or bytes that a number without a unit counts. */
   void unit(long size) {
     constraints.add(new Constraint(Constraint.Rule.UNIT, Long.toString(size)));

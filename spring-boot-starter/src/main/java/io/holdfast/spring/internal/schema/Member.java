@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.schema;
 
+import io.holdfast.spring.internal.KotlinTypes;
 import java.beans.Introspector;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.MethodParameter;
@@ -25,12 +27,14 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param annotations those that the binder sees
  * @param settable false if it has only a getter
+ * @param required whether its constructor fails without it
  */
 record Member(
     String javaName,
     ResolvableType type,
     List<Annotation> annotations,
     boolean settable,
+    boolean required,
     Optional<Field> field,
     Optional<Method> getter) {
 
@@ -42,6 +46,10 @@ record Member(
 
   <A extends Annotation> Optional<A> annotation(Class<A> kind) {
     return annotations.stream().filter(kind::isInstance).map(kind::cast).findFirst();
+  }
+
+  boolean isLateinit() {
+    return field.flatMap(KotlinTypes::lateinitGetter).isPresent();
   }
 
   /** None if the class was compiled without the names of parameters. */
@@ -57,6 +65,8 @@ record Member(
               ResolvableType.forMethodParameter(parameter, owner),
               List.of(parameter.getParameterAnnotations()),
               true,
+              KotlinTypes.isRequired(parameter)
+                  && !parameter.hasParameterAnnotation(DefaultValue.class),
               Optional.ofNullable(
                   ReflectionUtils.findField(
                       owner.toClass(), names[index], parameter.getParameterType())),
@@ -81,6 +91,7 @@ record Member(
                   typeOf(owner, getter, candidates),
                   field.map(one -> List.of(one.getAnnotations())).orElse(List.of()),
                   !candidates.isEmpty(),
+                  false,
                   field,
                   getter));
         });

@@ -138,6 +138,18 @@ final class OtherSources {
     }
   }
 
+  /** Adds the names of another context. A property is overridden only if it is in both. */
+  void include(OtherSources other) {
+    Stream.concat(overridden.stream(), other.overridden.stream())
+        .filter(name -> overridden.contains(name) != other.overridden.contains(name))
+        .forEach(provided::add);
+    overridden.retainAll(other.overridden);
+    provided.addAll(other.provided);
+    other.spellings.forEach(spellings::putIfAbsent);
+    other.packaged.forEach(packaged::putIfAbsent);
+    namesKnown &= other.namesKnown;
+  }
+
   List<String> overridden() {
     return List.copyOf(overridden);
   }

@@ -14,12 +14,14 @@ import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.spring.internal.Declaration;
+import io.holdfast.spring.internal.live.BeanTracker;
 import io.holdfast.spring.internal.live.Provenance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +32,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Derives the schema of a Spring Boot application. Equal instances get equal schemas. */
@@ -40,36 +44,21 @@ public final class SpringSchema {
   private static final String TOO_LARGE = "the schema would be larger than 512 KiB";
   private static final String SETTINGS = "the settings of Spring Boot and libraries";
 
-  private final ConfigurableApplicationContext context;
-  private final ConfigurableListableBeanFactory beans;
   private final Provenance provenance;
   private final Unchecked unchecked = new Unchecked();
-  private final Conversions conversions;
+
   private final Metadata metadata;
   private final List<Draft> own = new ArrayList<>();
+  private final Map<ConfigurableApplicationContext, List<Draft>> byContext = new LinkedHashMap<>();
   private final List<Setting> settings = new ArrayList<>();
   private final Set<String> mappings = new TreeSet<>();
 
-  private SpringSchema(
-      ConfigurableApplicationContext context,
-      List<Declaration> declarations,
-      Provenance provenance) {
-    this.context = context;
+  private SpringSchema(List<BeanTracker> contexts, Provenance provenance) {
     this.provenance = provenance;
-    beans = context.getBeanFactory();
-    conversions = new Conversions(beans);
-    metadata = new Metadata(context, unchecked);
-    Expressions expressions = new Expressions(conversions, unchecked, own::add);
-    declarations.stream()
-        .filter(Declaration.Value.class::isInstance)
-        .map(Declaration.Value.class::cast)
-        .forEach(expressions::add);
-    expressions.addSchedules(beans);
-    declarations.stream()
-        .filter(Declaration.Group.class::isInstance)
-        .map(Declaration.Group.class::cast)
-        .sorted(Comparator.comparing(one -> one.prefix() + " " + one.target().getType()))
-        .forEach(this::add);
+    ConfigurableApplicationContext first = contexts.get(0).context();
+    Conversions conversions = new Conversions(first.getBeanFactory());
+    metadata = new Metadata(first, unchecked);
+    contexts.stream().filter(one -> one.context().isActive()).forEach(this::addContext);
     settings.addAll(
         metadata.settings(
             conversions,
@@ -88,30 +77,51 @@ public final class SpringSchema {
 
   /** The schema of a running instance. */
   public static ApplicationSchema build(
-      ConfigurableApplicationContext context,
-      SchemaTarget target,
-      List<Declaration> declarations,
-      Provenance provenance) {
-    return new SpringSchema(context, declarations, provenance).finish(target, false);
+      List<BeanTracker> contexts, SchemaTarget target, Provenance provenance) {
+    return new SpringSchema(contexts, provenance).finish(target, false);
   }
 
   /** The schema for any deployment: of the other property sources, only files count. */
   public static ApplicationSchema buildForFile(
-      ConfigurableApplicationContext context,
-      SchemaTarget target,
-      List<Declaration> declarations,
-      Provenance provenance) {
-    return new SpringSchema(context, declarations, provenance).finish(target, true);
+      List<BeanTracker> contexts, SchemaTarget target, Provenance provenance) {
+    return new SpringSchema(contexts, provenance).finish(target, true);
   }
 
-  private void add(Declaration.Group group) {
+  /** Each context has its own converters and property sources. */
+  private void addContext(BeanTracker tracker) {
+    ConfigurableApplicationContext context = tracker.context();
+    List<Declaration> declarations = tracker.declarations();
+    if (declarations.isEmpty() && tracker.isAdopted()) {
+      return;
+    }
+    int start = own.size();
+    Conversions conversions = new Conversions(context.getBeanFactory());
+    Expressions expressions = new Expressions(conversions, unchecked, own::add);
+    declarations.stream()
+        .filter(Declaration.Value.class::isInstance)
+        .map(Declaration.Value.class::cast)
+        .forEach(expressions::add);
+    expressions.addSchedules(context.getBeanFactory());
+    declarations.stream()
+        .filter(Declaration.Group.class::isInstance)
+        .map(Declaration.Group.class::cast)
+        .sorted(Comparator.comparing(one -> one.prefix() + " " + one.target().getType()))
+        .forEach(group -> add(group, context, conversions));
+    byContext.put(context, new ArrayList<>(own.subList(start, own.size())));
+  }
+
+  private void add(
+      Declaration.Group group, ConfigurableApplicationContext context, Conversions conversions) {
+    ConfigurableListableBeanFactory beans = context.getBeanFactory();
+    Binder current = Binder.get(context.getEnvironment());
     Class<?> type = group.target().getType().toClass();
     boolean fromFactory =
         Stream.of(beans.getBeanNamesForType(type, true, false))
             .anyMatch(
                 name ->
                     beans.containsBeanDefinition(name)
-                        && beans.getBeanDefinition(name).getFactoryMethodName() != null);
+                        && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition root
+                        && root.getResolvedFactoryMethod() != null);
     boolean ofApplication =
         AutoConfigurationPackages.has(beans)
             && AutoConfigurationPackages.get(beans).stream()
@@ -120,12 +130,12 @@ public final class SpringSchema {
     if (ofApplication
         || BoundClass.isValidated(group)
         || !(ofBoot || metadata.describes(group.prefix()))) {
-      own.addAll(BoundClass.of(group, fromFactory, conversions, unchecked));
+      own.addAll(BoundClass.of(group, fromFactory, conversions, current, unchecked));
       if (!ofBoot && !group.prefix().isEmpty()) {
         mappings.add(group.prefix());
       }
     } else {
-      BoundClass.of(group, fromFactory, conversions, new Unchecked()).stream()
+      BoundClass.of(group, fromFactory, conversions, current, new Unchecked()).stream()
           .filter(one -> !one.is(Trait.CLOSED))
           .map(Draft::setting)
           .forEach(settings::add);
@@ -133,16 +143,24 @@ public final class SpringSchema {
   }
 
   private ApplicationSchema finish(SchemaTarget target, boolean forFile) {
-    OtherSources sources =
-        new OtherSources(
-            context, target, forFile, own.stream().map(one -> one.name).toList(), unchecked);
+    List<String> declared = own.stream().map(one -> one.name).toList();
+    List<OtherSources> all = new ArrayList<>();
+    byContext.forEach(
+        (context, drafts) -> {
+          OtherSources ofContext = new OtherSources(context, target, forFile, declared, unchecked);
+          drafts.forEach(ofContext::complete);
+          all.add(ofContext);
+        });
+    OtherSources sources = all.get(0);
+    all.stream().skip(1).forEach(sources::include);
     RuntimeSchema runtime = RuntimeSchema.of(settings);
-    Map<String, String> secrets = secrets(sources.packaged());
+    Map<String, String> secrets = secrets(all);
     addIndirect(sources.packaged(), secrets.values(), runtime);
+    own.stream().skip(declared.size()).forEach(sources::complete);
     Set<String> overridden =
         sources.overridden().stream().map(SpringNames::letters).collect(Collectors.toSet());
     for (Draft draft : own) {
-      sources.complete(draft);
+
       if (mayContainCode(draft)) {
         draft.traits.removeAll(
             Set.of(Trait.NO_EXPRESSION, Trait.OPERAND, Trait.SINGLE_QUOTED, Trait.DOUBLE_QUOTED));
@@ -248,7 +266,7 @@ public final class SpringSchema {
   }
 
   /** The secrets and all that they refer to, by their uniform names. */
-  private Map<String, String> secrets(Map<String, String> packaged) {
+  private Map<String, String> secrets(List<OtherSources> sources) {
     Map<String, List<String>> values = new HashMap<>();
     TreeSet<String> pending = new TreeSet<>();
     BiConsumer<String, String> add =
@@ -260,7 +278,7 @@ public final class SpringSchema {
             pending.add(name);
           }
         };
-    packaged.forEach(add);
+    sources.forEach(one -> one.packaged().forEach(add));
     own.forEach(one -> add.accept(one.name, one.defaultValue.orElse("")));
     Map<String, String> secrets = new HashMap<>();
     while (!pending.isEmpty()) {

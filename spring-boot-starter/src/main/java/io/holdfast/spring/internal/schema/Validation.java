@@ -33,9 +33,13 @@ final class Validation {
   private Validation() {}
 
   private static Stream<AnnotatedType> types(Member member) {
-    return Stream.concat(
-        member.field().map(Field::getAnnotatedType).stream(),
-        member.getter().map(Method::getAnnotatedReturnType).stream());
+    return places(member).map(Validation::typeOf);
+  }
+
+  private static AnnotatedType typeOf(AnnotatedElement place) {
+    return place instanceof Field field
+        ? field.getAnnotatedType()
+        : ((Method) place).getAnnotatedReturnType();
   }
 
   private static Stream<AnnotatedElement> places(Member member) {
@@ -82,13 +86,14 @@ final class Validation {
     boolean isMap = Map.class.isAssignableFrom(member.type().toClass());
     boolean isList = Conversions.isList(member.type());
     if (draft.type != ValueType.UNCHECKED) {
-      types(member)
-          .flatMap(type -> Limits.of(type, draft.type).stream())
+      places(member)
+          .flatMap(place -> Limits.of(place, typeOf(place), draft.type).stream())
           .distinct()
           .forEach(draft.constraints::add);
     }
-    types(member)
-        .flatMap(type -> Limits.unsupported(type).stream())
+    Stream.concat(places(member), types(member))
+        .flatMap(place -> Limits.unsupported(place).stream())
+        .distinct()
         .filter(
             one ->
                 !(one.equals("@NotNull") && has(member, NotNull.class))
@@ -107,12 +112,14 @@ final class Validation {
       draft.constraints.add(
           new Constraint(isList ? Constraint.Rule.MIN_SIZE : Constraint.Rule.MIN_LENGTH, "1"));
     }
+    if (draft.is(Trait.REQUIRED)) {
+      return;
+    }
     Optional<Field> field = member.field().filter(Field::trySetAccessible);
     if (field.isEmpty() || blank.get().isEmpty()) {
       unchecked.add("whether a value is required for", draft.name, "its default is not known");
     } else if (violates(initial(member, blank.get().orElseThrow()), member, draft)) {
-      draft.set(Trait.REQUIRED, true);
-      draft.set(Trait.MAY_BE_EMPTY, isList && draft.is(Trait.MAY_BE_EMPTY));
+      draft.require();
     }
   }
 
@@ -120,7 +127,7 @@ final class Validation {
   private static Object initial(Member member, Object owner) {
     Optional<Method> getter =
         member.getter().filter(one -> one.getAnnotations().length > 0 && one.trySetAccessible());
-    return getter.isPresent()
+    return getter.isPresent() && !member.isLateinit()
         ? ReflectionUtils.invokeMethod(getter.get(), owner)
         : ReflectionUtils.getField(member.field().orElseThrow(), owner);
   }

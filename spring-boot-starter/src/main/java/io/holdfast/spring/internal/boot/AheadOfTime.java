@@ -1,0 +1,52 @@
+package io.holdfast.spring.internal.boot;
+
+import io.holdfast.spring.HoldfastConfig;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/**
+ * Supports Spring's AOT processing, which evaluates conditions during the build. The build reads no
+ * store and cannot know whether the deployment has one, so it assumes that it does.
+ */
+final class AheadOfTime {
+  private AheadOfTime() {}
+
+  static boolean isProcessing() {
+    return Boolean.getBoolean("spring.aot.processing");
+  }
+
+  /** Prepares a context that has no store. */
+  static void prepare(ConfigurableListableBeanFactory factory) {
+    if (isProcessing()) {
+      // Conditions find a singleton, but no code is generated for it.
+      factory.registerSingleton(
+          Instance.BEAN_NAME,
+          Proxy.newProxyInstance(
+              HoldfastConfig.class.getClassLoader(),
+              new Class<?>[] {HoldfastConfig.class},
+              (proxy, method, arguments) -> {
+                throw new IllegalStateException(
+                    "the store is not read during AOT processing; use HoldfastConfig only at run time");
+              }));
+    } else if (AotDetector.useGeneratedArtifacts()
+        && factory instanceof BeanDefinitionRegistry registry) {
+      Stream.of(factory.getBeanDefinitionNames())
+          .filter(
+              name -> name.startsWith("holdfast") && needsStore(factory.getBeanDefinition(name)))
+          .forEach(registry::removeBeanDefinition);
+    }
+  }
+
+  private static boolean needsStore(BeanDefinition definition) {
+    Method method =
+        definition instanceof RootBeanDefinition root ? root.getResolvedFactoryMethod() : null;
+    return method != null && List.of(method.getParameterTypes()).contains(SpringStore.class);
+  }
+}

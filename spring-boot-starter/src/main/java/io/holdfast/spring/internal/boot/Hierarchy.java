@@ -1,0 +1,45 @@
+package io.holdfast.spring.internal.boot;
+
+import java.util.Optional;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.builder.ParentContextApplicationContextInitializer;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** Finds out how a starting {@code SpringApplication} is related to other contexts. */
+final class Hierarchy {
+  private Hierarchy() {}
+
+  /** Returns the parent that the context will get. Boot's initializer has no getter for it. */
+  static Optional<ApplicationContext> parentOf(SpringApplication application) {
+    for (ApplicationContextInitializer<?> one : application.getInitializers()) {
+      if (one instanceof ParentContextApplicationContextInitializer initializer) {
+        GenericApplicationContext probe = new GenericApplicationContext();
+        initializer.initialize(probe);
+        return Optional.ofNullable(probe.getParent());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether a child or a sibling starts after the application that this thread is running.
+   * Boot does not announce that, but it is the only reason for a builder to call a builder's {@code
+   * run}.
+   */
+  static boolean hasNextContext() {
+    String application = SpringApplication.class.getName();
+    return StackWalker.getInstance()
+            .walk(
+                frames ->
+                    frames
+                        .map(StackWalker.StackFrame::getClassName)
+                        .dropWhile(name -> !name.equals(application))
+                        .dropWhile(application::equals)
+                        .takeWhile(SpringApplicationBuilder.class.getName()::equals)
+                        .count())
+        > 1;
+  }
+}

@@ -1,0 +1,62 @@
+package io.holdfast.spring.internal.boot;
+
+import io.holdfast.spring.internal.live.StorePropertySource;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/** Decides where the store stands among the property sources. */
+final class Precedence {
+  private Precedence() {}
+
+  /**
+   * Inserts the store above all files, whichever of them has the import. Later imports that are not
+   * files, such as config trees, stay above the store, so they also move above the files.
+   */
+  static void insert(StorePropertySource store, MutablePropertySources sources) {
+    // A child may share the environment of its parent.
+    if (StorePropertySource.unwrapped(sources.get(store.getName()))
+            instanceof StorePropertySource present
+        && present.provenance().equals(store.provenance())) {
+      return;
+    }
+    sources.remove(store.getName());
+    List<PropertySource<?>> below =
+        sources.stream()
+            .dropWhile(one -> !isFile(one) && !(one instanceof StoreImport.Marker))
+            .toList();
+    if (below.isEmpty()) {
+      sources.addLast(store);
+      return;
+    }
+    sources.addBefore(below.get(0).getName(), store);
+    if (below.stream().anyMatch(StoreImport.Marker.class::isInstance)) {
+      below.stream()
+          .takeWhile(one -> !(one instanceof StoreImport.Marker))
+          .filter(one -> !isFile(one))
+          .forEach(later -> sources.addBefore(store.getName(), later));
+    }
+  }
+
+  /**
+   * Spring appends the sources of a parent to those of its child. If both have loaded the same
+   * file, this moves the store and the sources that override it above that file again.
+   */
+  static void inherit(
+      PropertySource<?> store, MutablePropertySources parent, MutablePropertySources child) {
+    Optional<PropertySource<?>> shared =
+        child.stream().filter(one -> isFile(one) && parent.contains(one.getName())).findFirst();
+    shared.ifPresent(
+        file ->
+            parent.stream()
+                .limit(parent.precedenceOf(store) + 1L)
+                .filter(one -> child.precedenceOf(one) > child.precedenceOf(file))
+                .forEach(one -> child.addBefore(file.getName(), child.get(one.getName()))));
+  }
+
+  private static boolean isFile(PropertySource<?> source) {
+    return source.getName().startsWith("Config resource ")
+        || source.getName().equals("defaultProperties");
+  }
+}

@@ -1,0 +1,85 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.spring.internal.Declaration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.core.convert.ConversionFailedException;
+
+/** Validates one declaration of a bean that does not exist yet. */
+final class DefinedTarget implements Target {
+  private final BeanTracker beans;
+  private final String title;
+  private final Declaration declaration;
+  private final boolean reproducible;
+  private final Expressions expressions;
+
+  /** A group is {@code reproducible} if a new object of its class may be bound. */
+  DefinedTarget(BeanTracker beans, String title, Declaration declaration, boolean reproducible) {
+    this.beans = beans;
+    this.title = title;
+    this.declaration = declaration;
+    this.reproducible = reproducible;
+    this.expressions =
+        new Expressions(
+            beans,
+            declaration instanceof Declaration.Value value
+                ? List.of(value.expression())
+                : List.of());
+  }
+
+  @Override
+  public String title() {
+    return title;
+  }
+
+  @Override
+  public List<Declaration> declarations() {
+    return List.of(declaration);
+  }
+
+  @Override
+  public boolean reads(String name) {
+    return declaration instanceof Declaration.Group group
+        ? SpringNames.isUnder(name, SpringNames.uniform(group.prefix()))
+        : expressions.reads(name);
+  }
+
+  @Override
+  public void prepare(Update update) {
+    expressions.prepare(update);
+    if (!reproducible && declaration instanceof Declaration.Group group) {
+      update.effects.forEach(
+          effect ->
+              update.withNewValues(() -> beans.binders.convert(group.target(), effect.name())));
+      return;
+    }
+    // A bean that is never used may lack required values, and must not block other changes.
+    boolean wasValid = update.withOldValues(this::failure).isEmpty();
+    Optional<RuntimeException> failure = update.withNewValues(this::failure);
+    if (failure.isPresent() && (wasValid || isCausedByValue(failure.get()))) {
+      throw failure.get();
+    }
+  }
+
+  private Optional<RuntimeException> failure() {
+    try {
+      beans.binders.evaluate(declaration);
+      return Optional.empty();
+    } catch (RuntimeException invalid) {
+      return Optional.of(invalid);
+    }
+  }
+
+  private static boolean isCausedByValue(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            one ->
+                one instanceof TypeMismatchException
+                    || one instanceof ConversionFailedException
+                    || one instanceof StoredCodeException);
+  }
+}

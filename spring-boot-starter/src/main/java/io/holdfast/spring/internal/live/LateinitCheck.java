@@ -1,0 +1,54 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.spring.internal.KotlinTypes;
+import java.lang.reflect.Field;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Rejects the deletion of a value that a Kotlin {@code lateinit} property holds. Spring would bind
+ * the object, and its next use would fail.
+ */
+record LateinitCheck(StorePropertySource store) implements BindHandler {
+  @Override
+  public void onFinish(
+      ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+    // A nested bean is not a result if none of its properties is set.
+    Object bound =
+        result == null
+                && target.getValue() != null
+                && KotlinDetector.isKotlinType(target.getType().toClass())
+            ? target.getValue().get()
+            : result;
+    if (bound == null || !KotlinDetector.isKotlinType(bound.getClass())) {
+      return;
+    }
+    for (Field field : Fields.of(bound.getClass())) {
+      if (ReflectionUtils.getField(field, bound) == null) {
+        // The exception of the getter names the property.
+        KotlinTypes.lateinitGetter(field)
+            .filter(
+                getter ->
+                    isDeleted(SpringNames.child(name.toString(), field.getName()))
+                        && getter.trySetAccessible())
+            .ifPresent(getter -> ReflectionUtils.invokeMethod(getter, bound));
+      }
+    }
+  }
+
+  private boolean isDeleted(String property) {
+    return has(store.current(), property) && !has(store.visible(), property);
+  }
+
+  private static boolean has(Values values, String property) {
+    String uniform = SpringNames.uniform(property);
+    return Stream.of(values.names)
+        .anyMatch(one -> SpringNames.isUnder(SpringNames.uniform(one), uniform));
+  }
+}
