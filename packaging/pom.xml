@@ -136,6 +136,15 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${project.basedir}/install-member</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/holdfast</prefix>
+                    <filemode>755</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${project.basedir}/settings</src>
                   <dst>/etc/default/holdfast</dst>
                   <conffile>true</conffile>

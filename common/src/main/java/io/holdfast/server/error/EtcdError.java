@@ -176,6 +176,10 @@ public enum EtcdError {
       StatusCode.PERMISSION_DENIED,
       "holdfast: an emergency write requires the privilege emergency-write"),
   RESERVED_KEY(StatusCode.PERMISSION_DENIED, "holdfast: reserved key"),
+  AUTHENTICATION_IS_REQUIRED(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: authentication cannot be disabled; first restart all members without"
+          + " --initial-root-password-file"),
   /** This and the next have no counterparts in etcd, which encrypts nothing. */
   NO_ENCRYPTION_KEY(
       StatusCode.FAILED_PRECONDITION,

@@ -9,6 +9,7 @@ import io.holdfast.server.member.Member;
 import io.holdfast.server.ops.RpcMetrics;
 import io.holdfast.server.ops.SlowWork;
 import io.holdfast.server.rest.http.ServedMember;
+import io.holdfast.server.service.HealthFacts;
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Optional;
@@ -23,17 +24,18 @@ final class ClientPort implements AutoCloseable {
 
   private final ClientApi api;
   private final Listeners listeners;
+  private final ServerProcess process;
+  private final Member member;
+  private final RestRoutes rest;
+  private final ServedMember served;
+  private volatile boolean listening;
+  private boolean departed;
 
-  private ClientPort(ClientApi api, Listeners listeners) {
-    this.api = api;
-    this.listeners = listeners;
-  }
-
-  /**
-   * @throws StartupException when an address cannot be listened on; nothing is left open then
-   */
-  static ClientPort open(
-      ServerProcess process, Member member, RestRoutes rest, RpcMetrics metrics) {
+  /** Builds the API, which no client can reach before {@link #listen}. */
+  ClientPort(ServerProcess process, Member member, RestRoutes rest, RpcMetrics metrics) {
+    this.process = process;
+    this.member = member;
+    this.rest = rest;
     ServerOptions options = process.options();
     ClientApi.UseCases useCases =
         new ClientApi.UseCases(
@@ -47,7 +49,7 @@ final class ClientPort implements AutoCloseable {
             member.auth(),
             member.extensions(),
             member::health);
-    ClientApi api =
+    api =
         new ClientApi(
             useCases,
             new ClientApi.Options(
@@ -56,16 +58,32 @@ final class ClientPort implements AutoCloseable {
                 member.memory()),
             metrics,
             new SlowWork(options.logging().slowRequest(), SparseLog.of(LOG)));
-    rest.open(
-        new ServedMember(api.channel(), useCases, api.memory(), options.pages().certificateAuth()));
-    ClientPort port = new ClientPort(api, new Listeners(options, process.tls()));
+    served =
+        new ServedMember(api.channel(), useCases, api.memory(), options.pages().certificateAuth());
+    listeners = new Listeners(options, process.tls());
+  }
+
+  /** Returns the member's health, which is not ready before clients can connect. */
+  HealthFacts health() {
+    return listening ? member.health() : member.health().notCaughtUp();
+  }
+
+  /**
+   * Opens the listeners, unless the member is stopping.
+   *
+   * @throws StartupException when an address cannot be listened on
+   */
+  synchronized void listen() {
+    if (departed) {
+      return;
+    }
+    rest.open(served);
     try {
-      port.listen(options, Optional.of(process.httpServer()));
+      listen(process.options(), Optional.of(process.httpServer()));
     } catch (StartupException refused) {
-      port.close();
+      close();
       throw refused;
     }
-    return port;
   }
 
   private void listen(ServerOptions options, Optional<String> httpServer) {
@@ -80,6 +98,7 @@ final class ClientPort implements AutoCloseable {
         options.listenClientHttpUrls(),
         httpServer,
         these -> ClientListener.start(these, List.of(), List.of(), api::memory));
+    listening = true;
   }
 
   /** Where clients are really served, as {@code host:port} or URL, with commas between. */
@@ -88,7 +107,8 @@ final class ClientPort implements AutoCloseable {
   }
 
   /** Stops listening, and sends the clients elsewhere with their new calls; open ones go on. */
-  void depart() {
+  synchronized void depart() {
+    departed = true;
     listeners.depart();
   }
 

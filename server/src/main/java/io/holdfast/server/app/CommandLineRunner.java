@@ -11,6 +11,7 @@ import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.cli.audit.AuditCommand;
 import io.holdfast.server.cli.bench.BenchCommand;
 import io.holdfast.server.cli.certificate.CertCommand;
+import io.holdfast.server.cli.certificate.InitCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.EditCommand;
 import io.holdfast.server.cli.content.ExportCommand;
@@ -80,6 +81,7 @@ final class CommandLineRunner {
     commands.put("elect", ElectCommand::new);
     commands.putAll(AdministrationCommands.all());
     commands.put("audit", AuditCommand::new);
+    commands.put("init", InitCommand::new);
     commands.put("cert", CertCommand::new);
     commands.put("snapshot", CommandLineRunner::snapshot);
     commands.put("bench", BenchCommand::new);

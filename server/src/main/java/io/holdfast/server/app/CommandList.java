@@ -15,7 +15,7 @@ final class CommandList {
 
   private static final List<Section> SECTIONS =
       List.of(
-          new Section("Server", "server", "demo"),
+          new Section("Server", "server", "init", "demo"),
           new Section("Key-value", "put", "get", "del", "watch", "txn"),
           new Section(
               "Configuration",

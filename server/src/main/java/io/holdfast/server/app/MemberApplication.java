@@ -57,19 +57,23 @@ public class MemberApplication implements QuarkusApplication {
       metricsPort.open(process);
       member = process.member().await();
       enableConsoleSso(options, member);
-      clients = ClientPort.open(process, member, rest, metrics.calls());
+      clients = new ClientPort(process, member, rest, metrics.calls());
+      observed.observe(
+          clients::health, member::counters, member.extensions().all(MetricSource.class));
+      GracefulEnd end = GracefulEnd.onSignal(clients, member);
+      process.stop().guard(member);
+      process.compilation().started();
+      RunningProcess.register(DataFiles.of(options));
+      member.removed().thenAccept(end::afterRemoval);
+      // Probes and signals already work while a bootstrap waits for the other members.
+      member.secured().toCompletableFuture().join();
+      clients.listen();
     } catch (StartupException refused) {
       if (member != null) {
         member.close();
       }
       return end(refused);
     }
-    observed.observe(member::health, member::counters, member.extensions().all(MetricSource.class));
-    GracefulEnd end = GracefulEnd.onSignal(clients, member);
-    process.stop().guard(member);
-    process.compilation().started();
-    RunningProcess.register(DataFiles.of(options));
-    member.removed().thenAccept(end::afterRemoval);
     member
         .joined()
         .thenRun(

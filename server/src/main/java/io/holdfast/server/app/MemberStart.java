@@ -4,6 +4,7 @@ import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.AuditOptions;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.ops.WorkTimings;
 import java.util.List;
@@ -108,6 +109,7 @@ final class MemberStart {
             .watchProgressNotifyIntervalMillis(limits.watchProgressNotifyInterval().toMillis())
             .integrity(options.integrity())
             .auth(options.auth())
+            .option(BootstrapOptions.class, options.bootstrap())
             .reportedVersion(options.reportedEtcdVersion())
             .product(Versions.product())
             .forceNewCluster(options.forceNewCluster());

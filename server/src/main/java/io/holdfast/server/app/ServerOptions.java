@@ -8,6 +8,7 @@ import io.holdfast.server.member.config.AuditOptions;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.AutoCompaction;
 import io.holdfast.server.member.config.BackupSchedule;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.Discovery;
 import io.holdfast.server.member.config.IntegrityOptions;
 import io.holdfast.server.member.config.StatefulSet;
@@ -22,7 +23,7 @@ import java.util.Optional;
 
 /**
  * What one start of a member was asked for, typed and checked against itself. Nothing here has
- * touched the disk, or the network except for {@code --discovery-srv}.
+ * written to the disk, or used the network except for {@code --discovery-srv}.
  *
  * @param walDir where the log lies, when not inside the data directory
  * @param initialCluster peer URLs of every member by name; of importance only to a member without
@@ -60,6 +61,7 @@ public record ServerOptions(
     Logging logging,
     Optional<BackupSchedule> backupSchedule,
     Optional<ArchiveOptions> archive,
+    BootstrapOptions bootstrap,
     boolean forceNewCluster,
     String reportedEtcdVersion,
     List<String> warnings) {

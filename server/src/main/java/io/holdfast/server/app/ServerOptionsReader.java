@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.driver.shared.internal.GoDuration;
 import io.holdfast.server.app.flag.ArchiveFlags;
+import io.holdfast.server.app.flag.BootstrapFlags;
 import io.holdfast.server.app.flag.DnsBootstrap;
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagValues;
@@ -111,6 +112,7 @@ public final class ServerOptionsReader {
         new LoggingOptionsReader(values, this::path).read(),
         backupSchedule(),
         ArchiveFlags.read(values),
+        BootstrapFlags.read(values, dataDir(name), this::optionalPath),
         values.bool(Flags.FORCE_NEW_CLUSTER),
         reportedEtcdVersion(),
         Stream.of(values.warnings(), warnings, tls.warnings()).flatMap(List::stream).toList());

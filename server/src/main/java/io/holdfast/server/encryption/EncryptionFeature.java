@@ -5,6 +5,9 @@ import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.config.BootstrapOptions;
+import io.holdfast.server.member.duty.SecureBootstrap;
+import io.holdfast.server.mvcc.Key;
 import java.util.List;
 
 /** Installs the API that chooses the encrypted prefixes and the key. */
@@ -14,6 +17,11 @@ public final class EncryptionFeature implements GrpcFeature {
     EncryptionUseCases encryption = new EncryptionUseCases(context);
     context.add(EncryptionUseCases.class, encryption);
     context.add(BindableService.class, new EncryptionGrpcService(encryption));
+    if (BootstrapOptions.of(context.member().config()).encryption()) {
+      context.add(
+          SecureBootstrap.Preparation.class,
+          caller -> encryption.change(caller, List.of(Key.of("")), List.of()));
+    }
   }
 
   @Override

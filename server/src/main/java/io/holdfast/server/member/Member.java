@@ -179,6 +179,14 @@ public final class Member implements AutoCloseable {
     return replica.removed().minimalCompletionStage();
   }
 
+  /**
+   * Completes when clients may be accepted: at once, or with {@code --initial-root-password-file}
+   * when this member's state has authentication enabled.
+   */
+  public CompletionStage<Void> secured() {
+    return duties.bootstrap().done();
+  }
+
   /** The ids of those whose votes count, as far as this member knows. */
   Set<Long> voterIds() {
     return context.node().status().confState().voters();

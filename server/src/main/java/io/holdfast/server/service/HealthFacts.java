@@ -31,4 +31,10 @@ public record HealthFacts(
   public boolean isReady() {
     return recoveryDone && hasLeader() && caughtUp && !joining && !failed;
   }
+
+  /** Returns these facts for a member that cannot serve clients yet. */
+  public HealthFacts notCaughtUp() {
+    return new HealthFacts(
+        recoveryDone, loopIdleMillis, leaderId, false, joining, failed, indexFull);
+  }
 }

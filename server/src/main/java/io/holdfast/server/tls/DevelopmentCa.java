@@ -25,8 +25,8 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.operator.OperatorCreationException;
 
 /**
- * An authority for trials and development: its key lies in the directory of what it signs. Never
- * writes over a file.
+ * The CA of {@code holdfast cert} and {@code holdfast init}: its key lies in the directory of what
+ * it signs. Never writes over a file.
  */
 public final class DevelopmentCa {
   private static final String NAME = "ca";
@@ -59,7 +59,7 @@ public final class DevelopmentCa {
       NewCertificates.createDirectories(directory);
       KeyPair pair = NewCertificates.keyPair();
       // Two authorities of one name could not be told apart by who is shown a certificate.
-      X500Name name = named("Holdfast trial authority " + Long.toHexString(System.nanoTime()));
+      X500Name name = named("Holdfast CA " + Long.toHexString(System.nanoTime()));
       X509v3CertificateBuilder draft =
           NewCertificates.draft(name, name, pair.getPublic(), VALIDITY);
       draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));

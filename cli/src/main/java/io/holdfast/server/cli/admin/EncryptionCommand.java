@@ -56,10 +56,15 @@ public final class EncryptionCommand extends Group {
         "  holdfast encryption change-key"
       })
   int newKey() {
+    Output.print(generateKey() + "\n");
+    return 0;
+  }
+
+  /** Returns a new key, as a line of the key file. */
+  public static String generateKey() {
     byte[] secret = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(secret);
-    Output.print(Base64.getEncoder().encodeToString(secret) + "\n");
-    return 0;
+    return Base64.getEncoder().encodeToString(secret);
   }
 
   @Command(

@@ -168,7 +168,9 @@ final class ConfigFile {
       return;
     }
     Flag flag = Flags.find(flagName).orElseThrow(() -> unknown(written, flagName, prefix));
-    values.put(flagName, new Setting(path + ": " + written, textOf(written, flag, value)));
+    String directory = String.valueOf(Path.of(path).toAbsolutePath().getParent());
+    String text = textOf(written, flag, value).replace("${config-dir}", directory);
+    values.put(flagName, new Setting(path + ": " + written, text));
   }
 
   private UsageException unknown(String written, String flagName, String prefix) {

@@ -164,7 +164,7 @@ public final class Flags {
           PATH,
           "",
           "YAML configuration file with flag names as keys. If set, other flags and"
-              + " ETCD_ variables are ignored.");
+              + " ETCD_ variables are ignored. In its values, ${config-dir} is the file's directory.");
 
   public static final Flag INITIAL_ADVERTISE_PEER_URLS =
       used(
@@ -632,6 +632,7 @@ public final class Flags {
 
   static {
     ArchiveFlags.addTo(TABLE);
+    BootstrapFlags.addTo(TABLE);
     TlsFlags.addTo(TABLE);
     InertFlags.addTo(TABLE);
   }

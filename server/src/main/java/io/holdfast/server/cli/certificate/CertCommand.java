@@ -17,12 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code holdfast cert}: all the files that TLS needs, for a trial. */
+/** {@code holdfast cert}: all the files that TLS needs. */
 @Command(
     name = "cert",
     mixinStandardHelpOptions = true,
     description = {
-      "Generate a CA and TLS certificates for development and testing.",
+      "Generate a CA and TLS certificates.",
       "",
       "The CA's private key is stored next to the certificates. Without --member"
           + " and --client, the command issues one certificate of each kind, named"
@@ -88,10 +88,7 @@ public final class CertCommand implements Callable<Integer> {
     List<String> wantedClients = isPlain ? List.of("client") : clients;
     check(wantedMembers, "--member");
     check(wantedClients, "--client");
-    if (days < 1 || days > DAYS_MAX) {
-      throw new ParameterException(
-          spec.commandLine(), "--days " + days + ": must be from 1 to " + DAYS_MAX);
-    }
+    checkDays(spec, days);
     DevelopmentCa authority = DevelopmentCa.in(directory);
     List<String> served = List.copyOf(allHosts());
     StringBuilder told = new StringBuilder();
@@ -115,6 +112,13 @@ public final class CertCommand implements Callable<Integer> {
     }
     Output.print(told.toString());
     return 0;
+  }
+
+  static void checkDays(CommandSpec spec, int days) {
+    if (days < 1 || days > DAYS_MAX) {
+      throw new ParameterException(
+          spec.commandLine(), "--days " + days + ": must be from 1 to " + DAYS_MAX);
+    }
   }
 
   private void check(List<String> names, String option) {

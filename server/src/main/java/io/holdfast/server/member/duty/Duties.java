@@ -23,6 +23,7 @@ public final class Duties implements AutoCloseable {
   private final Replica replica;
   private final DataComparison comparison;
   private final Scrubber scrubber;
+  private final SecureBootstrap bootstrap;
   private final List<Turns> duties = new ArrayList<>();
   private Optional<ScheduledFuture<?>> ticks = Optional.empty();
 
@@ -57,6 +58,10 @@ public final class Duties implements AutoCloseable {
                 new ScaleDown(
                     member, useCases.memberships(), pods, worker(member, "-scale", resources)))
         .ifPresent(this::add);
+    bootstrap = new SecureBootstrap(replica, useCases);
+    if (!bootstrap.done().isDone()) {
+      add(bootstrap);
+    }
     add(new MissingLeader(replica));
     add(new LevelRecording(replica.commands()));
     add(new OrphanedAlarms(member.applier(), replica.commands()));
@@ -96,6 +101,10 @@ public final class Duties implements AutoCloseable {
 
   public DataComparison comparison() {
     return comparison;
+  }
+
+  public SecureBootstrap bootstrap() {
+    return bootstrap;
   }
 
   public Scrubber scrubber() {

@@ -137,7 +137,7 @@ public final class DataDirectory implements AutoCloseable {
     lock.close();
   }
 
-  private static void createPrivate(Disk disk, Path directory) throws IOException {
+  static void createPrivate(Disk disk, Path directory) throws IOException {
     if (disk.exists(directory)) {
       return;
     }

@@ -71,6 +71,7 @@ public sealed interface MemberOrigin {
       environment.checkPeerAddresses(ConfigRules.peerAddresses(config));
       new ClusterCheck(config, environment).checkFounding(founding);
     }
+    BootstrapMarker.requireAbsent(config, environment.disk());
     return new Founder(founding);
   }
 

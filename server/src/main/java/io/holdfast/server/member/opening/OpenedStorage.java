@@ -65,6 +65,7 @@ public record OpenedStorage(
             environment);
     // Whatever the flags: Raft never runs while the file says that it has not.
     new PodVolume(config, environment).dropCandidate(origin.identity().memberId());
+    BootstrapMarker.write(config, environment.disk());
     return new OpenedStorage(config, environment, origin.identity(), files, recovered);
   }
 }

@@ -194,6 +194,14 @@ final class PodOrigin {
           "no pod has data, and --initial-cluster-state=existing forbids a new cluster: restore a"
               + " backup, or set it to new");
     }
+    Optional<Path> marker = BootstrapMarker.find(config, environment.disk());
+    if (marker.isPresent()) {
+      throw new NotYet(
+          "no pod has data, but "
+              + marker.get()
+              + " shows that the cluster has run before: restore a backup (see"
+              + " docs/operations/kubernetes.md), or delete that file to start an empty cluster");
+    }
     if (pods.ordinal() != 0) {
       throw new NotYet(pods.podName(0) + " has not bootstrapped the cluster yet");
     }

@@ -13,6 +13,7 @@ import io.holdfast.server.auth.User;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.mvcc.KeyRange;
@@ -149,7 +150,9 @@ public final class AuthUseCases implements AuthService {
 
   @Override
   public CompletionStage<Response<Void>> disable(Caller caller) {
-    return change(caller, new Command.AuthDisable());
+    return BootstrapOptions.of(member.config()).requiresAuthentication()
+        ? refused(EtcdError.AUTHENTICATION_IS_REQUIRED)
+        : change(caller, new Command.AuthDisable());
   }
 
   @Override

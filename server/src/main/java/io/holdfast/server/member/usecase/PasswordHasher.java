@@ -58,7 +58,8 @@ public final class PasswordHasher {
         : CompletableFuture.failedStage(EtcdError.PASSWORD_TOO_LONG.asException());
   }
 
-  private static boolean fits(String password) {
+  /** Whether bcrypt uses the whole password. */
+  public static boolean fits(String password) {
     return password.getBytes(StandardCharsets.UTF_8).length <= PASSWORD_BYTES_MAX;
   }
 

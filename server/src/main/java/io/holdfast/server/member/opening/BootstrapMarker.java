@@ -1,0 +1,90 @@
+package io.holdfast.server.member.opening;
+
+import io.holdfast.server.disk.Disk;
+import io.holdfast.server.error.StartupException;
+import io.holdfast.server.member.config.BootstrapOptions;
+import io.holdfast.server.member.config.MemberConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The file of {@code --bootstrap-marker-file}, which tells lost data from a first start. */
+final class BootstrapMarker {
+  private BootstrapMarker() {}
+
+  /** Returns the file if it exists. */
+  static Optional<Path> find(MemberConfig config, Disk disk) {
+    Optional<Path> file = BootstrapOptions.of(config).marker();
+    try {
+      return file.isPresent() && disk.exists(file.get()) ? file : Optional.empty();
+    } catch (IOException e) {
+      throw unusable(file.orElseThrow(), e);
+    }
+  }
+
+  /** Creates the file, after the member's data is durable and before Raft runs. */
+  static void write(MemberConfig config, Disk disk) {
+    Optional<Path> wanted = BootstrapOptions.of(config).marker();
+    if (wanted.isEmpty() || find(config, disk).isPresent()) {
+      return;
+    }
+    Path file = wanted.get();
+    try {
+      DataDirectory.createPrivate(disk, file.getParent());
+      disk.open(file, Disk.Mode.CREATE).close();
+      disk.syncDirectory(file.getParent());
+    } catch (IOException e) {
+      // Members can share the file, and another one may have been faster.
+      if (find(config, disk).isEmpty()) {
+        throw unusable(file, e);
+      }
+    }
+  }
+
+  /** Refuses to bootstrap a cluster if this member has had data. */
+  static void requireAbsent(MemberConfig config, Disk disk) {
+    Optional<Path> file = find(config, disk);
+    if (file.isPresent()) {
+      throw new StartupException(
+          config.dataDirectory()
+              + " has no data, but "
+              + file.get()
+              + " shows that this member has run before, so it does not bootstrap an empty cluster."
+              + " Check that the disk is mounted. If all members have lost their data, restore the"
+              + " same backup on each, here with `"
+              + restoreCommand(config)
+              + "`. Otherwise see docs/operations/disaster-recovery.md. To start an empty cluster on"
+              + " purpose, delete that file on every member");
+    }
+  }
+
+  private static String restoreCommand(MemberConfig config) {
+    List<String> members = new ArrayList<>();
+    config
+        .initialCluster()
+        .forEach((name, urls) -> urls.forEach(url -> members.add(name + "=" + url)));
+    return "holdfast snapshot restore BACKUP --name "
+        + config.name()
+        + " --data-dir \""
+        + config.dataDirectory()
+        + "\""
+        + config.walDirectory().map(wal -> " --wal-dir \"" + wal + "\"").orElse("")
+        + " --initial-cluster "
+        + String.join(",", members)
+        + " --initial-advertise-peer-urls "
+        + String.join(",", config.initialAdvertisePeerUrls())
+        + " --initial-cluster-token NEW_TOKEN --bump-revision 1000000000 --mark-compacted";
+  }
+
+  private static StartupException unusable(Path file, IOException e) {
+    return new StartupException(
+        "cannot use --bootstrap-marker-file="
+            + file
+            + " ("
+            + e
+            + "): make its directory writable for the member's user",
+        e);
+  }
+}
