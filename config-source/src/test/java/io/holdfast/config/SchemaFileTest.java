@@ -304,6 +304,19 @@ class SchemaFileTest {
   }
 
   @Test
+  void theListsOfTheApplicationDecideWhatNeedsARestart() throws IOException {
+    environment.put("size", "3");
+    environment.put("holdfast.config.live-properties", "letter");
+    environment.put("holdfast.config.restart-properties", "limit");
+    assertEquals(
+        List.of("limit", "pause"),
+        schema(builder -> {}, Injected.class, Holders.class, Producers.class).properties().stream()
+            .filter(one -> one.is(PropertySchema.Trait.RESTART_REQUIRED))
+            .map(PropertySchema::name)
+            .toList());
+  }
+
+  @Test
   void everyKindOfInjectionPointIsListed() throws IOException {
     environment.put("size", "3");
     ApplicationSchema schema =

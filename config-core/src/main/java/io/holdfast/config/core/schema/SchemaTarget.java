@@ -1,13 +1,47 @@
 package io.holdfast.config.core.schema;
 
 import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.core.settings.ListedProperties;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * The application and the keys that a schema is for.
  *
  * @param version empty if the application has none
  */
-public record SchemaTarget(String application, String version, Layers layers, boolean documents) {
+public record SchemaTarget(
+    String application, String version, Layers layers, boolean documents, ListedProperties listed) {
+  /** Returns a property as the application's lists describe it, so that plans agree with them. */
+  public PropertySchema asListed(PropertySchema found) {
+    Set<Trait> traits = new HashSet<>(found.traits());
+    if (listed.needsRestart(found.name(), traits.remove(Trait.RESTART_REQUIRED))) {
+      traits.add(Trait.RESTART_REQUIRED);
+    }
+    return new PropertySchema(
+        found.name(),
+        found.type(),
+        found.javaType(),
+        traits,
+        found.defaultValue(),
+        found.group(),
+        found.values(),
+        found.constraints());
+  }
+
+  /** Does the same for the settings of the runtime. */
+  public RuntimeSchema runtimeAsListed(Collection<Setting> settings) {
+    return RuntimeSchema.of(
+        settings.stream()
+            .map(one -> new Setting(asListed(one.property()), one.aliases()))
+            .toList());
+  }
+
   /** The message for a setting that asks for a schema where there is no target. */
   public static String needsName(String setting) {
     return setting + " needs an application name; set holdfast.config.application";

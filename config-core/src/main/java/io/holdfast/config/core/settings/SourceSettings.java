@@ -149,7 +149,15 @@ public record SourceSettings(
   private static Optional<SchemaTarget> schemaTarget(SettingReader settings, Layers layers) {
     String version = firstGiven(settings, VERSION_KEYS).orElse("");
     boolean documents = settings.flag(ConfigSetting.DOCUMENTS);
-    return ownName(settings).map(name -> new SchemaTarget(name, version, layers, documents));
+    return ownName(settings)
+        .map(
+            name ->
+                new SchemaTarget(
+                    name,
+                    version,
+                    layers,
+                    documents,
+                    ListedProperties.read(settings, layers.dialect())));
   }
 
   public static Optional<String> ownName(SettingReader settings) {

@@ -141,13 +141,13 @@ final class SchemaBuilder {
       Optional<List<String>> provided,
       List<Setting> settings,
       Unchecked reasons) {
-    RuntimeSchema runtime = RuntimeSchema.of(settings);
+    RuntimeSchema runtime = target.runtimeAsListed(settings);
     return new ApplicationSchema(
         target.application(),
         target.version(),
         target.layers().profiles(),
         target.documents(),
-        Stream.concat(properties.stream(), withExpressions(runtime)).toList(),
+        Stream.concat(properties.stream(), withExpressions(runtime)).map(target::asListed).toList(),
         isChecked() && application.reportsUnknown() ? mappings() : List.of(),
         overridden(settings, runtime, reasons),
         provided,

@@ -153,7 +153,7 @@ public final class SpringSchema {
         });
     OtherSources sources = all.get(0);
     all.stream().skip(1).forEach(sources::include);
-    RuntimeSchema runtime = RuntimeSchema.of(settings);
+    RuntimeSchema runtime = target.runtimeAsListed(settings);
     Map<String, String> secrets = secrets(all);
     addIndirect(sources.packaged(), secrets.values(), runtime);
     own.stream().skip(declared.size()).forEach(sources::complete);
@@ -220,7 +220,7 @@ public final class SpringSchema {
         target.version(),
         target.layers().profiles(),
         target.documents(),
-        own.stream().map(Draft::property).distinct().toList(),
+        own.stream().map(Draft::property).map(target::asListed).distinct().toList(),
         List.copyOf(mappings),
         sources.overridden(),
         provided,
