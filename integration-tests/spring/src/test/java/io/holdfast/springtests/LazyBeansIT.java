@@ -51,9 +51,11 @@ class LazyBeansIT extends WithVerdicts {
 
   record Holder(@LiveValue("${live:1}") Live<Integer> number, Live<Held> held) {}
 
+  record Sum(@Value("#{@made.get() + ${fixed:1}}") int number) {}
+
   record Unused(@Value("${times:1}${absent}") String text) {}
 
-  @Import({Greeter.class, Fixed.class, Fresh.class, Holder.class, Unused.class})
+  @Import({Greeter.class, Fixed.class, Fresh.class, Holder.class, Sum.class, Unused.class})
   @EnableConfigurationProperties({Limits.class, Mail.class})
   static class Beans {
     @Bean

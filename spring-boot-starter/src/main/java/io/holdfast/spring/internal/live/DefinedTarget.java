@@ -5,12 +5,16 @@ import io.holdfast.spring.internal.Declaration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.core.convert.ConversionFailedException;
 
 /** Validates one declaration of a bean that does not exist yet. */
 final class DefinedTarget implements Target {
+  /** Matches a name in SpEL as its group, and skips strings and the names of placeholders. */
+  private static final Pattern NAME = Pattern.compile("'[^']*+'|\\$\\{[^:}]*+|(?<![.\\w])(\\w++)");
+
   private final BeanTracker beans;
   private final String title;
   private final Declaration declaration;
@@ -57,12 +61,27 @@ final class DefinedTarget implements Target {
               update.withNewValues(() -> beans.binders.convert(group.target(), effect.name())));
       return;
     }
+    if (declaration instanceof Declaration.Value value && wouldCreateBean(value.expression())) {
+      return;
+    }
     // A bean that is never used may lack required values, and must not block other changes.
     boolean wasValid = update.withOldValues(this::failure).isEmpty();
     Optional<RuntimeException> failure = update.withNewValues(this::failure);
     if (failure.isPresent() && (wasValid || isCausedByValue(failure.get()))) {
       throw failure.get();
     }
+  }
+
+  private boolean wouldCreateBean(String expression) {
+    return expression.contains("#{")
+        && NAME.matcher(expression)
+            .results()
+            .map(one -> one.group(1))
+            .anyMatch(
+                name ->
+                    name != null
+                        && beans.factory.containsBean(name)
+                        && !beans.factory.containsSingleton(name));
   }
 
   private Optional<RuntimeException> failure() {
