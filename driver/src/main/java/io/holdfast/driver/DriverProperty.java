@@ -252,7 +252,14 @@ public enum DriverProperty {
       Kind.TEXT,
       "",
       "Why this connection's writes are made, in up to 1,000 characters. It is recorded in the"
-          + " history of the applications that they change.");
+          + " history of the applications that they change."),
+  /** {@code tokenFile}. */
+  TOKEN_FILE(
+      "tokenFile",
+      Kind.PATH,
+      "",
+      "File with an OIDC token, such as a pod's projected token, instead of `user`. It is reread"
+          + " every 10 s while requests are made, and when the token is rejected.");
 
   /** What a property's value looks like. */
   public enum Kind {

@@ -132,7 +132,7 @@ final class StatusTracker {
               + ConfigSetting.driverKey(DriverProperty.PASSWORD)
               + " or "
               + DriverProperty.PASSWORD_FILE.propertyName()
-              + ")");
+              + "); with tokenFile, the server log says why the token was rejected");
     }
     return is(failure, ErrorState.PERMISSION_DENIED)
         ? Optional.of(". " + layers.grantAdvice())

@@ -36,6 +36,7 @@ final class Caller {
   }
 
   private static final System.Logger LOG = System.getLogger(Caller.class.getName());
+  private static final long TOKEN_FILE_AGE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -59,6 +60,7 @@ final class Caller {
   private volatile boolean closed;
   private final AtomicBoolean warned = new AtomicBoolean();
   private CompletableFuture<Optional<String>> token;
+  private long tokenReadNanos;
 
   Caller(Settings settings, EndpointPool endpoints, DriverThreads threads) {
     this.settings = settings;
@@ -95,7 +97,7 @@ final class Caller {
                   + " requests are already in flight; reduce concurrency or raise inFlightMax"));
     }
     CompletableFuture<A> answer =
-        start(new UnaryCall<>(this, method, request, kind, timeout, settings.user().isPresent()));
+        start(new UnaryCall<>(this, method, request, kind, timeout, settings.authenticates()));
     answer.whenComplete((done, failure) -> inFlightCount.decrementAndGet());
     return answer;
   }
@@ -119,7 +121,7 @@ final class Caller {
    * store has its users switched off.
    */
   CompletableFuture<Optional<String>> token() {
-    if (settings.user().isEmpty()) {
+    if (!settings.authenticates()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletableFuture<Void> unlocked = new CompletableFuture<>();
@@ -127,6 +129,11 @@ final class Caller {
     synchronized (this) {
       if (token == null || token.isCompletedExceptionally()) {
         token = unlocked.thenCompose(nothing -> authenticate());
+        tokenReadNanos = System.nanoTime();
+      } else if (settings.user().isEmpty()
+          && System.nanoTime() - tokenReadNanos > TOKEN_FILE_AGE_NANOS_MAX) {
+        tokenReadNanos = System.nanoTime();
+        rereadTokenFile(token);
       }
       present = token;
     }
@@ -135,7 +142,32 @@ final class Caller {
     return present;
   }
 
+  /** No request waits for this, and the previous token stays in use if the file is unusable. */
+  private void rereadTokenFile(CompletableFuture<Optional<String>> previous) {
+    authenticate()
+        .whenComplete(
+            (read, failure) -> {
+              if (failure == null) {
+                replaceToken(previous, read);
+              } else if (!closed) {
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    Failures.cause(failure).getMessage() + "; the previous token stays in use");
+              }
+            });
+  }
+
+  private synchronized void replaceToken(
+      CompletableFuture<Optional<String>> previous, Optional<String> read) {
+    if (previous.equals(token)) {
+      token = CompletableFuture.completedFuture(read);
+    }
+  }
+
   private CompletableFuture<Optional<String>> authenticate() {
+    if (settings.user().isEmpty()) {
+      return passwords.password().thenApply(Optional::of);
+    }
     return passwords
         .password()
         .thenCompose(

@@ -503,7 +503,7 @@ final class ManagedWatch implements Watch {
 
   /** Some versions of etcd say that a watch is not permitted when it comes without a token. */
   private boolean isTokenWanted(WatchStream from, Failure failure) {
-    return caller.settings().user().isPresent()
+    return caller.settings().authenticates()
         && (failure.next() == Failure.Next.SIGNED_IN
             || failure == Failure.NOT_PERMITTED && from.token().isEmpty());
   }

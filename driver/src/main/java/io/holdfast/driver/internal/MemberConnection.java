@@ -83,7 +83,7 @@ final class MemberConnection implements AutoCloseable {
     try {
       return only(send(method, request, inTime(), Optional.empty()));
     } catch (HoldfastException refused) {
-      if (!signedOut || owner.settings().user().isEmpty()) {
+      if (!signedOut || !owner.settings().authenticates()) {
         throw refused;
       }
       return ask(method, request);
@@ -124,7 +124,7 @@ final class MemberConnection implements AutoCloseable {
       try {
         return send(method, request, options, token);
       } catch (HoldfastException failed) {
-        if (!signedOut || owner.settings().user().isEmpty() || signIns == SIGN_INS_MAX) {
+        if (!signedOut || !owner.settings().authenticates() || signIns == SIGN_INS_MAX) {
           throw failed;
         }
         owner.forgetToken(token);

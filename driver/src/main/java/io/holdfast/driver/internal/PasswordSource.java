@@ -11,6 +11,7 @@ import io.holdfast.driver.internal.settings.PropertyValues;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 /**
  * Where the password is from: a property, a file or the application. The last two may give another
  * one each time, on a thread that may block and that is interrupted when nobody waits any more.
+ * Without a user, the token of {@code tokenFile} is read in its place.
  */
 final class PasswordSource {
   private final Settings settings;
@@ -111,9 +113,7 @@ final class PasswordSource {
   private void ask(CompletableFuture<String> answer) {
     try {
       String password =
-          provider == null
-              ? SecretFile.read(settings.file(DriverProperty.PASSWORD_FILE).orElseThrow())
-              : provider.password(settings.user().orElseThrow());
+          provider == null ? readFile() : provider.password(settings.user().orElseThrow());
       if (password == null) {
         throw refusal("returned no password", null);
       }
@@ -129,6 +129,15 @@ final class PasswordSource {
       // Its message might hold a secret; whoever logs the cause will see it.
       answer.completeExceptionally(refusal("failed", thrown));
     }
+  }
+
+  private DriverProperty fileProperty() {
+    return settings.user().isPresent() ? DriverProperty.PASSWORD_FILE : DriverProperty.TOKEN_FILE;
+  }
+
+  private String readFile() throws IOException {
+    Path file = settings.file(fileProperty()).orElseThrow();
+    return settings.user().isPresent() ? SecretFile.read(file) : SecretFile.readToken(file);
   }
 
   private void guard(Thread thread, CompletableFuture<String> answer) {
@@ -154,7 +163,7 @@ final class PasswordSource {
   private HoldfastException refusal(ErrorReason reason, String what, Throwable cause) {
     String source =
         provider == null
-            ? "the file of " + DriverProperty.PASSWORD_FILE.propertyName()
+            ? "the file of " + fileProperty().propertyName()
             : "the credentials provider " + provider.getClass().getName();
     String message = "cannot authenticate: " + source + " " + what;
     return new HoldfastException(

@@ -36,6 +36,15 @@ final class AuthOptionsReader {
   private static final List<String> JWT_OPTIONS =
       List.of(METHOD, PUBLIC_KEY, PRIVATE_KEY, TTL, AUDIENCE);
   private static final String TTL_DEFAULT = "5m";
+  private static final List<Flag> ISSUER_REQUIRED =
+      List.of(Flags.OIDC_ISSUER_URL, Flags.OIDC_CLIENT_ID, Flags.OIDC_USERNAME_PREFIX);
+  private static final List<Flag> ISSUER_OPTIONAL =
+      List.of(
+          Flags.OIDC_USERNAME_CLAIM,
+          Flags.OIDC_GROUPS_CLAIM,
+          Flags.OIDC_GROUP_ROLES,
+          Flags.OIDC_CA_FILE,
+          Flags.OIDC_TOKEN_FILE);
 
   private final FlagValues values;
   private final BiFunction<Flag, String, Path> path;
@@ -57,7 +66,7 @@ final class AuthOptionsReader {
         (int) values.whole(Flags.BCRYPT_COST),
         (int) values.whole(Flags.PASSWORD_MIN_LENGTH),
         signedTokens(),
-        issuer());
+        issuers());
   }
 
   /** The console's client at the OIDC issuer, if the console offers single sign-on. */
@@ -76,7 +85,31 @@ final class AuthOptionsReader {
         new ConsoleSso.Client(id, Arrays.stream(scopes.split("[,\\s]+")).distinct().toList()));
   }
 
-  private Optional<OpenIdOptions> issuer() {
+  private List<OpenIdOptions> issuers() {
+    List<OpenIdOptions> issuers = new ArrayList<>();
+    issuer(false).ifPresent(issuers::add);
+    for (FlagValues entry :
+        values.entries(Flags.OIDC_ISSUERS, "oidc-", ISSUER_REQUIRED, ISSUER_OPTIONAL)) {
+      OpenIdOptions next = new AuthOptionsReader(entry, path).issuer(true).orElseThrow();
+      for (OpenIdOptions earlier : issuers) {
+        if (earlier.issuer().equals(next.issuer())) {
+          throw entry.unusable(Flags.OIDC_ISSUER_URL, "this issuer is given twice; remove one");
+        }
+        if (earlier.userPrefix().startsWith(next.userPrefix())
+            || next.userPrefix().startsWith(earlier.userPrefix())) {
+          throw entry.unusable(
+              Flags.OIDC_USERNAME_PREFIX,
+              ("it overlaps the prefix \"%s\" of %s, so one issuer could name the other's users;"
+                      + " choose prefixes of which neither starts with the other")
+                  .formatted(earlier.userPrefix(), earlier.issuer()));
+        }
+      }
+      issuers.add(next);
+    }
+    return List.copyOf(issuers);
+  }
+
+  private Optional<OpenIdOptions> issuer(boolean listed) {
     String issuer = values.text(Flags.OIDC_ISSUER_URL);
     if (issuer.isEmpty()) {
       return Optional.empty();
@@ -107,7 +140,8 @@ final class AuthOptionsReader {
               values.text(Flags.OIDC_GROUPS_CLAIM),
               roles,
               file(Flags.OIDC_CA_FILE),
-              file(Flags.OIDC_TOKEN_FILE)));
+              file(Flags.OIDC_TOKEN_FILE),
+              listed));
     } catch (URISyntaxException malformed) {
       throw values.unusable(
           Flags.OIDC_ISSUER_URL, "expected a URL such as https://issuer.example/path");

@@ -94,7 +94,7 @@ public final class Member implements AutoCloseable {
 
   /** Sets going what is made. */
   private Member(Resources resources, Stages stages) {
-    this.issuer = stages.issuer();
+    this.issuer = stages.issuers().stream().filter(one -> !one.options().listed()).findFirst();
     this.resources = resources;
     this.replica = stages.replica();
     this.useCases = stages.useCases();

@@ -14,17 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** The parts of a member, built and not yet started: a real start and a dry run share this. */
-record Stages(Replica replica, UseCases useCases, Duties duties, Optional<OpenIdTokens> issuer) {
+record Stages(Replica replica, UseCases useCases, Duties duties, List<OpenIdTokens> issuers) {
 
   /** The keys that tokens are signed and verified with. */
-  record Tokens(Optional<SignedTokens> own, Optional<OpenIdTokens> issuer) {
+  record Tokens(Optional<SignedTokens> own, List<OpenIdTokens> issuers) {
     static Tokens open(MemberConfig config, MemberEnvironment environment) {
       return new Tokens(
           config.auth().signedTokens().map(SignedTokens::open),
-          config
-              .auth()
-              .issuer()
-              .map(options -> OpenIdTokens.open(options, environment.clock()::nanoTime)));
+          config.auth().issuers().stream()
+              .map(options -> OpenIdTokens.open(options, environment.clock()::nanoTime))
+              .toList());
     }
   }
 
@@ -40,9 +39,10 @@ record Stages(Replica replica, UseCases useCases, Duties duties, Optional<OpenId
     environment.heap().ifPresent(Heap::widen);
     OpenedStorage storage = OpenedStorage.open(config, environment, resources);
     Replica replica = new Replica(storage, resources);
-    UseCases useCases = new UseCases(replica, tokens.own(), tokens.issuer(), resources);
+    UseCases useCases = new UseCases(replica, tokens.own(), tokens.issuers(), resources);
     FeatureContext context = new FeatureContext(replica, useCases, resources);
     features.forEach(feature -> feature.install(context));
-    return new Stages(replica, useCases, new Duties(replica, useCases, resources), tokens.issuer());
+    return new Stages(
+        replica, useCases, new Duties(replica, useCases, resources), tokens.issuers());
   }
 }

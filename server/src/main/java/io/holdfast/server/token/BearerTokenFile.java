@@ -19,8 +19,8 @@ final class BearerTokenFile {
 
   private BearerTokenFile() {}
 
-  static String read(Path file) throws IOException {
-    String flag = "--oidc-token-file=" + file + ": ";
+  static String read(OpenIdOptions options, Path file) throws IOException {
+    String flag = options.setting("token-file") + "=" + file + ": ";
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(BYTES_MAX + 1);

@@ -44,6 +44,7 @@ final class OpenIdKeys {
   private static final int BYTES_MAX = 1 << 20;
   private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
+  private final OpenIdOptions options;
   private final URI issuer;
   private final Optional<Path> tokenFile;
   private final HttpClient client;
@@ -54,6 +55,7 @@ final class OpenIdKeys {
   private volatile long askedAtNanos;
 
   private OpenIdKeys(OpenIdOptions options, HttpClient client, LongSupplier nanoTime) {
+    this.options = options;
     this.issuer = options.issuer();
     this.tokenFile = options.tokenFile();
     this.client = client;
@@ -72,20 +74,20 @@ final class OpenIdKeys {
     requireSecure(issuer)
         .ifPresent(
             why -> {
-              throw new StartupException("--oidc-issuer-url=" + issuer + ": " + why);
+              throw new StartupException(options.setting("issuer-url") + "=" + issuer + ": " + why);
             });
     HttpClient.Builder client =
         HttpClient.newBuilder().connectTimeout(PATIENCE).followRedirects(Redirect.NEVER);
-    options.authority().ifPresent(file -> client.sslContext(trusting(file)));
-    options.tokenFile().ifPresent(OpenIdKeys::requireToken);
+    options.authority().ifPresent(file -> client.sslContext(trusting(options, file)));
+    options.tokenFile().ifPresent(file -> requireToken(options, file));
     OpenIdKeys keys = new OpenIdKeys(options, client.build(), nanoTime);
     keys.refresh();
     return keys;
   }
 
-  private static void requireToken(Path file) {
+  private static void requireToken(OpenIdOptions options, Path file) {
     try {
-      BearerTokenFile.read(file);
+      BearerTokenFile.read(options, file);
     } catch (IOException unusable) {
       throw new StartupException(unusable.getMessage(), unusable);
     }
@@ -98,11 +100,12 @@ final class OpenIdKeys {
         : Optional.of("it must begin with https://");
   }
 
-  private static SSLContext trusting(Path file) {
+  private static SSLContext trusting(OpenIdOptions options, Path file) {
     try {
       return new PemFile("issuer's CA", file).trustingContext();
     } catch (GeneralSecurityException | IOException unusable) {
-      throw new StartupException("--oidc-ca-file=" + file + ": " + unusable, unusable);
+      throw new StartupException(
+          options.setting("ca-file") + "=" + file + ": " + unusable, unusable);
     }
   }
 
@@ -157,7 +160,7 @@ final class OpenIdKeys {
     try {
       return tokenFile.isEmpty()
           ? Optional.empty()
-          : Optional.of(BearerTokenFile.read(tokenFile.get()));
+          : Optional.of(BearerTokenFile.read(options, tokenFile.get()));
     } catch (IOException unusable) {
       throw new CompletionException(unusable);
     }
@@ -207,8 +210,8 @@ final class OpenIdKeys {
     return "HTTP status "
         + status
         + (tokenFile.isEmpty()
-            ? "; if the issuer requires a bearer token, set --oidc-token-file"
-            : "; check the token in --oidc-token-file and its permissions");
+            ? "; if the issuer requires a bearer token, set " + options.setting("token-file")
+            : "; check the token in " + options.setting("token-file") + " and its permissions");
   }
 
   private URI addressOfKeys(String configuration) {
@@ -239,9 +242,11 @@ final class OpenIdKeys {
     }
   }
 
-  private static String describe(Throwable cause) {
+  private String describe(Throwable cause) {
     if (cause instanceof ConnectException) {
-      return "cannot connect; check --oidc-issuer-url and the issuer's jwks_uri";
+      return "cannot connect; check "
+          + options.setting("issuer-url")
+          + " and the issuer's jwks_uri";
     }
     if (cause instanceof TimeoutException) {
       return "no response within " + PATIENCE.toSeconds() + " s";

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param rolesByGroup what a group may do; others give nothing
  * @param authority whose certificate the issuer shows; empty for those that the JVM trusts
  * @param tokenFile holds the bearer token for requests to the issuer; empty for anonymous requests
+ * @param listed whether it is an entry of {@code --oidc-issuers}
  */
 public record OpenIdOptions(
     URI issuer,
@@ -27,4 +28,11 @@ public record OpenIdOptions(
     String groupsClaim,
     Map<String, List<String>> rolesByGroup,
     Optional<Path> authority,
-    Optional<Path> tokenFile) {}
+    Optional<Path> tokenFile,
+    boolean listed) {
+
+  /** Names a setting, such as {@code client-id}, where the operator would look for it. */
+  String setting(String name) {
+    return listed ? "--oidc-issuers[" + issuer + "]." + name : "--oidc-" + name;
+  }
+}

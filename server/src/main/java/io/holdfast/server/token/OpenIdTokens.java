@@ -120,7 +120,9 @@ public final class OpenIdTokens {
                         + Rejections.shown(options.groupsClaim())
                         + " is "
                         + Rejections.shown(claim(claims.getClaimsMap(), options.groupsClaim()))
-                        + "; --oidc-group-roles must map one of its groups to an existing role"));
+                        + "; "
+                        + options.setting("group-roles")
+                        + " must map one of its groups to an existing role"));
   }
 
   /** Whether a token that is given as a password is valid and names that user. */

@@ -1,7 +1,9 @@
 package io.holdfast.server.token;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
@@ -47,13 +49,15 @@ final class Rejections {
       return "its signature is invalid";
     }
     if (failure.hasErrorCode(ErrorCodes.ISSUER_INVALID)) {
-      return otherIssuer(claims, options);
+      return otherIssuer(claims, List.of(options));
     }
     if (failure.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
         || failure.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
       return "aud is "
           + shown(claims.getClaimValue("aud"))
-          + ", but --oidc-client-id is "
+          + ", but "
+          + options.setting("client-id")
+          + " is "
           + shown(options.clientId());
     }
     if (failure.hasErrorCode(ErrorCodes.EXPIRATION_MISSING)) {
@@ -67,11 +71,16 @@ final class Rejections {
         : "its header or claims are malformed";
   }
 
-  static String otherIssuer(JwtClaims claims, OpenIdOptions options) {
+  static String otherIssuer(JwtClaims claims, List<OpenIdOptions> issuers) {
     return "iss is "
         + shown(claims.getClaimValue("iss"))
-        + ", but --oidc-issuer-url is "
-        + shown(options.issuer());
+        + ", but "
+        + issuers.stream()
+            .map(
+                one ->
+                    (one.listed() ? "--oidc-issuers has " : "--oidc-issuer-url is ")
+                        + shown(one.issuer()))
+            .collect(Collectors.joining(" and "));
   }
 
   static String time(Object seconds) {

@@ -1,13 +1,14 @@
 package io.holdfast.server.token;
 
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jose4j.jwt.JwtClaims;
 
 /**
- * Logs why a token was rejected that is not from the configured OIDC issuer; {@link OpenIdTokens}
+ * Logs why a token was rejected that is not from a configured OIDC issuer; {@link OpenIdTokens}
  * logs the others. The cluster's own tokens expire routinely, which is no warning. Thread-safe.
  */
 public final class UnknownTokens {
@@ -18,15 +19,15 @@ public final class UnknownTokens {
 
   private static final String OWN = "rejected a token: ";
 
-  private final Optional<OpenIdOptions> issuer;
+  private final List<OpenIdOptions> issuers;
   private final BiConsumer<Level, String> log;
 
-  public UnknownTokens(Optional<OpenIdOptions> issuer) {
-    this(issuer, new RejectionLog());
+  public UnknownTokens(List<OpenIdOptions> issuers) {
+    this(issuers, new RejectionLog());
   }
 
-  UnknownTokens(Optional<OpenIdOptions> issuer, BiConsumer<Level, String> log) {
-    this.issuer = issuer;
+  UnknownTokens(List<OpenIdOptions> issuers, BiConsumer<Level, String> log) {
+    this.issuers = issuers;
     this.log = log;
   }
 
@@ -50,7 +51,7 @@ public final class UnknownTokens {
           OWN + "this simple token has expired, was revoked, or is from another cluster");
     } else if (token.startsWith(JWT_START)) {
       warn("it is a malformed, truncated or encrypted JWT");
-    } else if (issuer.isPresent()) {
+    } else if (!issuers.isEmpty()) {
       warn("it is not a JWT; instead of an opaque access token, send the ID token");
     } else {
       log.accept(Level.INFO, OWN + "it is neither a simple token nor a JWT");
@@ -60,10 +61,10 @@ public final class UnknownTokens {
   private void report(JwtClaims claims, long nowMillis) {
     if (!claims.hasClaim("iss")) {
       log.accept(Level.INFO, OWN + withoutIssuer(claims, nowMillis));
-    } else if (issuer.isEmpty()) {
+    } else if (issuers.isEmpty()) {
       warn("this member was started without --oidc-issuer-url");
-    } else if (!OpenIdTokens.isOfIssuer(claims, issuer.get())) {
-      warn(Rejections.otherIssuer(claims, issuer.get()));
+    } else if (issuers.stream().noneMatch(issuer -> OpenIdTokens.isOfIssuer(claims, issuer))) {
+      warn(Rejections.otherIssuer(claims, issuers));
     }
   }
 

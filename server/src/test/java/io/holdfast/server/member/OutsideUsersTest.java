@@ -41,7 +41,7 @@ class OutsideUsersTest {
     member =
         Member.start(
             MemberConfig.builder("default", directory)
-                .auth(new AuthOptions(300, 4, 0, Optional.empty(), Optional.of(issuer.options())))
+                .auth(new AuthOptions(300, 4, 0, Optional.empty(), List.of(issuer.options())))
                 .build());
     await(member.joined());
     await(member.auth().roleAdd(nobody, "shop"));

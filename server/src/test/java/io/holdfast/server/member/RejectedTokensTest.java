@@ -58,7 +58,7 @@ class RejectedTokensTest {
     member =
         Member.start(
             MemberConfig.builder("default", directory)
-                .auth(new AuthOptions(300, 4, 0, Optional.empty(), options))
+                .auth(new AuthOptions(300, 4, 0, Optional.empty(), options.stream().toList()))
                 .build());
     await(member.joined());
     await(member.auth().userAdd(Caller.ANONYMOUS, "root", "geheim", false));

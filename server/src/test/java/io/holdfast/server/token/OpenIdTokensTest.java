@@ -131,7 +131,7 @@ class OpenIdTokensTest {
         OpenIdTokens.open(issuer.options(), nanos::get, (level, line) -> lines.add(line));
     logging.settled().join();
     assertFalse(logging.isTokenOf("ann", token, System.currentTimeMillis()));
-    new UnknownTokens(Optional.of(issuer.options()), (level, line) -> lines.add(line))
+    new UnknownTokens(List.of(issuer.options()), (level, line) -> lines.add(line))
         .reportPassword(token, System.currentTimeMillis());
     assertEquals(1, lines.size(), lines::toString);
     String line = lines.get(0);
@@ -376,7 +376,8 @@ class OpenIdTokensTest {
             options.groupsClaim(),
             options.rolesByGroup(),
             options.authority(),
-            options.tokenFile());
+            options.tokenFile(),
+            false);
     StartupException refusal =
         assertThrows(StartupException.class, () -> OpenIdTokens.open(open, nanos::get));
     assertTrue(refusal.getMessage().contains("https://"), refusal::getMessage);

@@ -108,7 +108,8 @@ public final class TestIssuer implements AutoCloseable {
         Map.of(
             "team", List.of("shop"), "admins", List.of("root"), "leads", List.of("shop", "audit")),
         Optional.empty(),
-        tokenFile);
+        tokenFile,
+        false);
   }
 
   /** A good token for an hour. */

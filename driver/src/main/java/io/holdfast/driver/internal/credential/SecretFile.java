@@ -1,14 +1,16 @@
 package io.holdfast.driver.internal.credential;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a file with a password, as mounted secrets and editors leave them. */
+/** Reads a file with a password or a token, as mounted secrets and editors leave them. */
 public final class SecretFile {
   private static final int BYTES_MAX = 4096;
+  private static final int TOKEN_BYTES_MAX = 16_384;
 
   private SecretFile() {}
 
@@ -16,14 +18,31 @@ public final class SecretFile {
    * The text without the mark and the line end that an editor may have added; no message shows it.
    */
   public static String read(Path path) throws IOException {
-    byte[] bytes = Files.readAllBytes(path);
-    if (bytes.length > BYTES_MAX) {
-      throw new IOException(path + " is too large for a password: more than " + BYTES_MAX + " B");
+    return content(path, "a password", BYTES_MAX);
+  }
+
+  /** Reads a bearer token, which must be valid in an HTTP header. */
+  public static String readToken(Path path) throws IOException {
+    String token = content(path, "a token", TOKEN_BYTES_MAX).strip();
+    if (!token.matches("[!-~]+")) {
+      throw new IOException(path + " must contain only a token: one line of ASCII without spaces");
+    }
+    return token;
+  }
+
+  private static String content(Path path, String expected, int bytesMax) throws IOException {
+    byte[] bytes;
+    try (InputStream file = Files.newInputStream(path)) {
+      bytes = file.readNBytes(bytesMax + 1);
+    }
+    if (bytes.length > bytesMax) {
+      throw new IOException(
+          path + " is too large for " + expected + ": more than " + bytesMax + " B");
     }
     String text = new String(bytes, encoding(bytes, StandardCharsets.UTF_8));
     String secret = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+$", "");
     if (secret.isEmpty()) {
-      throw new IOException(path + " is empty; expected a password");
+      throw new IOException(path + " is empty; expected " + expected);
     }
     return secret;
   }

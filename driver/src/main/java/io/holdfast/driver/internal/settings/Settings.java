@@ -70,6 +70,8 @@ public final class Settings {
     if (backoffMax().compareTo(backoffMin()) < 0) {
       throw PropertyValues.unusable(DriverProperty.BACKOFF_MAX, "must not be less than backoffMin");
     }
+    checkOne(DriverProperty.USER, DriverProperty.TOKEN_FILE);
+    checkReadable(DriverProperty.TOKEN_FILE);
     boolean signsIn =
         !passwords().isEmpty()
             || file(DriverProperty.PASSWORD_FILE).isPresent()
@@ -165,6 +167,11 @@ public final class Settings {
 
   public Optional<String> user() {
     return text(DriverProperty.USER);
+  }
+
+  /** Whether requests carry a token: a user's, or that of {@code tokenFile}. */
+  public boolean authenticates() {
+    return user().isPresent() || text(DriverProperty.TOKEN_FILE).isPresent();
   }
 
   /** The readings of the property {@code password}: none, one or two. */

@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,9 +47,11 @@ final class ConfigFile {
       Map.of(CLIENTS, "", "peer-transport-security", "peer-", "socket-options", "socket-");
 
   private final String path;
+  private final UnaryOperator<String> expansion;
   private final Map<String, Setting> values = new LinkedHashMap<>();
 
-  private ConfigFile(String path) {
+  private ConfigFile(String path, UnaryOperator<String> expansion) {
+    this.expansion = expansion;
     this.path = path;
   }
 
@@ -77,7 +81,49 @@ final class ConfigFile {
   }
 
   static Map<String, Setting> parse(String path, String content) {
-    Object root;
+    Object root = load(path, content);
+    String directory = String.valueOf(Path.of(path).toAbsolutePath().getParent());
+    ConfigFile file = new ConfigFile(path, text -> text.replace("${config-dir}", directory));
+    if (root instanceof Map<?, ?> map) {
+      map.forEach((key, value) -> file.addTop(String.valueOf(key), value));
+    } else if (root != null) {
+      throw new UsageException(path + ": expected lines of the form \"flag-name: value\"");
+    }
+    return file.values;
+  }
+
+  /**
+   * Reads a value that is a list of mappings.
+   *
+   * @param prefix what the keys leave out of the flags' names
+   */
+  static List<Map<String, Setting>> entries(Setting list, String prefix) {
+    if (list.value().isEmpty()) {
+      return List.of();
+    }
+    String form = "expected a list of mappings, such as [{name: value, ...}, ...]";
+    if (!(load(list.written(), withPlainBlanks(list.value())) instanceof List<?> items)) {
+      throw list.unusable(form);
+    }
+    List<Map<String, Setting>> entries = new ArrayList<>();
+    for (Object item : items) {
+      if (!(item instanceof Map<?, ?> mapping)) {
+        throw list.unusable(form);
+      }
+      ConfigFile entry = new ConfigFile(entryName(list, entries.size()), UnaryOperator.identity());
+      mapping.forEach(
+          (key, value) ->
+              entry.add(String.valueOf(key), prefix + name(String.valueOf(key)), value, prefix));
+      entries.add(entry.values);
+    }
+    return entries;
+  }
+
+  static String entryName(Setting list, int index) {
+    return list.written() + ", entry " + (index + 1);
+  }
+
+  private static Object load(String path, String content) {
     try {
       LoaderOptions options = new LoaderOptions();
       options.setCodePointLimit(BYTES_MAX);
@@ -85,14 +131,13 @@ final class ConfigFile {
       options.setNestingDepthLimit(10);
       options.setAllowDuplicateKeys(false);
       DumperOptions unused = new DumperOptions();
-      root =
-          new Yaml(
-                  new SafeConstructor(options),
-                  new Representer(unused),
-                  unused,
-                  options,
-                  new WordsAsWritten())
-              .load(content);
+      return new Yaml(
+              new SafeConstructor(options),
+              new Representer(unused),
+              unused,
+              options,
+              new WordsAsWritten())
+          .load(content);
     } catch (MarkedYAMLException broken) {
       throw new UsageException(
           path
@@ -104,13 +149,6 @@ final class ConfigFile {
       throw new UsageException(
           path + ": invalid YAML: " + broken.getMessage().lines().findFirst().orElse(""));
     }
-    ConfigFile file = new ConfigFile(path);
-    if (root instanceof Map<?, ?> map) {
-      map.forEach((key, value) -> file.addTop(String.valueOf(key), value));
-    } else if (root != null) {
-      throw new UsageException(path + ": expected lines of the form \"flag-name: value\"");
-    }
-    return file.values;
   }
 
   /**
@@ -168,8 +206,7 @@ final class ConfigFile {
       return;
     }
     Flag flag = Flags.find(flagName).orElseThrow(() -> unknown(written, flagName, prefix));
-    String directory = String.valueOf(Path.of(path).toAbsolutePath().getParent());
-    String text = textOf(written, flag, value).replace("${config-dir}", directory);
+    String text = expansion.apply(textOf(written, flag, value));
     values.put(flagName, new Setting(path + ": " + written, text));
   }
 
@@ -185,6 +222,13 @@ final class ConfigFile {
   }
 
   private String textOf(String written, Flag flag, Object value) {
+    if (flag.equals(Flags.OIDC_ISSUERS) && !(value instanceof String)) {
+      // Literal scalars have no escapes, so any directory can replace ${config-dir} in them.
+      DumperOptions literal = new DumperOptions();
+      literal.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+      literal.setDefaultScalarStyle(DumperOptions.ScalarStyle.LITERAL);
+      return new Yaml(literal).dump(value);
+    }
     if (value instanceof Map<?, ?>) {
       throw new UsageException(path + ": " + written + " must be a scalar value, not a mapping");
     }

@@ -159,6 +159,35 @@ public final class FlagValues {
     return CommaList.of(text(flag));
   }
 
+  /**
+   * The entries of a list of mappings, each as if its keys were given as flags.
+   *
+   * @param prefix what the keys leave out of the flags' names
+   */
+  public List<FlagValues> entries(
+      Flag flag, String prefix, List<Flag> required, List<Flag> optional) {
+    List<FlagValues> entries = new ArrayList<>();
+    for (Map<String, Setting> entry : ConfigFile.entries(setting(flag), prefix)) {
+      Map<String, Setting> rest = new LinkedHashMap<>(entry);
+      optional.forEach(one -> rest.remove(one.name()));
+      for (Flag one : required) {
+        Setting found = rest.remove(one.name());
+        if (found == null || found.value().isBlank()) {
+          throw new UsageException(
+              ConfigFile.entryName(setting(flag), entries.size())
+                  + ": "
+                  + one.name().substring(prefix.length())
+                  + " is missing; add it");
+        }
+      }
+      if (!rest.isEmpty()) {
+        throw rest.values().iterator().next().unusable("an entry cannot have this key; remove it");
+      }
+      entries.add(checked(entry, new ArrayList<>()));
+    }
+    return entries;
+  }
+
   public List<MemberUrl> urls(Flag flag) {
     return MemberUrl.list(text(flag));
   }

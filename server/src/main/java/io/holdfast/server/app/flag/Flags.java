@@ -356,6 +356,14 @@ public final class Flags {
           "",
           "File with a bearer token for fetching the OIDC issuer's keys, which a Kubernetes API"
               + " server requires. Read again for each fetch.");
+  public static final Flag OIDC_ISSUERS =
+      used(
+          Group.SECURITY,
+          "oidc-issuers",
+          new FlagType.Text("list"),
+          "",
+          "Further OIDC issuers, as a YAML or JSON list. Each entry has the settings above without"
+              + " oidc-, and its own username-prefix.");
   public static final Flag OIDC_CONSOLE_CLIENT_ID =
       used(
           Group.SECURITY,

@@ -2,6 +2,7 @@ package io.holdfast.server.member.config;
 
 import io.holdfast.server.token.JwtOptions;
 import io.holdfast.server.token.OpenIdOptions;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,14 +12,14 @@ import java.util.Optional;
  * @param bcryptCost the work of hashing a password, as a power of two; 4 to 31
  * @param passwordCharactersMin of new passwords
  * @param signedTokens how tokens are signed; empty for simple ones
- * @param issuer whose tokens are taken beside the store's own
+ * @param issuers whose tokens are taken beside the store's own
  */
 public record AuthOptions(
     long tokenTtlSeconds,
     int bcryptCost,
     int passwordCharactersMin,
     Optional<JwtOptions> signedTokens,
-    Optional<OpenIdOptions> issuer) {
+    List<OpenIdOptions> issuers) {
   /** The bounds of bcrypt itself. */
   public static final int BCRYPT_COST_MIN = 4;
 
@@ -36,7 +37,7 @@ public record AuthOptions(
 
   /** With the store's own tokens only. */
   public AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOptions> signedTokens) {
-    this(tokenTtlSeconds, bcryptCost, 0, signedTokens, Optional.empty());
+    this(tokenTtlSeconds, bcryptCost, 0, signedTokens, List.of());
   }
 
   /** etcd's: simple tokens of 300 seconds, cost 10. */

@@ -54,7 +54,7 @@ public final class AuthUseCases implements AuthService {
     this.changes = changes;
     this.reads = reads;
     this.tokens = tokens;
-    this.unknownTokens = new UnknownTokens(member.config().auth().issuer());
+    this.unknownTokens = new UnknownTokens(member.config().auth().issuers());
     this.passwords = passwords;
   }
 

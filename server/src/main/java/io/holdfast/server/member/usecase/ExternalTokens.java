@@ -8,22 +8,24 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.token.ExternalUser;
 import io.holdfast.server.token.OpenIdTokens;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the tokens of an issuer outside beside the store's own. */
+/** Accepts the tokens of OIDC issuers beside the store's own. */
 final class ExternalTokens implements Tokens {
   /** An issuer that hangs holds calls up no longer than this. */
   private static final long WAIT_SECONDS_MAX = 3;
 
   private final MemberContext member;
-  private final OpenIdTokens outside;
+  private final List<OpenIdTokens> issuers;
   private final Tokens own;
 
-  ExternalTokens(MemberContext member, OpenIdTokens outside, Tokens own) {
+  ExternalTokens(MemberContext member, List<OpenIdTokens> issuers, Tokens own) {
     this.member = member;
-    this.outside = outside;
+    this.issuers = issuers;
     this.own = own;
   }
 
@@ -35,17 +37,37 @@ final class ExternalTokens implements Tokens {
   @Override
   public Caller recognize(String token) {
     long now = member.environment().wallMillis();
-    Optional<ExternalUser> known = outside.known(token, now);
-    if (known.isEmpty() && !outside.isOfIssuer(token)) {
-      return own.recognize(token);
+    Optional<ExternalUser> known = known(token, now);
+    if (known.isPresent()) {
+      return caller(known.get(), token);
     }
-    ExternalUser user =
-        known
-            .or(() -> outside.verify(token, now))
-            .orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException);
+    return issuerOf(token)
+        .map(
+            issuer ->
+                issuer.verify(token, now).orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException))
+        .map(user -> caller(user, token))
+        .orElseGet(() -> own.recognize(token));
+  }
+
+  /** Looks among the tokens that were verified before, which needs no parsing. */
+  private Optional<ExternalUser> known(String token, long nowMillis) {
+    for (OpenIdTokens issuer : issuers) {
+      Optional<ExternalUser> user = issuer.known(token, nowMillis);
+      if (user.isPresent()) {
+        return user;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<OpenIdTokens> issuerOf(String token) {
+    return issuers.stream().filter(issuer -> issuer.isOfIssuer(token)).findFirst();
+  }
+
+  private Caller caller(ExternalUser user, String token) {
     AuthState state = member.applier().auth();
     if (!hasRole(user, state)) {
-      outside.reportNoRole(token);
+      issuerOf(token).ifPresent(issuer -> issuer.reportNoRole(token));
     }
     return state.fromOutside(user.name(), user.roles()).withSubject(user.subject());
   }
@@ -59,20 +81,23 @@ final class ExternalTokens implements Tokens {
 
   @Override
   public boolean isAhead(String token) {
-    if (outside.known(token, member.environment().wallMillis()).isPresent()) {
+    if (known(token, member.environment().wallMillis()).isPresent()) {
       return false;
     }
-    return outside.isOfIssuer(token) ? outside.isAhead(token) : own.isAhead(token);
+    return issuerOf(token).map(issuer -> issuer.isAhead(token)).orElseGet(() -> own.isAhead(token));
   }
 
   /** The name may be given as the issuer has it. */
   @Override
   public boolean isTokenOf(String user, String password) {
-    return outside.isTokenOf(user, password, member.environment().wallMillis());
+    return issuers.stream()
+        .anyMatch(issuer -> issuer.isTokenOf(user, password, member.environment().wallMillis()));
   }
 
   @Override
   public CompletionStage<Void> settled() {
-    return outside.settled().copy().completeOnTimeout(null, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+    return CompletableFuture.allOf(
+            issuers.stream().map(OpenIdTokens::settled).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
   }
 }

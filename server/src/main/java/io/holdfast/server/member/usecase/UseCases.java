@@ -26,6 +26,7 @@ import io.holdfast.server.token.OpenIdTokens;
 import io.holdfast.server.token.SignedTokens;
 import io.holdfast.server.transport.LeaseAuthority;
 import io.holdfast.server.transport.Peers;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -59,7 +60,7 @@ public final class UseCases {
   public UseCases(
       Replica replica,
       Optional<SignedTokens> signedTokens,
-      Optional<OpenIdTokens> outside,
+      List<OpenIdTokens> outside,
       Resources resources) {
     MemberContext member = replica.context();
     CommandPath commands = replica.commands();
@@ -102,7 +103,7 @@ public final class UseCases {
             member,
             changes,
             reads,
-            outside.<Tokens>map(issuer -> new ExternalTokens(member, issuer, own)).orElse(own),
+            outside.isEmpty() ? own : new ExternalTokens(member, outside, own),
             passwords(member, resources));
     RecipeTools tools =
         new RecipeTools(
