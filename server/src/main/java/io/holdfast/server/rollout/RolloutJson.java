@@ -191,7 +191,7 @@ public final class RolloutJson {
   public static boolean mayQuoteValues(KeyValue report) {
     try {
       JsonNode tree = JSON.readTree(report.value());
-      return Stream.of("rejected", "failure", "detail")
+      return Stream.of("rejected", "failure", "notReady", "detail")
           .flatMap(field -> tree.findValues(field).stream())
           .anyMatch(text -> !text.isEmpty() || !text.asText("").isEmpty());
     } catch (IOException malformed) {
@@ -211,6 +211,7 @@ public final class RolloutJson {
                     new Instance.Trial(
                         entry.path("check").asInt(),
                         entry.path("ready").asBoolean(),
+                        text(entry.path("notReady").asText("")),
                         text(entry.path("failure").asText("")),
                         entry.path("unaffected").asBoolean(),
                         evidence(entry))));

@@ -375,7 +375,8 @@ final class Trial {
                 problem.isEmpty(),
                 verdict.failure(),
                 unaffected || isAllOverridden(evidence),
-                evidence));
+                evidence,
+                problem.filter(down -> verdict.failure().isEmpty())));
       }
       long pauseNanos = earlyNanos > 0 ? Math.min(earlyNanos, ROUND_NANOS) : ROUND_NANOS;
       if (asked.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS)) {

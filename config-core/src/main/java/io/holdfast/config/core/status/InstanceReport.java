@@ -56,6 +56,7 @@ public final class InstanceReport implements AutoCloseable {
    *
    * @param check the number in the assignment when the readiness checks were started
    * @param unaffected whether no property has changed, as when a stronger layer overrides them all
+   * @param notReady names a check that is down, if that is not a failure
    */
   public record RunResult(
       String run,
@@ -63,10 +64,22 @@ public final class InstanceReport implements AutoCloseable {
       boolean ready,
       Optional<String> failure,
       boolean unaffected,
-      List<Evidence> evidence) {
+      List<Evidence> evidence,
+      Optional<String> notReady) {
+    /** Creates one that names no check. */
+    public RunResult(
+        String run,
+        int check,
+        boolean ready,
+        Optional<String> failure,
+        boolean unaffected,
+        List<Evidence> evidence) {
+      this(run, check, ready, failure, unaffected, evidence, Optional.empty());
+    }
+
     /** This result with other evidence. */
     public RunResult with(List<Evidence> other) {
-      return new RunResult(run, check, ready, failure, unaffected, other);
+      return new RunResult(run, check, ready, failure, unaffected, other, notReady);
     }
   }
 
@@ -367,6 +380,7 @@ public final class InstanceReport implements AutoCloseable {
             "run", result.run(),
             "check", result.check(),
             "ready", result.ready(),
+            "notReady", result.notReady().map(InstanceReport::shortened).orElse(null),
             "unaffected", result.unaffected() ? true : null,
             "failure", result.failure().map(InstanceReport::shortened).orElse(null));
     putEvidence(json, result.evidence());

@@ -260,7 +260,9 @@ class TrialTest {
     AtomicBoolean up = new AtomicBoolean();
     check("pool", up::get);
     start();
-    assertEquals(new RunResult("2", 0, false, Optional.empty(), false, List.of()), answerTo(0));
+    Optional<String> down = Optional.of("the readiness check pool is down");
+    assertEquals(
+        new RunResult("2", 0, false, Optional.empty(), false, List.of(), down), answerTo(0));
     up.set(true);
     assertEquals(new RunResult("2", 1, true, Optional.empty(), false, List.of()), answerTo(1));
     up.set(false);

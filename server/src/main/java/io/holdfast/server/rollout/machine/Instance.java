@@ -30,12 +30,18 @@ public record Instance(
    * What it has made of a change.
    *
    * @param check the number of the last check that it has run
+   * @param notReady names a health check that is down; empty if its library names none
    * @param failure empty for none
    * @param unaffected whether the change leaves all its properties as they are
    * @param evidence empty if its library reports none
    */
   public record Trial(
-      int check, boolean ready, String failure, boolean unaffected, Optional<Changed> evidence) {}
+      int check,
+      boolean ready,
+      String notReady,
+      String failure,
+      boolean unaffected,
+      Optional<Changed> evidence) {}
 
   /**
    * The properties that a draft changes for it, or would change but for an override.

@@ -129,8 +129,22 @@ public final class Progression {
     }
     long timeoutMillis = run.options().startTimeoutMillis();
     return starting && elapsed.assignedMillis().applyAsLong(instance.id()) >= timeoutMillis
-        ? Optional.of("it did not become ready within " + timeoutMillis / 1000 + " s of its start")
+        ? Optional.of(
+            "it did not become ready within "
+                + timeoutMillis / 1000
+                + " s of its start"
+                + whyNotReady(instance))
         : Optional.empty();
+  }
+
+  /** The end of a reason, which names the health check if the instance has reported it. */
+  private String whyNotReady(Instance instance) {
+    return instance
+        .trialOf(run)
+        .map(Instance.Trial::notReady)
+        .filter(text -> !text.isEmpty())
+        .map(text -> ": " + text)
+        .orElse("");
   }
 
   private boolean isStarting(Instance instance) {
@@ -301,7 +315,13 @@ public final class Progression {
     List<Instance> ready =
         those(run.current().matching(chosen), one -> has(one, Instance.Trial::ready));
     if (ready.stream().allMatch(one -> has(one, Instance.Trial::unaffected))) {
-      return rollBack("no chosen instance is ready, so the change was not tried");
+      String example =
+          run.current().matching(chosen).stream()
+              .filter(one -> !whyNotReady(one).isEmpty())
+              .findFirst()
+              .map(one -> "; instance " + one.name() + whyNotReady(one))
+              .orElse("");
+      return rollBack("no chosen instance is ready, so the change was not tried" + example);
     }
     return unlessTried(ready)
         .or(() -> unlessRead(ready))

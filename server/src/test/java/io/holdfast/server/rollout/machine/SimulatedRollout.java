@@ -102,7 +102,12 @@ final class SimulatedRollout {
       reported =
           Optional.of(
               new Instance.Trial(
-                  check, ready && !fails && !starting, fails ? "down" : "", unaffected, changed));
+                  check,
+                  ready && !fails && !starting,
+                  "",
+                  fails ? "down" : "",
+                  unaffected,
+                  changed));
       if (own == Harm.CRASHES && due) {
         stop(LEASE_MILLIS);
         startPod();
