@@ -66,6 +66,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only WildFly's service container reports that a failed deployment is removed. -->
+    <dependency>
+      <groupId>org.jboss.msc</groupId>
+      <artifactId>jboss-msc</artifactId>
+      <version>1.4.13.Final</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Where these are present, they show how old the configuration may be. -->
     <dependency>
       <groupId>org.eclipse.microprofile.health</groupId>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the application of integration-tests/runtimes against a real store on the runtimes that "./mvnw verify"
-# leaves out: other servers, as their makers package them, and other versions of Quarkus.
+# leaves out: other servers, as their makers package them, and other versions of Quarkus. Open Liberty, WildFly
+# and Payara also get an EAR, and deployments that fail.
 #
 #   integration-tests/runtimes.sh [--packaged] [liberty] [wildfly] [helidon] [payara] [next]
 #                                 [quarkus-3.15] [quarkus-3.20] [quarkus-3.27]
@@ -59,7 +60,7 @@ on_server() {
     profile=()
     ./mvnw -B -ntp package -f "$module/helidon"
   fi
-  verify "On${1^}IT" -Druntimes.quarkus.skip ${profile[@]+"${profile[@]}"}
+  verify "*On${1^}IT" -Druntimes.quarkus.skip ${profile[@]+"${profile[@]}"}
 }
 
 for name in "${names[@]}"; do

@@ -46,6 +46,11 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.eclipse.microprofile.health</groupId>
+      <artifactId>microprofile-health-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>jakarta.ws.rs</groupId>
       <artifactId>jakarta.ws.rs-api</artifactId>
       <scope>provided</scope>
@@ -102,6 +107,23 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the modules that the tests put into an EAR. -->
+    <dependency>
+      <groupId>jakarta.ejb</groupId>
+      <artifactId>jakarta.ejb-api</artifactId>
+      <version>4.0.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.transaction</groupId>
+      <artifactId>jakarta.transaction-api</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Reads health checks and instance reports. -->
     <dependency>
       <groupId>org.eclipse.parsson</groupId>
@@ -132,10 +154,10 @@
         <configuration>
           <!-- runtimes.sh fetches these servers, and names their tests. -->
           <excludes>
-            <exclude>**/OnLibertyIT.java</exclude>
-            <exclude>**/OnWildflyIT.java</exclude>
+            <exclude>**/*OnLibertyIT.java</exclude>
+            <exclude>**/*OnWildflyIT.java</exclude>
             <exclude>**/OnHelidonIT.java</exclude>
-            <exclude>**/OnPayaraIT.java</exclude>
+            <exclude>**/*OnPayaraIT.java</exclude>
           </excludes>
           <systemPropertyVariables>
             <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
@@ -220,6 +242,24 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <version>${dependency-plugin.version}</version>
             <executions>
+              <execution>
+                <id>payara-server</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>fish.payara.distributions</groupId>
+                      <artifactId>payara</artifactId>
+                      <version>${payara.version}</version>
+                      <type>zip</type>
+                      <outputDirectory>${project.build.directory}/payara</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
               <execution>
                 <id>payara</id>
                 <phase>pre-integration-test</phase>

@@ -44,7 +44,7 @@
 -dontwarn io.holdfast.*.shaded.google.rpc.**
 -dontwarn com.squareup.okhttp.**,java.sql.**,java.beans.**
 -dontwarn com.fasterxml.jackson.**,jakarta.**,io.micrometer.**,io.opentelemetry.**
--dontwarn io.quarkus.**,io.smallrye.**,org.eclipse.microprofile.**
+-dontwarn io.quarkus.**,io.smallrye.**,org.jboss.msc.**,org.eclipse.microprofile.**
 -dontwarn org.springframework.**,org.apache.commons.logging.**,io.holdfast.spring.internal.**,io.holdfast.spring.*
 # Its methods take whatever they are given, which no declaration shows.
 -dontwarn java.lang.invoke.*Handle

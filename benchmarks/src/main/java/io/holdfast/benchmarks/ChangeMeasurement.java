@@ -7,8 +7,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -86,9 +84,11 @@ public final class ChangeMeasurement {
     List<ConfigSource> sources = new ArrayList<>();
     ClassLoader own = ChangeMeasurement.class.getClassLoader();
     for (int client = 0; client < CLIENTS; client++) {
-      ClassLoader another = new URLClassLoader(new URL[0], own);
-      new HoldfastConfigSourceProvider().getConfigSources(another).forEach(sources::add);
+      // Sources with equal settings would share a connection.
+      System.setProperty("holdfast.config.keys-max", Integer.toString(200_000 + client));
+      new HoldfastConfigSourceProvider().getConfigSources(own).forEach(sources::add);
     }
+    System.clearProperty("holdfast.config.keys-max");
     long[] nanos = new long[ROUNDS * CLIENTS];
     for (int round = 0; round < 2 * ROUNDS; round++) {
       String value = "round" + round;

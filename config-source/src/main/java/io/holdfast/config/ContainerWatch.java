@@ -2,7 +2,6 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeApplier;
-import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -18,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 
@@ -29,12 +30,16 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   private final List<HoldfastConfigSource> sources;
   private final Config config;
 
+  /** That Config, and those of the other modules. */
+  private final Set<Config> configs = ConcurrentHashMap.newKeySet();
+
   /** What the beans have. Used by the starting thread, and then by the one that applies changes. */
   private PinnedView applied = new PinnedView(Map.of());
 
   ContainerWatch(Config config) {
     this.config = config;
     this.sources = HoldfastConfigSource.among(config);
+    configs.add(config);
   }
 
   @Override
@@ -43,7 +48,9 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   }
 
   @Override
-  public void follow(Follower follower) {
+  public void follow(
+      Follower follower, List<Config> ofModules, Executor changes, Executor observers) {
+    configs.addAll(ofModules);
     for (HoldfastConfigSource source : sources) {
       MicroProfileStore store = source.store();
       store.reads().starting();
@@ -54,7 +61,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     }
     if (sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {
       try (ConfigPin pin = ConfigPin.at(applied.snapshots())) {
-        RememberedNames.renew(config);
+        configs.forEach(RememberedNames::renew);
       }
     }
     PinnedView first = applied;
@@ -64,9 +71,16 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
       changed(Change.none(first.revision()));
     }
     begin(
-        change -> apply(follower, change),
+        change -> changes.execute(() -> apply(follower, change)),
         one -> follower.rejected(new ConfigRejected(one.revision(), one.target(), one.reason())),
-        change -> follower.applied(ConfigChanged.of(change, outcome().restartRequired())));
+        change ->
+            observers.execute(
+                () -> follower.applied(ConfigChanged.of(change, outcome().restartRequired()))));
+  }
+
+  @Override
+  public boolean isSameAs(FollowedStores other) {
+    return other instanceof ContainerWatch watch && stores().equals(watch.stores());
   }
 
   @Override
@@ -119,7 +133,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
       }
       try (ConfigPin pin = ConfigPin.at(after.snapshots())) {
         if (change.changesNames()) {
-          RememberedNames.renew(config);
+          configs.forEach(RememberedNames::renew);
         }
         conclude(follower, follower.apply(names, before, after), names, before);
       }
@@ -138,9 +152,8 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
 
   private void accept(Follower follower, PinnedView before) {
     Set<String> rejected = follower.rejectedInputs();
-    for (HoldfastConfigSource source : sources) {
-      LiveStore store = source.store();
-      source
+    for (MicroProfileStore store : stores()) {
+      store
           .accepted()
           .applied(before.snapshots().get(store), applied.snapshots().get(store), rejected);
     }
@@ -151,7 +164,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     // Quarkus has a class loader like a server's, but ends its application by itself.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
-    sources.forEach(source -> source.accepted().release());
+    stores().forEach(store -> store.accepted().release());
     stores().forEach(store -> store.attempt().ifPresent(StartAttempt::stop));
     stores().forEach(store -> store.rollouts().leave(undeployed));
     if (withStores) {

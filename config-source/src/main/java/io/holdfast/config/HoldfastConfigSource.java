@@ -43,7 +43,6 @@ class HoldfastConfigSource
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final MicroProfileStore store;
-  private final AcceptedValues accepted;
   private final String name;
   private final int ordinal;
   private final Cleaner.Cleanable release;
@@ -57,7 +56,6 @@ class HoldfastConfigSource
 
   HoldfastConfigSource(MicroProfileStore store, int ordinal) {
     this.store = store;
-    this.accepted = new AcceptedValues(store);
     this.name = "holdfast[" + store.endpoints() + "]";
     this.ordinal = ordinal;
     this.release = CLEANER.register(this, () -> LiveStores.release(store));
@@ -66,11 +64,7 @@ class HoldfastConfigSource
 
   /** What the present thread is to see. */
   ConfigSnapshot snapshot() {
-    return ConfigPin.snapshotOf(store, accepted);
-  }
-
-  AcceptedValues accepted() {
-    return accepted;
+    return ConfigPin.snapshotOf(store, store.accepted());
   }
 
   MicroProfileStore store() {

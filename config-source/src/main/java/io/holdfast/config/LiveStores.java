@@ -4,6 +4,7 @@ import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.RolloutMembership;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.internal.Deployment;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * opens one connection and sees one state.
  */
 final class LiveStores {
-  private static final Map<ClassLoader, Map<SourceSettings, Shared>> STORES = new WeakHashMap<>();
+  private static final Map<Deployment, Map<SourceSettings, Shared>> STORES = new WeakHashMap<>();
 
   private LiveStores() {}
 
@@ -31,22 +32,25 @@ final class LiveStores {
 
   /** The store for these settings, opened if nobody uses it yet. Give it back with release. */
   static synchronized MicroProfileStore acquire(ClassLoader loader, SourceSettings settings) {
-    Map<SourceSettings, Shared> ofLoader = STORES.computeIfAbsent(loader, key -> new HashMap<>());
-    Shared shared = ofLoader.get(settings);
+    Deployment deployment = Deployment.of(loader);
+    Map<SourceSettings, Shared> own = STORES.computeIfAbsent(deployment, key -> new HashMap<>());
+    Shared shared = own.get(settings);
     if (shared == null) {
       // Quarkus may find other settings for its second Config, such as labels.
       Optional<RolloutMembership> earlier =
-          ofLoader.entrySet().stream()
+          own.entrySet().stream()
               .filter(open -> open.getKey().takesPartWithKeysOf(settings))
               .map(open -> open.getValue().store.rollouts())
               .min(Comparator.comparing(one -> one.pendingStart().isDone()));
-      shared = new Shared(MicroProfileStore.opened(settings, earlier, sameStart(settings)));
-      for (Map.Entry<SourceSettings, Shared> open : ofLoader.entrySet()) {
+      shared = new Shared(MicroProfileStore.opened(settings, earlier, sameStart(own, settings)));
+      MicroProfileStore opened = shared.store;
+      deployment.onEnd(() -> close(opened));
+      for (Map.Entry<SourceSettings, Shared> open : own.entrySet()) {
         if (open.getKey().layers().equals(settings.layers())) {
           shared.store.reads().inherit(open.getValue().store.reads());
         }
       }
-      ofLoader.put(settings, shared);
+      own.put(settings, shared);
       keepUntil(shared, shared.store.rollouts().pendingStart());
       if (shared.store.attempt().isPresent()) {
         keepUntil(shared, shared.store.attempt().get().reported());
@@ -56,10 +60,10 @@ final class LiveStores {
     return shared.store;
   }
 
-  /** A server may build Configs for several class loaders of one application. */
-  private static Optional<LiveStore> sameStart(SourceSettings settings) {
-    return STORES.values().stream()
-        .flatMap(ofLoader -> ofLoader.entrySet().stream())
+  /** Two Configs of one application may differ in settings that do not select keys. */
+  private static Optional<LiveStore> sameStart(
+      Map<SourceSettings, Shared> own, SourceSettings settings) {
+    return own.entrySet().stream()
         .filter(open -> open.getKey().startsWithKeysOf(settings))
         .<LiveStore>map(open -> open.getValue().store)
         .filter(store -> store.attempt().filter(StartAttempt::isStopped).isEmpty())
@@ -80,20 +84,19 @@ final class LiveStores {
 
   /** Closes a store whose application ends, although a Config that was replaced may refer to it. */
   static synchronized void close(MicroProfileStore store) {
-    STORES
-        .values()
-        .forEach(ofLoader -> ofLoader.values().removeIf(shared -> shared.store == store));
+    STORES.values().forEach(own -> own.values().removeIf(shared -> shared.store == store));
+    store.attempt().ifPresent(StartAttempt::stop);
     store.close();
   }
 
   /** Ends one use; the last one closes the connection. */
   static synchronized void release(MicroProfileStore store) {
-    for (Map<SourceSettings, Shared> ofLoader : STORES.values()) {
-      ofLoader.values().removeIf(shared -> shared.store == store && --shared.users == 0);
+    for (Map<SourceSettings, Shared> own : STORES.values()) {
+      own.values().removeIf(shared -> shared.store == store && --shared.users == 0);
     }
     boolean inUse =
         STORES.values().stream()
-            .flatMap(ofLoader -> ofLoader.values().stream())
+            .flatMap(own -> own.values().stream())
             .anyMatch(shared -> shared.store == store);
     if (!inUse) {
       store.close();

@@ -28,6 +28,7 @@ final class MicroProfileStore extends LiveStore {
 
   final ListedProperties listed;
   private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
+  private final AcceptedValues accepted = new AcceptedValues(this);
   private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
 
   private MicroProfileStore(SourceSettings settings) {
@@ -41,6 +42,10 @@ final class MicroProfileStore extends LiveStore {
     MicroProfileStore store = new MicroProfileStore(settings);
     store.open(earlier, sameStart, RuntimeKind.hasCdi());
     return store;
+  }
+
+  AcceptedValues accepted() {
+    return accepted;
   }
 
   Reads reads() {

@@ -197,7 +197,8 @@ class EveryWayTest extends ContainerWithStore {
     assertEquals(6, ways.limit);
     await(() -> gauge("age") == 0 && gauge("away") == 0);
 
-    String row = "| Java SE with Weld 6 and SmallRye Config | " + String.join(" | ", cells) + " |";
+    assertEquals(Collections.nCopies(9, "✓"), cells);
+    String row = "| Java SE with Weld 6 and SmallRye Config |" + " ✓ |".repeat(5) + " Class path |";
     assertTrue(Files.readAllLines(PAGE).contains(row), row);
   }
 

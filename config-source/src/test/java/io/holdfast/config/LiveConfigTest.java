@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.smallrye.config.SmallRyeConfig;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -291,6 +293,17 @@ class LiveConfigTest extends ApplicationWithStore {
     assertFalse(second.getPropertyNames().contains("fresh"));
     connection.put("config/demo/fresh", "1");
     await(() -> second.getPropertyNames().contains("fresh"));
+  }
+
+  @Test
+  void aClassLoaderOfTheApplicationSharesItsWatch() throws Exception {
+    HoldfastConfigSource first = source(config()).orElseThrow();
+    try (URLClassLoader plugin = new URLClassLoader(new URL[0], getClass().getClassLoader());
+        HoldfastConfigSource second =
+            (HoldfastConfigSource)
+                new HoldfastConfigSourceProvider().getConfigSources(plugin).iterator().next()) {
+      assertSame(first.store(), second.store());
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.holdfast.config.internal.schema.Usage;
 import io.holdfast.formats.rollout.Evidence;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
-import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Singleton;
@@ -55,7 +54,7 @@ final class BeanCatalog {
    */
   BeanCatalog(BeanContainer container, InjectedClasses injected, boolean setsBeans) {
     this.container = container;
-    for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
+    for (Bean<?> bean : injected.beans(container)) {
       byClass.computeIfAbsent(bean.getBeanClass(), key -> new ArrayList<>()).add(bean);
     }
     for (Class<?> type : injected.classes()) {
@@ -174,9 +173,7 @@ final class BeanCatalog {
     reader.mappings().stream()
         .filter(point -> isOwn(((ValuePoint.Group) point).type()))
         .forEach(eager::add);
-    container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
-        .map(Bean::getBeanClass)
-        .distinct()
+    byClass.keySet().stream()
         .filter(BeanCatalog::isOwn)
         .forEach(type -> LiveClass.addHolders(type, eager, lazy));
     lazy.removeAll(eager);

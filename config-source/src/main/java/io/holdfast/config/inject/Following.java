@@ -6,6 +6,7 @@ import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.core.status.StoreMetrics;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.config.internal.FollowedStores;
+import io.holdfast.config.internal.ModuleContexts;
 import io.holdfast.config.internal.rollout.HealthBeans;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.SchemaFile;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -32,9 +34,11 @@ public class Following implements ApplicationStatus {
   /** For the sake of threads that use a replaced instance outside of a request. */
   private static final Duration DESTROYED_AFTER = Duration.ofSeconds(30);
 
+  private final ModuleContexts contexts = new ModuleContexts();
   private final LiveValues values = new LiveValues();
-  private final LiveBeans beans = new LiveBeans(values);
-  private final RefreshedBeans refreshed = new RefreshedBeans(this::inputsOf, DESTROYED_AFTER);
+  private final LiveBeans beans = new LiveBeans(values, contexts);
+  private final RefreshedBeans refreshed =
+      new RefreshedBeans(this::inputsOf, DESTROYED_AFTER, contexts);
 
   private volatile Optional<FollowedStores> stores = Optional.empty();
   private volatile Runnable removeMetrics = () -> {};
@@ -42,9 +46,27 @@ public class Following implements ApplicationStatus {
   /** False once it is known that fields and setters are not to follow. */
   private volatile boolean collectsBeans = true;
 
+  /** The class loaders of the modules, if there are several. */
+  private volatile List<ClassLoader> modules = List.of();
+
+  /** How many startup events have not reached their last observer. */
+  private final AtomicInteger startups = new AtomicInteger(1);
+
+  ModuleContexts contexts() {
+    return contexts;
+  }
+
+  /**
+   * The application has these modules in a server; {@link #startupEnded} is also called for each.
+   */
+  void deployedAs(List<ClassLoader> loaders) {
+    modules = loaders.size() > 1 ? loaders : List.of();
+    startups.addAndGet(loaders.size());
+  }
+
   private Set<ValuePoint> inputsOf(Bean<?> bean) {
     Set<ValuePoint> inputs = LiveClass.of(bean.getBeanClass()).inputsOf(bean);
-    inputs.forEach(values::add);
+    inputs.forEach(point -> values.add(point, bean.getBeanClass()));
     return inputs;
   }
 
@@ -72,24 +94,26 @@ public class Following implements ApplicationStatus {
   }
 
   /** A holder of the value; where there is no store, it stays as it is. */
-  LiveValue holder(ValuePoint point) {
-    return beans.holder(point);
+  LiveValue holder(ValuePoint point, Class<?> owner) {
+    return beans.holder(point, owner);
   }
 
   /**
    * The application is up.
    *
    * @param requests stands for that of whichever request asks it
-   * @param contexts activate a request context for the readiness checks
+   * @param controllers activate a request context for the code that this library calls
    */
   void start(
       BeanContainer container,
       InjectedClasses injected,
       RequestInstances requests,
-      Instance<RequestContextController> contexts) {
+      Instance<RequestContextController> controllers) {
     refreshed.keepFor(requests);
-    Config config = ConfigProvider.getConfig();
-    if (values.readFrom(config)) {
+    ModuleConfigs configs = ModuleConfigs.find(modules);
+    contexts.start(configs.mainLoader(), configs.ofModules().keySet(), controllers);
+    Config config = configs.main();
+    if (values.readFrom(configs)) {
       beans.reloadHolders();
     }
     stores = FollowedStores.of(config);
@@ -103,34 +127,39 @@ public class Following implements ApplicationStatus {
     if (stores.isEmpty()) {
       return;
     }
+    if (!modules.isEmpty()) {
+      injected
+          .classes()
+          .forEach(type -> LiveClass.of(type).points().forEach(point -> values.add(point, type)));
+    }
     BeanCatalog catalog = new BeanCatalog(container, injected, collectsBeans);
     stores
         .get()
         .follow(
             new BeanUpdater(
-                container,
-                catalog,
-                values,
-                beans,
-                refreshed,
-                this::createdByQuarkus,
-                stores.get()));
+                container, catalog, values, beans, refreshed, this::createdByQuarkus, stores.get()),
+            List.copyOf(configs.ofModules().values()),
+            contexts::run,
+            observers -> contexts.run(Following.class, observers));
     stores.get().publishSchema(() -> describe(catalog));
     stores
         .get()
         .joinRollouts(
             () ->
                 OptionalDependencies.hasHealth()
-                    ? HealthBeans.readinessChecks(container, contexts, config)
+                    ? HealthBeans.readinessChecks(
+                        container, injected.beans(container), contexts, config)
                     : List.of());
     if (OptionalDependencies.hasMicrometer()) {
       removeMetrics = StoreMetrics.add(this);
     }
   }
 
-  /** The last startup observer has run. */
+  /** The last observer of a startup event has run. */
   void startupEnded() {
-    stores.ifPresent(FollowedStores::startupEnded);
+    if (startups.decrementAndGet() <= 0) {
+      stores.ifPresent(FollowedStores::startupEnded);
+    }
   }
 
   /** The latest changes outside rollouts that were not applied. */
@@ -201,6 +230,7 @@ public class Following implements ApplicationStatus {
   /** The application ends. */
   void stop() {
     stores.ifPresent(followed -> followed.close(isDeployed()));
+    contexts.stop();
     removeMetrics.run();
     refreshed.destroyAll();
   }

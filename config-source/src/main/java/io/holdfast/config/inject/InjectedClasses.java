@@ -1,6 +1,10 @@
 package io.holdfast.config.inject;
 
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,20 +20,31 @@ public class InjectedClasses {
   /** Those whose instances {@link Following} is notified of; empty if that holds for all. */
   private final Optional<Set<String>> announced;
 
+  private final Collection<Bean<?>> ofModules;
+
   /** For a container that announces every instance. */
-  InjectedClasses(Collection<Class<?>> classes) {
+  InjectedClasses(Collection<Class<?>> classes, Collection<Bean<?>> ofModules) {
+    this.ofModules = ofModules;
     this.classes = () -> List.copyOf(classes);
     this.announced = Optional.empty();
   }
 
   /** For a container that was generated at build time. */
   InjectedClasses(List<String> names, Set<String> announced, ClassLoader loader) {
+    this.ofModules = List.of();
     this.classes = () -> names.stream().flatMap(name -> find(name, loader).stream()).toList();
     this.announced = Optional.of(announced);
   }
 
   List<Class<?>> classes() {
     return classes.get();
+  }
+
+  /** All beans, also those of the modules that this library cannot see. */
+  Set<Bean<?>> beans(BeanContainer container) {
+    Set<Bean<?>> all = new HashSet<>(container.getBeans(Object.class, Any.Literal.INSTANCE));
+    all.addAll(ofModules);
+    return all;
   }
 
   boolean areAllAnnounced() {

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.ModuleContexts;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,7 +32,8 @@ final class LiveBeans {
    *
    * @param recreated whether instances are short-lived or replaced, and so are not kept
    */
-  private record Known(List<LiveMember> members, boolean recreated, Set<Reference<?>> instances) {}
+  private record Known(
+      Class<?> type, List<LiveMember> members, boolean recreated, Set<Reference<?>> instances) {}
 
   /** Equal to another reference to the same object, whatever that object's own equality is. */
   private static final class Instance extends WeakReference<Object> {
@@ -56,6 +59,7 @@ final class LiveBeans {
   }
 
   private final LiveValues values;
+  private final ModuleContexts contexts;
   private final Map<Class<?>, Known> classes = new ConcurrentHashMap<>();
   private final Map<ValuePoint, Set<Reference<?>>> holders = new ConcurrentHashMap<>();
   private final ReferenceQueue<Object> gone = new ReferenceQueue<>();
@@ -66,7 +70,8 @@ final class LiveBeans {
   /** How many changes have brought new values. */
   private final AtomicLong changes = new AtomicLong();
 
-  LiveBeans(LiveValues values) {
+  LiveBeans(LiveValues values, ModuleContexts contexts) {
+    this.contexts = contexts;
     this.values = values;
   }
 
@@ -75,9 +80,9 @@ final class LiveBeans {
         beanClass,
         type -> {
           List<LiveMember> members = LiveClass.of(type).membersToSet(type);
-          members.forEach(member -> member.points().forEach(values::add));
+          members.forEach(member -> member.points().forEach(point -> values.add(point, type)));
           return new Known(
-              members, LiveClass.declaresRecreated(type), ConcurrentHashMap.newKeySet());
+              type, members, LiveClass.declaresRecreated(type), ConcurrentHashMap.newKeySet());
         });
   }
 
@@ -96,7 +101,7 @@ final class LiveBeans {
       seen = changes.get();
       for (LiveMember member : known.members()) {
         if (member.points().stream().anyMatch(values::isRenewed)) {
-          put(member, List.of(bean))
+          put(beanClass, member, List.of(bean), Runnable::run)
               .ifPresent(
                   // Not its message: a setter may quote the value, and that may be a secret.
                   failure ->
@@ -147,18 +152,18 @@ final class LiveBeans {
   }
 
   /** A new holder of a value. */
-  LiveValue holder(ValuePoint point) {
+  LiveValue holder(ValuePoint point, Class<?> owner) {
     forgetWhatIsGone();
-    values.add(point);
+    values.add(point, owner);
     long seen = changes.get();
-    LiveValue holder = new LiveValue(values.present(point));
+    LiveValue holder = new LiveValue(values.present(point, owner), owner, contexts);
     Set<Reference<?>> siblings =
         holders.computeIfAbsent(point, key -> ConcurrentHashMap.newKeySet());
     siblings.add(new Instance(holder, siblings, gone));
     // A change may have come before it was known.
     while (seen != changes.get()) {
       seen = changes.get();
-      holder.catchUp(values.present(point));
+      holder.catchUp(values.present(point, owner));
     }
     return holder;
   }
@@ -167,8 +172,9 @@ final class LiveBeans {
   void reloadHolders() {
     holders.forEach(
         (point, references) ->
-            present(references)
-                .forEach(holder -> ((LiveValue) holder).catchUp(values.present(point))));
+            present(references).stream()
+                .map(LiveValue.class::cast)
+                .forEach(holder -> holder.catchUp(values.present(point, holder.owner()))));
   }
 
   private void forgetWhatIsGone() {
@@ -184,7 +190,12 @@ final class LiveBeans {
     for (Known known : classes.values()) {
       for (LiveMember member : known.members()) {
         if (!Collections.disjoint(member.points(), renewed) && !rewritten.contains(member)) {
-          Optional<Throwable> failure = put(member, present(known.instances()));
+          Executor context =
+              member instanceof LiveMember.OfMethod
+                  ? setter -> contexts.run(known.type(), setter)
+                  : Runnable::run;
+          Optional<Throwable> failure =
+              put(known.type(), member, present(known.instances()), context);
           Set<String> madeFrom = new HashSet<>();
           member.points().forEach(point -> madeFrom.addAll(values.madeFrom(point)));
           rejections.report(List.of(known.members(), member), member.toString(), madeFrom, failure);
@@ -193,7 +204,8 @@ final class LiveBeans {
     }
     for (ValuePoint point : renewed) {
       for (Object holder : present(holders.getOrDefault(point, Set.of()))) {
-        ((LiveValue) holder).renew(values.present(point), revision, notices);
+        LiveValue live = (LiveValue) holder;
+        live.renew(values.present(point, live.owner()), revision, notices);
       }
     }
   }
@@ -203,13 +215,14 @@ final class LiveBeans {
   }
 
   /** Returns the first failure; it keeps no other bean from getting the values. */
-  private Optional<Throwable> put(LiveMember member, List<?> beans) {
+  private Optional<Throwable> put(
+      Class<?> type, LiveMember member, List<?> beans, Executor context) {
     Optional<Throwable> first = Optional.empty();
     for (Object bean : beans) {
       try {
         List<Object> present = new ArrayList<>();
-        member.points().forEach(point -> present.add(values.present(point)));
-        member.set(bean, present);
+        member.points().forEach(point -> present.add(values.present(point, type)));
+        context.execute(() -> member.set(bean, present));
       } catch (RuntimeException refused) {
         first =
             first.or(() -> Optional.of(Objects.requireNonNullElse(refused.getCause(), refused)));

@@ -40,8 +40,8 @@ class LiveProducer {
                 .orElseThrow(
                     () ->
                         new IllegalArgumentException(
-                            point.getMember()
-                                + " needs @LiveConfig(name = ...) for its property")));
+                            point.getMember() + " needs @LiveConfig(name = ...) for its property")),
+            point.getBean() != null ? point.getBean().getBeanClass() : Following.class);
   }
 
   /** Empty if neither the annotation nor the type names a property. */

@@ -1,6 +1,7 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.Live;
+import io.holdfast.config.internal.ModuleContexts;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -14,9 +15,18 @@ final class LiveValue implements Live<Object> {
 
   private final List<Consumer<Object>> observers = new CopyOnWriteArrayList<>();
   private volatile Present present;
+  private final Class<?> owner;
+  private final ModuleContexts contexts;
 
-  LiveValue(Object value) {
+  LiveValue(Object value, Class<?> owner, ModuleContexts contexts) {
+    this.owner = owner;
+    this.contexts = contexts;
     present = new Present(value, 0);
+  }
+
+  /** The class of the bean that it was injected into. */
+  Class<?> owner() {
+    return owner;
   }
 
   @Override
@@ -48,7 +58,7 @@ final class LiveValue implements Live<Object> {
   private void tell(Object value) {
     for (Consumer<Object> observer : observers) {
       try {
-        observer.accept(value);
+        contexts.run(observer.getClass(), () -> observer.accept(value));
       } catch (RuntimeException ofObserver) {
         LOG.log(
             System.Logger.Level.WARNING,

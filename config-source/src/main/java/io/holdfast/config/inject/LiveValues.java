@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -37,17 +38,24 @@ final class LiveValues {
    * Those that a change has renewed, an empty one for null; others are as they were when they were
    * injected.
    */
-  private final Map<ValuePoint, Optional<Object>> renewed = new ConcurrentHashMap<>();
+  private final Map<ValuePoint, Map<Config, Optional<Object>>> renewed = new ConcurrentHashMap<>();
 
   /**
    * Values as they were before their first change. In place of one that was refused since, a
    * runtime may inject a zero or an object that breaks a rule; beans that are made later get this
    * one.
    */
-  private final Map<ValuePoint, Optional<Object>> firstValues = new ConcurrentHashMap<>();
+  private final Map<ValuePoint, Map<Config, Optional<Object>>> firstValues =
+      new ConcurrentHashMap<>();
 
   /** Of the Config that was current when it was last needed, until the application has started. */
   private volatile Optional<ValueReader> reader = Optional.empty();
+
+  /** A module of an EAR has its own files, and so its own value where the store has none. */
+  private volatile Map<ClassLoader, ValueReader> moduleReaders = Map.of();
+
+  /** The class loaders of the beans that each value is injected into. */
+  private final Map<ValuePoint, Set<ClassLoader>> owners = new ConcurrentHashMap<>();
 
   private volatile boolean started;
 
@@ -59,8 +67,12 @@ final class LiveValues {
    */
   record Refresh(Set<ValuePoint> renewed, Map<ValuePoint, Set<String>> changedInputs) {}
 
-  /** Reads from this Config from now on, and returns whether another one was read before. */
-  boolean readFrom(Config config) {
+  /** Reads from these Configs from now on, and returns whether another one was read before. */
+  boolean readFrom(ModuleConfigs configs) {
+    Config config = configs.main();
+    moduleReaders =
+        configs.ofModules().entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, one -> ValueReader.of(one.getValue())));
     boolean other = reader.filter(earlier -> !earlier.config().equals(config)).isPresent();
     reader = Optional.of(ValueReader.of(config));
     started = true;
@@ -86,6 +98,21 @@ final class LiveValues {
     trace(point);
   }
 
+  /** The same for a value that is injected into the beans of a class. */
+  void add(ValuePoint point, Class<?> owner) {
+    add(point);
+    Set<ClassLoader> known = owners.computeIfAbsent(point, key -> ConcurrentHashMap.newKeySet());
+    if (owner.getClassLoader() != null
+        && known.add(owner.getClassLoader())
+        && !moduleReaders.isEmpty()) {
+      pending.add(point);
+    }
+  }
+
+  private ValueReader readerOf(ClassLoader module) {
+    return Optional.ofNullable(module).map(moduleReaders::get).orElseGet(this::reader);
+  }
+
   /** Follows a value only to find out which properties it is made from. */
   void trace(ValuePoint point) {
     if (points.add(point)) {
@@ -105,9 +132,9 @@ final class LiveValues {
     for (Iterator<ValuePoint> rest = pending.iterator(); rest.hasNext(); ) {
       ValuePoint point = rest.next();
       rest.remove();
-      Attempt first = read(point, reader()::read);
+      Attempt first = read(point, ValueReader::read);
       if (first.failure().isEmpty()) {
-        firstValues.put(point, Optional.ofNullable(first.value()));
+        firstValues.put(point, first.values());
       }
     }
   }
@@ -147,7 +174,7 @@ final class LiveValues {
   }
 
   boolean isRenewedTo(ValuePoint point, Object value) {
-    return Optional.ofNullable(value).equals(renewed.get(point));
+    return renewed.getOrDefault(point, Map.of()).containsValue(Optional.ofNullable(value));
   }
 
   boolean isRenewed(ValuePoint point) {
@@ -159,12 +186,13 @@ final class LiveValues {
    *
    * @throws RuntimeException if there is none, or none that fits
    */
-  Object present(ValuePoint point) {
-    Optional<Object> ofChange = renewed.get(point);
+  Object present(ValuePoint point, Class<?> owner) {
+    ValueReader own = readerOf(owner.getClassLoader());
+    Optional<Object> ofChange = renewed.getOrDefault(point, Map.of()).get(own.config());
     if (ofChange != null) {
       return ofChange.orElse(null);
     }
-    return reader().read(point instanceof ValuePoint.Property property ? property.orZero() : point);
+    return own.read(point instanceof ValuePoint.Property property ? property.orZero() : point);
   }
 
   /** Reads again what was made from these properties. */
@@ -176,9 +204,9 @@ final class LiveValues {
     Refresh refresh = new Refresh(new HashSet<>(), new HashMap<>());
     for (ValuePoint point : concerned) {
       Set<String> inputs = new HashSet<>(madeFrom(point));
-      Attempt attempt = read(point, reader()::renew);
+      Attempt attempt = read(point, ValueReader::renew);
       if (attempt.failure().isEmpty()) {
-        renewed.put(point, Optional.ofNullable(attempt.value()));
+        renewed.put(point, attempt.values());
         refresh.renewed().add(point);
       } else if (firstValues.containsKey(point)) {
         renewed.putIfAbsent(point, firstValues.get(point));
@@ -191,17 +219,28 @@ final class LiveValues {
     return refresh;
   }
 
-  private record Attempt(Object value, Optional<Throwable> failure) {}
+  private record Attempt(Map<Config, Optional<Object>> values, Optional<Throwable> failure) {}
 
-  private Attempt read(ValuePoint point, Function<ValuePoint, Object> reading) {
+  private Map<Config, Optional<Object>> inEachModule(
+      ValuePoint point, BiFunction<ValueReader, ValuePoint, Object> reading) {
+    List<ValueReader> readers =
+        owners.getOrDefault(point, Set.of()).stream().map(this::readerOf).toList();
+    Map<Config, Optional<Object>> values = new HashMap<>();
+    for (ValueReader one : readers.isEmpty() ? List.of(reader()) : readers) {
+      values.computeIfAbsent(one.config(), key -> Optional.ofNullable(reading.apply(one, point)));
+    }
+    return values;
+  }
+
+  private Attempt read(ValuePoint point, BiFunction<ValueReader, ValuePoint, Object> reading) {
     PropertyLookups<Attempt> lookups =
         PropertyLookups.during(
             () -> {
               try {
                 return new Attempt(
-                    RawValues.unnoticed(() -> reading.apply(point)), Optional.empty());
+                    RawValues.unnoticed(() -> inEachModule(point, reading)), Optional.empty());
               } catch (RuntimeException | LinkageError | AssertionError unusable) {
-                return new Attempt(null, Optional.of(unusable));
+                return new Attempt(Map.of(), Optional.of(unusable));
               }
             });
     Set<String> madeFrom = new HashSet<>(lookups.names());

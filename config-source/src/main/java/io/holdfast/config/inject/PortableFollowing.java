@@ -1,16 +1,34 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.ConfigChanged;
+import io.holdfast.config.ConfigRejected;
 import io.holdfast.config.RefreshScoped;
+import io.holdfast.config.internal.Deployment;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
+import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
+import jakarta.enterprise.inject.spi.BeforeShutdown;
+import jakarta.enterprise.inject.spi.Decorator;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
+import jakarta.enterprise.inject.spi.Interceptor;
+import jakarta.enterprise.inject.spi.ObserverMethod;
+import jakarta.enterprise.inject.spi.ProcessBean;
 import jakarta.enterprise.inject.spi.ProcessInjectionTarget;
+import jakarta.enterprise.inject.spi.ProcessObserverMethod;
 import jakarta.inject.Singleton;
+import java.lang.reflect.Type;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.config.inject.ConfigProperties;
@@ -22,8 +40,16 @@ import org.eclipse.microprofile.config.inject.ConfigProperties;
 public class PortableFollowing implements Extension {
   private final Following following = new Following();
   private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
+  private final Set<Bean<?>> beansOfModules = ConcurrentHashMap.newKeySet();
+
+  /** Present in a server. */
+  private volatile Optional<Deployment> deployment = Optional.empty();
 
   void addTypes(@Observes BeforeBeanDiscovery discovery) {
+    deployment =
+        Optional.ofNullable(Thread.currentThread().getContextClassLoader())
+            .filter(Deployment::isModule)
+            .map(Deployment::of);
     discovery.addScope(RefreshScoped.class, true, false);
     if (OptionalDependencies.hasHealth() && !isWildFly()) {
       discovery
@@ -57,6 +83,64 @@ public class PortableFollowing implements Extension {
     }
   }
 
+  /** A library in an EAR cannot look up the beans of its web modules. */
+  void collect(@Observes ProcessBean<?> process) {
+    Bean<?> bean = process.getBean();
+    if (isOfModule(bean.getBeanClass())
+        && !(bean instanceof Interceptor)
+        && !(bean instanceof Decorator)) {
+      beansOfModules.add(bean);
+    }
+  }
+
+  private boolean isOfModule(Class<?> type) {
+    return deployment.filter(own -> own.hasModule(type.getClassLoader())).isPresent();
+  }
+
+  /**
+   * One event reaches the observers of all modules, and each needs the context of its own. This
+   * comes after WildFly's extension, for the reason that {@link ModuleObserver} gives.
+   */
+  <T> void giveContext(@Observes @Priority(Integer.MAX_VALUE) ProcessObserverMethod<T, ?> process) {
+    ObserverMethod<T> observer = process.getObserverMethod();
+    Type event = observer.getObservedType();
+    Class<?> owner = observer.getBeanClass();
+    if ((event.equals(ConfigChanged.class) || event.equals(ConfigRejected.class))
+        && isOfModule(owner)) {
+      process
+          .configureObserverMethod()
+          .notifyWith(fired -> following.contexts().run(owner, () -> observer.notify(fired)));
+    }
+  }
+
+  /**
+   * Each module gets a startup event of its own, which reaches only the observers of its classes.
+   */
+  void observeModules(@Observes AfterBeanDiscovery discovery) {
+    Map<ClassLoader, Class<?>> modules = new LinkedHashMap<>();
+    beansOfModules.stream()
+        .map(Bean::getBeanClass)
+        .sorted(Comparator.comparing(Class::getName))
+        .forEach(type -> modules.putIfAbsent(type.getClassLoader(), type));
+    following.deployedAs(List.copyOf(modules.keySet()));
+    modules.forEach(
+        (loader, type) -> {
+          discovery.addObserverMethod(
+              new ModuleObserver(type, 0, () -> following.contexts().capture(loader)));
+          discovery.addObserverMethod(
+              new ModuleObserver(type, Integer.MAX_VALUE, following::startupEnded));
+        });
+  }
+
+  void started(@Observes Startup startup) {
+    deployment.ifPresent(Deployment::started);
+  }
+
+  /** Unlike the shutdown event, this one also follows a failed deployment. */
+  void ended(@Observes BeforeShutdown shutdown) {
+    deployment.ifPresent(Deployment::end);
+  }
+
   void addBeans(@Observes AfterBeanDiscovery discovery) {
     if (OptionalDependencies.hasHealth() && isWildFly()) {
       StoreHealth.addTo(discovery, following);
@@ -73,7 +157,7 @@ public class PortableFollowing implements Extension {
         .beanClass(InjectedClasses.class)
         .types(InjectedClasses.class)
         .scope(Singleton.class)
-        .createWith(context -> new InjectedClasses(injected));
+        .createWith(context -> new InjectedClasses(injected, beansOfModules));
   }
 
   /** Tells of each bean as soon as it is injected. */

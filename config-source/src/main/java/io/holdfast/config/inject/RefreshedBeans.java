@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.PropertyLookups;
 import io.holdfast.config.internal.Dependents;
+import io.holdfast.config.internal.ModuleContexts;
 import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.context.spi.Contextual;
 import jakarta.enterprise.context.spi.CreationalContext;
@@ -92,12 +93,17 @@ final class RefreshedBeans {
 
   private final Function<Bean<?>, Set<ValuePoint>> inputsOf;
   private final Duration destroyedAfter;
+  private final ModuleContexts modules;
 
   /**
    * @param inputsOf has the values that a bean may be made from kept current, and names them
    * @param destroyedAfter how long a replaced instance stays at least
    */
-  RefreshedBeans(Function<Bean<?>, Set<ValuePoint>> inputsOf, Duration destroyedAfter) {
+  RefreshedBeans(
+      Function<Bean<?>, Set<ValuePoint>> inputsOf,
+      Duration destroyedAfter,
+      ModuleContexts modules) {
+    this.modules = modules;
     this.inputsOf = inputsOf;
     this.destroyedAfter = destroyedAfter;
   }
@@ -249,7 +255,7 @@ final class RefreshedBeans {
         return;
       }
       try {
-        present.put(bean, make(bean, context));
+        modules.run(classOf(bean), () -> present.put(bean, make(bean, context)));
       } catch (RuntimeException | LinkageError | AssertionError ofBean) {
         context.release();
         failure = Optional.of(ofBean);
@@ -269,8 +275,12 @@ final class RefreshedBeans {
 
   private void letGo(Held<?> former) {
     if (replaced.remove(former)) {
-      former.release();
+      modules.run(classOf(former.bean), former::release);
     }
+  }
+
+  private static Class<?> classOf(Contextual<?> bean) {
+    return bean instanceof Bean<?> ofClass ? ofClass.getBeanClass() : bean.getClass();
   }
 
   private static String title(Contextual<?> bean) {

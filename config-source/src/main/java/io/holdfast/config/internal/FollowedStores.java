@@ -7,6 +7,7 @@ import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.schema.Application;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
@@ -27,8 +28,17 @@ public interface FollowedStores extends ApplicationStatus {
         .map(source -> ((Source) source).storesOf(config));
   }
 
-  /** Passes every change to the follower, beginning with those since the stores were first read. */
-  void follow(Follower follower);
+  /** Whether both have the same connections, as the Configs of modules with equal settings do. */
+  boolean isSameAs(FollowedStores other);
+
+  /**
+   * Passes every change to the follower, beginning with those since the stores were first read.
+   *
+   * @param ofModules the other Configs that have these stores
+   * @param changes gives the calling thread the context in which a change is applied
+   * @param observers does the same for the observers
+   */
+  void follow(Follower follower, List<Config> ofModules, Executor changes, Executor observers);
 
   /** The last startup observer has run. */
   void startupEnded();

@@ -3,6 +3,7 @@ package io.holdfast.config.inject;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.holdfast.config.internal.ModuleContexts;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -22,7 +23,8 @@ class RefreshedBeansTest {
 
   private final AtomicInteger made = new AtomicInteger();
   private final BlockingQueue<Object> destroyed = new LinkedBlockingQueue<>();
-  private final RefreshedBeans beans = new RefreshedBeans(type -> MAPPING, Duration.ZERO);
+  private final RefreshedBeans beans =
+      new RefreshedBeans(type -> MAPPING, Duration.ZERO, new ModuleContexts());
 
   /** Its instances are the numbers from 1. */
   private final Bean<?> bean =

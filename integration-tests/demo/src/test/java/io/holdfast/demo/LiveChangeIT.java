@@ -80,7 +80,7 @@ class LiveChangeIT {
   void everyWayToInjectFollows() throws Exception {
     assertTrue(
         Files.readAllLines(Path.of("../../docs/java/config-source.md")).stream()
-            .anyMatch(line -> line.matches("\\| Quarkus [0-9.]+ \\|( ✓ \\|){9}")),
+            .anyMatch(line -> line.matches("\\| Quarkus [0-9., ]+\\|( ✓ \\|){5} JAR \\|")),
         "the page says otherwise");
     Path saved = directory.resolve("demo.saved");
     // Without a schema, the store passes on the invalid value below, and the application rejects

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ abstract class PortableCases extends WithApplication {
 
   @Test
   void theManualListsTheRuntime() throws IOException {
-    String row = "\\| " + runtime.title() + "[^|]*( \\| ✓)+ \\|";
+    String row = "\\| " + runtime.title() + "[^|]*( \\| ✓){5} \\|[^|]+\\|";
     assertTrue(Files.readAllLines(PAGE).stream().anyMatch(line -> line.matches(row)), row);
   }
 
@@ -375,6 +376,31 @@ abstract class PortableCases extends WithApplication {
     awaitCurrent(revision);
     connection.delete(logSettings() + "level");
     application.await("levels", "ways.other", "INFO");
+  }
+
+  @Test
+  void aGoodRolloutCompletes() {
+    assertEquals(OneStage.COMPLETED, rollOut("motto", "staged").result());
+    assertMotto("staged");
+  }
+
+  @Test
+  void aRolloutThatTakesReadinessDownIsRolledBack() {
+    rollOut("mode", "bad").assertRolledBack("the readiness check mode is down");
+    application.awaitHealthy();
+  }
+
+  @Test
+  void aRolloutNamesTheCheckThatWasDownBeforeIt() {
+    put(OWN + "mode", "bad");
+    settle();
+    rollOut("motto", "staged").assertRolledBack("the readiness check mode is down");
+    application.await("fields", "motto", "start");
+  }
+
+  private OneStage rollOut(String name, String value) {
+    awaitReport(report -> report.containsKey("id"), "an ID for rollouts");
+    return new OneStage(connection, application, OWN + name, value, Duration.ZERO);
   }
 
   private String logSettings() {

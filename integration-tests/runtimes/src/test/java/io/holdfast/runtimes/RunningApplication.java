@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -175,6 +176,10 @@ final class RunningApplication implements AutoCloseable {
     return data;
   }
 
+  void awaitHealthy() {
+    await(() -> get(health), body -> body.contains("holdfast-config"), "all checks up");
+  }
+
   static JsonObject json(String text) {
     try (JsonReader reader = Json.createReader(new StringReader(text))) {
       return reader.readObject();
@@ -189,7 +194,17 @@ final class RunningApplication implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  private String get(String path) {
+  /** Waits as long as a deployment may take until a path serves this text. */
+  void awaitDeployed(String path, String expected) {
+    await(START_TIMEOUT, () -> get(path), expected::equals, path + " = " + expected);
+  }
+
+  /** Waits as long as a deployment may take for a line in the log. */
+  void awaitLog(Pattern line) {
+    await(START_TIMEOUT, () -> line.matcher(log()).find(), Boolean::booleanValue, line.pattern());
+  }
+
+  String get(String path) {
     return get(base.resolve(path));
   }
 

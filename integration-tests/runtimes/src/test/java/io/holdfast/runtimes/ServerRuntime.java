@@ -85,7 +85,7 @@ enum ServerRuntime implements Launcher {
   WILDFLY("WildFly") {
     @Override
     public List<String> command(Path own, Ports ports, List<String> options) throws IOException {
-      Path server = home().resolve("wildfly-39.0.1.Final");
+      Path server = home().resolve(WILDFLY_FOLDER);
       copy(server.resolve("standalone/configuration"), own.resolve("configuration"));
       Files.createDirectories(own.resolve("deployments"));
       // By this name it stands at the top.
@@ -165,6 +165,8 @@ enum ServerRuntime implements Launcher {
     }
   };
 
+  static final String WILDFLY_FOLDER = "wildfly-39.0.1.Final";
+
   private static final Path TARGET = Path.of("target").toAbsolutePath();
   private static final Path WAR = TARGET.resolve("ways.war");
 
@@ -217,7 +219,7 @@ enum ServerRuntime implements Launcher {
     return file.isPresent();
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Path copy = to.resolve(from.relativize(file).toString());

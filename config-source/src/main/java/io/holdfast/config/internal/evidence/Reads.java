@@ -244,15 +244,18 @@ public final class Reads {
     }
     seen(known, number, Optional.of(site));
     boolean reload = caller.purpose() == Caller.Purpose.RELOAD;
-    if (phase == Phase.STARTED && !reload) {
-      known.examined = false;
-    }
     boolean dropped =
         known.drop(
             earlier ->
                 reload
                     ? earlier.site.sharesClassWith(site)
                     : earlier.time == Time.BESIDE_START && earlier.site.equals(site));
+    if (phase == Phase.STARTED
+        && !reload
+        && known.readings.stream().noneMatch(one -> one.time == Time.BESIDE_START)) {
+      // Otherwise more code that served a request during the start may yet repeat its lookup.
+      known.examined = false;
+    }
     if (dropped && known.changedAt > 0 && phase != Phase.UNKNOWN) {
       onRepeated.run();
     }

@@ -1,9 +1,8 @@
 package io.holdfast.config.internal.rollout;
 
 import io.holdfast.config.core.rollout.ReadinessCheck;
-import jakarta.enterprise.context.control.RequestContextController;
+import io.holdfast.config.internal.ModuleContexts;
 import jakarta.enterprise.context.spi.CreationalContext;
-import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.InvocationTargetException;
@@ -12,10 +11,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -39,20 +42,22 @@ public final class HealthBeans {
   private static final String ASYNC_CHECK = "io.smallrye.health.api.AsyncHealthCheck";
 
   private final BeanContainer container;
-  private final Instance<RequestContextController> requests;
+  private final Set<Bean<?>> all;
+  private final ModuleContexts contexts;
   private final Config config;
 
   private HealthBeans(
-      BeanContainer container, Instance<RequestContextController> requests, Config config) {
+      BeanContainer container, Set<Bean<?>> all, ModuleContexts contexts, Config config) {
     this.container = container;
-    this.requests = requests;
+    this.all = all;
+    this.contexts = contexts;
     this.config = config;
   }
 
-  /** The enabled checks, synchronous and asynchronous; each is called in a request context. */
+  /** The enabled checks, synchronous and asynchronous; each is called in its module's context. */
   public static List<ReadinessCheck> readinessChecks(
-      BeanContainer container, Instance<RequestContextController> requests, Config config) {
-    HealthBeans beans = new HealthBeans(container, requests, config);
+      BeanContainer container, Set<Bean<?>> all, ModuleContexts contexts, Config config) {
+    HealthBeans beans = new HealthBeans(container, all, contexts, config);
     List<ReadinessCheck> checks = new ArrayList<>(beans.ofType(HealthCheck.class));
     asyncType().ifPresent(type -> checks.addAll(beans.ofType(type)));
     checks.sort(Comparator.comparing(ReadinessCheck::title));
@@ -69,20 +74,23 @@ public final class HealthBeans {
 
   private List<ReadinessCheck> ofType(Class<?> type) {
     Map<Bean<?>, String> kinds = new LinkedHashMap<>();
-    container.getBeans(type, Startup.Literal.INSTANCE).forEach(bean -> kinds.put(bean, "startup"));
-    container
-        .getBeans(type, Liveness.Literal.INSTANCE)
-        .forEach(bean -> kinds.put(bean, "liveness"));
-    container
-        .getBeans(type, Readiness.Literal.INSTANCE)
-        .forEach(bean -> kinds.put(bean, "readiness"));
+    for (Bean<?> bean : all) {
+      if (bean.getTypes().contains(type)) {
+        Stream.of(Readiness.class, Liveness.class, Startup.class)
+            .filter(kind -> bean.getQualifiers().stream().anyMatch(kind::isInstance))
+            .findFirst()
+            .ifPresent(kind -> kinds.put(bean, kind.getSimpleName().toLowerCase(Locale.ROOT)));
+      }
+    }
     return kinds.keySet().stream()
         .filter(bean -> !bean.getBeanClass().getPackageName().equals(OWN_PACKAGE))
         .filter(bean -> isEnabled(bean.getBeanClass().getName()))
         .map(
             bean ->
                 new ReadinessCheck(
-                    kinds.get(bean), bean.getBeanClass().getName(), () -> call(bean, type)))
+                    kinds.get(bean),
+                    bean.getBeanClass().getName(),
+                    () -> callInContext(bean, type)))
         .toList();
   }
 
@@ -94,10 +102,21 @@ public final class HealthBeans {
         .allMatch(name -> config.getOptionalValue(name, Boolean.class).orElse(true));
   }
 
+  private ReadinessCheck.Response callInContext(Bean<?> bean, Class<?> type) throws Exception {
+    FutureTask<ReadinessCheck.Response> task = new FutureTask<>(() -> call(bean, type));
+    contexts.run(bean.getBeanClass(), task);
+    try {
+      return task.get();
+    } catch (ExecutionException wrapped) {
+      if (wrapped.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw wrapped.getCause() instanceof Exception ofCheck ? ofCheck : wrapped;
+    }
+  }
+
   private ReadinessCheck.Response call(Bean<?> bean, Class<?> type) throws Exception {
-    RequestContextController request = requests.get();
     CreationalContext<?> dependents = container.createCreationalContext(bean);
-    request.activate();
     try {
       Object check = container.getReference(bean, type, dependents);
       HealthCheckResponse response =
@@ -107,12 +126,7 @@ public final class HealthBeans {
           response.getStatus() == HealthCheckResponse.Status.UP
               || CONNECTION_CHECK.equals(response.getName()));
     } finally {
-      try {
-        dependents.release();
-      } finally {
-        request.deactivate();
-        requests.destroy(request);
-      }
+      dependents.release();
     }
   }
 

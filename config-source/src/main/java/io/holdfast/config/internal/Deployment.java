@@ -1,0 +1,213 @@
+package io.holdfast.config.internal;
+
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One application in this process, with all its class loaders. No specification says which loaders
+ * belong together, and servers build Configs before CDI or JNDI could tell, so this class knows the
+ * loaders of the supported servers. Thread-safe.
+ */
+public final class Deployment {
+  private static final System.Logger LOG = System.getLogger(Deployment.class.getName());
+
+  /** As in {@code deployment.shop.ear.front.war} and {@code deployment.shop.war}. */
+  private static final Pattern WILDFLY = Pattern.compile("deployment\\.(.+?\\.ear(?=\\.|$)|.+)");
+
+  /** As in {@code EARApplication:shop} and {@code WebModule:shop#front.war}. */
+  private static final Pattern LIBERTY =
+      Pattern.compile("(?:EARApplication|WebModule|EJBModule):([^#]+)");
+
+  private static final Set<String> PAYARA =
+      Set.of(
+          "org.glassfish.javaee.full.deployment.EarClassLoader",
+          "org.glassfish.web.loader.WebappClassLoader");
+  private static final String QUARKUS = "io.quarkus.bootstrap.runner.RunnerClassLoader";
+  private static final String WILDFLY_LOADER = "org.jboss.modules.ModuleClassLoader";
+
+  /** By name or by outermost loader. Each keeps its own name reachable. Guarded by itself. */
+  private static final Map<Object, Deployment> KNOWN = new WeakHashMap<>();
+
+  private final Optional<String> name;
+  private final boolean inServer;
+  private final WeakReference<ClassLoader> firstLoader;
+  private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean watched = new AtomicBoolean();
+  private final CountDownLatch startedOrEnded = new CountDownLatch(1);
+
+  private Deployment(Optional<Object> inServer, ClassLoader loader) {
+    this.name = inServer.filter(String.class::isInstance).map(String.class::cast);
+    this.inServer = inServer.isPresent();
+    this.firstLoader = new WeakReference<>(loader);
+  }
+
+  /** Returns the application that a class loader belongs to. */
+  public static Deployment of(ClassLoader loader) {
+    Deployment found = known(loader);
+    if (found.watched.get() && found.isRemoved()) {
+      // It was replaced by one of the same name.
+      found.end();
+      return known(loader);
+    }
+    return found;
+  }
+
+  private static Deployment known(ClassLoader loader) {
+    Optional<Object> inServer = identify(loader);
+    synchronized (KNOWN) {
+      Object key = inServer.orElseGet(() -> outsideServers(loader));
+      return KNOWN.computeIfAbsent(key, absent -> new Deployment(inServer, loader));
+    }
+  }
+
+  /** Whether the loader is that of a module in one of the supported servers. */
+  public static boolean isModule(ClassLoader loader) {
+    return identify(loader).isPresent();
+  }
+
+  /** Whether the loader is that of a module of this application. */
+  public boolean hasModule(ClassLoader loader) {
+    Optional<Object> key = identify(loader);
+    synchronized (KNOWN) {
+      return key.isPresent() && equals(KNOWN.get(key.get()));
+    }
+  }
+
+  /** A loader that an application has created, such as a plugin's, belongs to that application. */
+  private static ClassLoader outsideServers(ClassLoader loader) {
+    return Stream.iterate(loader, Objects::nonNull, ClassLoader::getParent)
+        .filter(one -> ownsProcess() && KNOWN.containsKey(one))
+        .findFirst()
+        .orElse(loader);
+  }
+
+  private static boolean ownsProcess() {
+    ClassLoader library = Deployment.class.getClassLoader();
+    return library == null
+        || library.equals(ClassLoader.getSystemClassLoader())
+        || library.getClass().getName().equals(QUARKUS);
+  }
+
+  private static Optional<Object> identify(ClassLoader loader) {
+    Optional<Object> outermost = Optional.empty();
+    for (ClassLoader one = loader; one != null; one = one.getParent()) {
+      String type = one.getClass().getName();
+      Optional<Object> found = Optional.empty();
+      if (type.equals(WILDFLY_LOADER)) {
+        found = nameIn(WILDFLY, Objects.toString(one.getName()));
+      } else if (type.startsWith("com.ibm.ws.classloading.")) {
+        found = nameIn(LIBERTY, keyOf(one));
+      } else if (PAYARA.contains(type)) {
+        found = Optional.of(one);
+      }
+      outermost = found.isPresent() ? found : outermost;
+    }
+    return outermost;
+  }
+
+  private static Optional<Object> nameIn(Pattern pattern, String text) {
+    Matcher matcher = pattern.matcher(text);
+    return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
+  }
+
+  private static String keyOf(ClassLoader ofLiberty) {
+    try {
+      Method key = ofLiberty.getClass().getMethod("getKey");
+      key.setAccessible(true);
+      return String.valueOf(key.invoke(ofLiberty));
+    } catch (ReflectiveOperationException notOfAnApplication) {
+      return "";
+    }
+  }
+
+  /** Runs the action when a server has removed the application, also after a failed deployment. */
+  public void onEnd(Runnable action) {
+    if (!inServer) {
+      return;
+    }
+    endings.add(action);
+    ClassLoader library = Deployment.class.getClassLoader();
+    boolean shared = library.getClass().getName().equals(WILDFLY_LOADER) && !isModule(library);
+    if (shared && startedOrEnded.getCount() > 0 && watched.compareAndSet(false, true)) {
+      Thread thread = new Thread(this::watch, "holdfast-config-deployment");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  /** A shared module has no {@link WildFlyRemoval}, but can still load its classes afterwards. */
+  private void watch() {
+    try {
+      while (!startedOrEnded.await(1, TimeUnit.SECONDS)) {
+        if (isRemoved()) {
+          end();
+          LOG.log(
+              System.Logger.Level.INFO,
+              "{0} was removed from the server; its connection to the store is closed",
+              name.orElse("the application"));
+        }
+      }
+    } catch (InterruptedException byServer) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Whether WildFly has unloaded the module of an application that never started. */
+  private boolean isRemoved() {
+    ClassLoader loader = firstLoader.get();
+    if (startedOrEnded.getCount() == 0 || loader == null) {
+      return startedOrEnded.getCount() > 0;
+    }
+    try {
+      Object module = loader.getClass().getMethod("getModule").invoke(loader);
+      Method owner = module.getClass().getMethod("getModuleLoader");
+      Method find = owner.getReturnType().getDeclaredMethod("findLoadedModuleLocal", String.class);
+      find.setAccessible(true);
+      Object moduleName = module.getClass().getMethod("getName").invoke(module);
+      return !module.equals(find.invoke(owner.invoke(module), moduleName));
+    } catch (ReflectiveOperationException otherRelease) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "unsupported version of WildFly: a failed deployment keeps its connection to the store until the server restarts",
+          otherRelease);
+      startedOrEnded.countDown();
+      return false;
+    }
+  }
+
+  /** A container has started, and will call {@link #end}. */
+  public void started() {
+    startedOrEnded.countDown();
+  }
+
+  void endUnlessStarted() {
+    if (startedOrEnded.getCount() > 0) {
+      end();
+    }
+  }
+
+  /** The server has removed the application. */
+  public void end() {
+    synchronized (KNOWN) {
+      KNOWN.values().remove(this);
+    }
+    startedOrEnded.countDown();
+    for (Runnable ending : endings) {
+      if (endings.remove(ending)) {
+        ending.run();
+      }
+    }
+  }
+}

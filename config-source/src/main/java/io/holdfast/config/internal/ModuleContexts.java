@@ -1,0 +1,141 @@
+package io.holdfast.config.internal;
+
+import jakarta.enterprise.context.control.RequestContextController;
+import jakarta.enterprise.inject.Instance;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
+/**
+ * Runs application code on the library's threads with the context of its module: the class loader,
+ * what Jakarta Concurrency's default {@code ContextService} propagates, and a CDI request context.
+ * Thread-safe.
+ */
+public final class ModuleContexts {
+  private static final System.Logger LOG = System.getLogger(ModuleContexts.class.getName());
+
+  /** For each module, by the loader of its classes, what runs a task in the captured context. */
+  private final Map<ClassLoader, Executor> captured = new ConcurrentHashMap<>();
+
+  private volatile Optional<Executor> firstCaptured = Optional.empty();
+  private volatile Optional<ClassLoader> mainLoader = Optional.empty();
+  private volatile Set<ClassLoader> modules = Set.of();
+  private volatile Optional<Instance<RequestContextController>> requests = Optional.empty();
+
+  /**
+   * The application starts.
+   *
+   * @param main the context class loader for code outside the given modules
+   */
+  public void start(
+      ClassLoader main, Set<ClassLoader> modules, Instance<RequestContextController> controllers) {
+    mainLoader = Optional.ofNullable(main);
+    this.modules = Set.copyOf(modules);
+    requests = Optional.of(controllers);
+  }
+
+  /** Captures the context of the thread that starts a module, which has no user's identity. */
+  public void capture(ClassLoader module) {
+    try {
+      // Servers start the modules other than web modules without a component's namespace.
+      InitialContext.doLookup("java:module/ModuleName");
+      Object service = InitialContext.doLookup("java:comp/DefaultContextService");
+      // By reflection, since a shared library need not see this API.
+      Object proxy =
+          Class.forName("jakarta.enterprise.concurrent.ContextService", false, module)
+              .getMethod("createContextualProxy", Object.class, Class.class)
+              .invoke(service, (Executor) Runnable::run, Executor.class);
+      captured.put(module, (Executor) proxy);
+      firstCaptured = firstCaptured.or(() -> Optional.of((Executor) proxy));
+    } catch (NamingException | ReflectiveOperationException absent) {
+      LOG.log(System.Logger.Level.DEBUG, "this module has no ContextService", absent);
+    }
+  }
+
+  /** Runs code that belongs to no single module, without a request context. */
+  public void run(Runnable code) {
+    enter(firstCaptured, () -> withLoader(mainLoader, code));
+  }
+
+  /** Runs the code of a class on this thread. A request context lasts for this call only. */
+  public void run(Class<?> owner, Runnable code) {
+    Optional<ClassLoader> module = Optional.ofNullable(owner.getClassLoader());
+    Optional<Executor> own = module.map(captured::get);
+    Optional<ClassLoader> loader = module.filter(modules::contains).or(() -> mainLoader);
+    enter(
+        own.or(() -> firstCaptured),
+        () -> withLoader(own.isPresent() ? Optional.empty() : loader, () -> inRequest(code)));
+  }
+
+  private static void enter(Optional<Executor> context, Runnable code) {
+    // Some proxies wrap what a task throws, so it is carried past them.
+    CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+    try {
+      context.ifPresent(proxy -> proxy.execute(() -> outcome.complete(failureOf(code))));
+    } catch (RuntimeException refused) {
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "a module that is starting or stopping has no context",
+          refused);
+    }
+    if (!outcome.isDone()) {
+      code.run();
+    } else if (outcome.join().isPresent()) {
+      Throwable failure = outcome.join().orElseThrow();
+      if (failure instanceof Error error) {
+        throw error;
+      }
+      throw failure instanceof RuntimeException unchecked
+          ? unchecked
+          : new IllegalStateException(failure);
+    }
+  }
+
+  private static Optional<Throwable> failureOf(Runnable code) {
+    try {
+      code.run();
+      return Optional.empty();
+    } catch (Throwable failure) {
+      return Optional.of(failure);
+    }
+  }
+
+  private static void withLoader(Optional<ClassLoader> loader, Runnable code) {
+    Thread thread = Thread.currentThread();
+    ClassLoader former = thread.getContextClassLoader();
+    loader.ifPresent(thread::setContextClassLoader);
+    try {
+      code.run();
+    } finally {
+      thread.setContextClassLoader(former);
+    }
+  }
+
+  private void inRequest(Runnable code) {
+    Optional<Instance<RequestContextController>> controllers = requests;
+    if (controllers.isEmpty()) {
+      code.run();
+      return;
+    }
+    RequestContextController request = controllers.get().get();
+    boolean activated = request.activate();
+    try {
+      code.run();
+    } finally {
+      if (activated) {
+        request.deactivate();
+      }
+      controllers.get().destroy(request);
+    }
+  }
+
+  /** The container shuts down, and activates no more requests. */
+  public void stop() {
+    requests = Optional.empty();
+  }
+}

@@ -1,0 +1,2 @@
+/** A web module that fails after CDI has validated it. */
+package io.holdfast.modules.failing;

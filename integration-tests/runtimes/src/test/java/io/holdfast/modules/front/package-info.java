@@ -1,0 +1,2 @@
+/** The first web module. */
+package io.holdfast.modules.front;

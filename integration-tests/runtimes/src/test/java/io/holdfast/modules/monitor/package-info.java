@@ -1,0 +1,2 @@
+/** An application without the library, which stays when the others are undeployed. */
+package io.holdfast.modules.monitor;

@@ -1,0 +1,2 @@
+/** The EJB module. */
+package io.holdfast.modules.stock;
