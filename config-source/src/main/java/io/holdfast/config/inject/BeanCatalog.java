@@ -33,6 +33,7 @@ final class BeanCatalog {
   record FixedUse(String title, Set<ValuePoint> points, BooleanSupplier exists) {}
 
   private final BeanContainer container;
+  private final InjectedClasses injected;
   private final Map<Class<?>, List<Bean<?>>> byClass = new HashMap<>();
   private final Set<Class<?>> injectedClasses = new HashSet<>();
   private final Set<ValuePoint> points = new HashSet<>();
@@ -54,6 +55,7 @@ final class BeanCatalog {
    */
   BeanCatalog(BeanContainer container, InjectedClasses injected, boolean setsBeans) {
     this.container = container;
+    this.injected = injected;
     for (Bean<?> bean : injected.beans(container)) {
       byClass.computeIfAbsent(bean.getBeanClass(), key -> new ArrayList<>()).add(bean);
     }
@@ -115,7 +117,9 @@ final class BeanCatalog {
 
   /** The first call reads class files, so it is not made during the start. Thread-safe. */
   synchronized StartupCode startupCode() {
-    if (startupCode.isEmpty()) {
+    // In an EAR, Payara announces a servlet only when it creates it.
+    boolean more = injected.areAllAnnounced() && injectedClasses.addAll(injected.classes());
+    if (startupCode.isEmpty() || more) {
       startupCode = Optional.of(new StartupCode(this, byClass, injectedClasses));
     }
     return startupCode.get();

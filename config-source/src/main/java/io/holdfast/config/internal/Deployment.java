@@ -30,10 +30,9 @@ public final class Deployment {
   private static final Pattern LIBERTY =
       Pattern.compile("(?:EARApplication|WebModule|EJBModule):([^#]+)");
 
+  private static final String PAYARA_WEB = "org.glassfish.web.loader.WebappClassLoader";
   private static final Set<String> PAYARA =
-      Set.of(
-          "org.glassfish.javaee.full.deployment.EarClassLoader",
-          "org.glassfish.web.loader.WebappClassLoader");
+      Set.of("org.glassfish.javaee.full.deployment.EarClassLoader", PAYARA_WEB);
   private static final String QUARKUS = "io.quarkus.bootstrap.runner.RunnerClassLoader";
   private static final String WILDFLY_LOADER = "org.jboss.modules.ModuleClassLoader";
 
@@ -139,6 +138,9 @@ public final class Deployment {
     }
     endings.add(action);
     ClassLoader library = Deployment.class.getClassLoader();
+    if (library.getClass().getName().equals(PAYARA_WEB)) {
+      Preloading.loadBundledClasses();
+    }
     boolean shared = library.getClass().getName().equals(WILDFLY_LOADER) && !isModule(library);
     if (shared && startedOrEnded.getCount() > 0 && watched.compareAndSet(false, true)) {
       Thread thread = new Thread(this::watch, "holdfast-config-deployment");
