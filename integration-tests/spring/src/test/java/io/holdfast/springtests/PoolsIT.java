@@ -191,7 +191,7 @@ class PoolsIT extends WithPools {
 
   @Test
   void anotherUserOfTheCredentialsRequiresARestart() {
-    startWithPool(Copier.class);
+    start(Complete.class, Copier.class);
     change(USER + "=green", PASSWORD + "=g");
     assertEquals(Set.of(USER, PASSWORD), config().restartRequired());
     assertEquals("green", userOf(pool()));
@@ -199,7 +199,7 @@ class PoolsIT extends WithPools {
 
   @Test
   void whatThePoolCannotChangeRequiresARestart() {
-    startWithPool();
+    start(Complete.class);
     change("spring.datasource.url=" + url + "-other", PASSWORD + "=other");
     assertEquals(Set.of("spring.datasource.url", PASSWORD), config().restartRequired());
     assertEquals("b", pool().getPassword());
