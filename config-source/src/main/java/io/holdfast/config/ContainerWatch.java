@@ -106,7 +106,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   }
 
   @Override
-  public void publishSchema(Supplier<Application> application) {
+  public void publishSchema(Supplier<List<Application>> application) {
     for (HoldfastConfigSource source : sources) {
       source
           .store()

@@ -2,7 +2,6 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Site;
-import io.holdfast.config.internal.schema.Usage;
 import io.holdfast.formats.rollout.Evidence;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /** The beans of a started application that take configuration, and which of them cannot follow. */
 final class BeanCatalog {
@@ -38,8 +36,8 @@ final class BeanCatalog {
   private final Set<Class<?>> injectedClasses = new HashSet<>();
   private final Set<ValuePoint> points = new HashSet<>();
 
-  /** Those of {@link #points} that are not a framework's. */
-  private final Set<ValuePoint> ownPoints = new HashSet<>();
+  /** Those of {@link #points} that are not a framework's, by the class that has them. */
+  private final Map<Class<?>, Set<ValuePoint>> ownPoints = new HashMap<>();
 
   private final List<FixedUse> fixedUses = new ArrayList<>();
   private final List<LiveClass.Fixed> readOnceByApplication = new ArrayList<>();
@@ -128,12 +126,12 @@ final class BeanCatalog {
   private void addPoints(Class<?> type, Set<ValuePoint> found) {
     points.addAll(found);
     if (isOwn(type)) {
-      ownPoints.addAll(found);
+      ownPoints.computeIfAbsent(type, first -> new HashSet<>()).addAll(found);
     }
   }
 
   /** The beans of frameworks are left out of the warning: the application cannot change them. */
-  private static boolean isOwn(Class<?> type) {
+  static boolean isOwn(Class<?> type) {
     return !Site.isFramework(type);
   }
 
@@ -170,34 +168,20 @@ final class BeanCatalog {
     return points;
   }
 
-  /** Everything that the application's own code reads, for its schema. */
-  List<Usage> usages(ValueReader reader) {
-    Set<ValuePoint> eager = new HashSet<>(ownPoints);
-    Set<ValuePoint> lazy = new HashSet<>();
-    reader.mappings().stream()
-        .filter(point -> isOwn(((ValuePoint.Group) point).type()))
-        .forEach(eager::add);
+  /** The application's own beans and components, each with the values that it is injected with. */
+  Map<Class<?>, Set<ValuePoint>> ownClasses() {
+    Map<Class<?>, Set<ValuePoint>> all = new HashMap<>(ownPoints);
     byClass.keySet().stream()
         .filter(BeanCatalog::isOwn)
-        .forEach(type -> LiveClass.addHolders(type, eager, lazy));
-    lazy.removeAll(eager);
-    Set<ValuePoint> readOnce = new HashSet<>();
-    fixedUses.forEach(use -> readOnce.addAll(use.points()));
-    List<Usage> usages = new ArrayList<>();
-    for (ValuePoint point : Stream.concat(eager.stream(), lazy.stream()).toList()) {
-      boolean restart = readOnce.contains(point);
-      if (point instanceof ValuePoint.Property one) {
-        usages.add(
-            new Usage.Value(
-                one.name(), one.type(), one.defaultValue(), lazy.contains(point), restart));
-      } else if (point instanceof ValuePoint.Group group) {
-        usages.add(new Usage.Group(group.type(), group.prefix(), reader.validates(group), restart));
-      }
-    }
-    byClass.keySet().stream()
-        .filter(BeanCatalog::isOwn)
-        .forEach(type -> usages.add(new Usage.Bean(type)));
-    return usages;
+        .forEach(type -> all.putIfAbsent(type, Set.of()));
+    return all;
+  }
+
+  /**
+   * Whether the container creates instances of a class. A build may have removed an unused bean.
+   */
+  synchronized boolean isInstantiated(Class<?> type) {
+    return byClass.containsKey(type) || injectedClasses.contains(type);
   }
 
   List<FixedUse> fixedUses() {

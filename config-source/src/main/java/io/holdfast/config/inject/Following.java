@@ -172,14 +172,8 @@ public class Following implements ApplicationStatus {
     return config.getOptionalValue(ConfigWatch.FOLLOW, Boolean.class).orElse(true);
   }
 
-  private Application describe(BeanCatalog catalog) {
-    ValueReader reader = values.reader();
-    return new Application(
-        reader.config(),
-        !(reader instanceof SpecifiedValues),
-        catalog.usages(reader),
-        reader::isDeclaredSecret,
-        IgnoredProperties.isValidated(reader.config()));
+  private List<Application> describe(BeanCatalog catalog) {
+    return SchemaInputs.of(catalog, values);
   }
 
   /**

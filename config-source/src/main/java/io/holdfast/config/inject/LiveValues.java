@@ -109,7 +109,7 @@ final class LiveValues {
     }
   }
 
-  private ValueReader readerOf(ClassLoader module) {
+  ValueReader readerOf(ClassLoader module) {
     return Optional.ofNullable(module).map(moduleReaders::get).orElseGet(this::reader);
   }
 

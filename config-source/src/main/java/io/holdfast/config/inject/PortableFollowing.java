@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.config.inject.ConfigProperties;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Has the beans of an application follow the configuration where containers have portable
@@ -78,7 +79,11 @@ public class PortableFollowing implements Extension {
       process.setInjectionTarget(
           new FollowedTarget<>(process.getInjectionTarget(), following, beanClass));
     }
-    if (!type.points().isEmpty() || StartupCode.hasCallbacks(beanClass)) {
+    // The schema also needs a component that is not a bean and has only providers.
+    if (!type.points().isEmpty()
+        || process.getAnnotatedType().getFields().stream()
+            .anyMatch(field -> field.isAnnotationPresent(ConfigProperty.class))
+        || StartupCode.hasCallbacks(beanClass)) {
       injected.add(beanClass);
     }
   }

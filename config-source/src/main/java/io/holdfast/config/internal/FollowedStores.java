@@ -53,7 +53,7 @@ public interface FollowedStores extends ApplicationStatus {
   Optional<String> textAtStart(String name);
 
   /** Publishes the schema in the background, to each store whose settings ask for it. */
-  void publishSchema(Supplier<Application> application);
+  void publishSchema(Supplier<List<Application>> application);
 
   /** Lets rollouts choose this instance; the checks are asked for when the first one does. */
   void joinRollouts(Supplier<List<ReadinessCheck>> checks);

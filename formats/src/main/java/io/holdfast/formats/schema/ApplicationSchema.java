@@ -4,6 +4,7 @@ import io.holdfast.formats.keys.Dialect;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,31 @@ public record ApplicationSchema(
         List.of(),
         Dialect.SMALLRYE,
         ValueRules.UNSTATED);
+  }
+
+  /** Adds another module of the same application. A value must suit the declarations of both. */
+  public ApplicationSchema withModule(ApplicationSchema module) {
+    return new ApplicationSchema(
+        application,
+        version,
+        profiles,
+        documents,
+        Stream.concat(properties.stream(), module.properties.stream())
+            .distinct()
+            .sorted(Comparator.comparing(PropertySchema::name))
+            .toList(),
+        union(mappings, module.mappings),
+        union(overridden, module.overridden),
+        provided.flatMap(own -> module.provided.map(other -> union(own, other))),
+        runtimeProfiles,
+        runtime,
+        union(unchecked, module.unchecked),
+        dialect,
+        rules);
+  }
+
+  private static List<String> union(List<String> one, List<String> other) {
+    return Stream.concat(one.stream(), other.stream()).distinct().sorted().toList();
   }
 
   public ApplicationSchema withRuntime(RuntimeSchema other) {

@@ -95,6 +95,11 @@ abstract class DeploymentCases {
   }
 
   @Test
+  void theSchemaCoversAllModules() {
+    EarSchema.check(kind, connection, server);
+  }
+
+  @Test
   void aGoodRolloutCompletesAndChecksRunInTheirModule() {
     assertEquals(OneStage.COMPLETED, rollOut("mode", "good").result());
     awaitModes("good");
@@ -215,6 +220,7 @@ abstract class DeploymentCases {
         holdfast.config.url=%s
         holdfast.config.application=%s
         holdfast.config.report=true
+        holdfast.config.publish-schema=true
         """
         .formatted(store.url(), application);
   }

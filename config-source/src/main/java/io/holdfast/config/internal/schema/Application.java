@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * What a started application reads, and how.
+ * What a started application reads from one Config, and how. An EAR may have one for each module.
  *
  * @param smallRye whether this library can use the classes of a recent SmallRye Config
  * @param declaredSecret whether the Config treats a property as a secret

@@ -93,8 +93,19 @@ final class NeighborSources {
 
   /** Those of a running instance. Another store can gain or lose any name at any time. */
   static NeighborSources ofStore(Config config, ConfigSource store, Layers layers) {
+    // The Config of each module has its own source for the same store.
+    ConfigSource own =
+        sources(config).anyMatch(store::equals)
+            ? store
+            : sources(config)
+                .filter(
+                    one ->
+                        one.getName().equals(store.getName())
+                            && one.getOrdinal() == store.getOrdinal())
+                .findFirst()
+                .orElse(store);
     List<ConfigSource> others =
-        sources(config).filter(source -> !source.equals(store) && !isEmpty(source)).toList();
+        sources(config).filter(source -> !source.equals(own) && !isEmpty(source)).toList();
     return new NeighborSources(
         others.stream().filter(source -> source.getOrdinal() >= store.getOrdinal()).toList(),
         others.stream().filter(source -> source.getOrdinal() < store.getOrdinal()).toList(),

@@ -4,6 +4,7 @@ import io.holdfast.config.core.schema.SchemaPublisher;
 import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.formats.schema.ApplicationSchema;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
@@ -12,7 +13,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  *
  * @param store the config source of the store that it is published to
  */
-public record RunningSchema(Supplier<Application> described, ConfigSource store)
+public record RunningSchema(Supplier<List<Application>> described, ConfigSource store)
     implements SchemaPublisher.Derivation {
   private static final System.Logger LOG = System.getLogger(RunningSchema.class.getName());
   private static final String QUARKUS_STATE =
@@ -23,9 +24,8 @@ public record RunningSchema(Supplier<Application> described, ConfigSource store)
   @Override
   public ApplicationSchema of(SchemaTarget target) throws InterruptedException {
     awaitQuarkus();
-    Application application = described.get();
-    NeighborSources others = NeighborSources.ofStore(application.config(), store, target.layers());
-    return SchemaBuilder.build(application, target, others);
+    return SchemaBuilder.build(
+        described.get(), target, config -> NeighborSources.ofStore(config, store, target.layers()));
   }
 
   /** Quarkus opens its ports after the container has started; this leaves the CPU to that. */

@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
 
 /** Derives the schema of an application. Equal instances get equal schemas. */
 final class SchemaBuilder {
@@ -83,9 +85,17 @@ final class SchemaBuilder {
     findSecrets();
   }
 
+  /** Each module is described with its own sources and converters. */
   static ApplicationSchema build(
-      Application application, SchemaTarget target, NeighborSources surroundings) {
-    ApplicationSchema schema = new SchemaBuilder(application, surroundings).schema(target);
+      List<Application> modules,
+      SchemaTarget target,
+      Function<Config, NeighborSources> surroundings) {
+    ApplicationSchema schema =
+        modules.stream()
+            .map(one -> new SchemaBuilder(one, surroundings.apply(one.config())).schema(target))
+            .sorted(Comparator.comparing(ApplicationSchema::id))
+            .reduce(ApplicationSchema::withModule)
+            .orElseThrow();
     if (!schema.unchecked().isEmpty()) {
       LOG.log(
           System.Logger.Level.INFO,

@@ -24,15 +24,18 @@ public record SchemaFile(SchemaOutput request) implements ConfigSource {
   }
 
   /** Writes the file, and creates its directory if necessary. */
-  public void write(Application application) {
+  public void write(List<Application> modules) {
     SchemaTarget target = request.target();
     List<String> selecting =
         Stream.concat(request.variant().stream(), target.layers().profiles().stream())
             .distinct()
             .toList();
-    NeighborSources files =
-        NeighborSources.ofFiles(application.config(), selecting, target.layers().runtimeProfiles());
-    request.write(SchemaBuilder.build(application, target, files));
+    request.write(
+        SchemaBuilder.build(
+            modules,
+            target,
+            config ->
+                NeighborSources.ofFiles(config, selecting, target.layers().runtimeProfiles())));
   }
 
   @Override

@@ -1,0 +1,71 @@
+package io.holdfast.config.inject;
+
+import io.holdfast.config.internal.schema.Application;
+import io.holdfast.config.internal.schema.Usage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+
+/** Collects what the application's own code reads, for its schema. */
+final class SchemaInputs {
+  private final ValueReader reader;
+  private final Set<ValuePoint> eager = new HashSet<>();
+  private final Set<ValuePoint> lazy = new HashSet<>();
+  private final List<Usage> beans = new ArrayList<>();
+
+  private SchemaInputs(ValueReader reader) {
+    this.reader = reader;
+    reader.mappings().stream()
+        .filter(point -> BeanCatalog.isOwn(((ValuePoint.Group) point).type()))
+        .forEach(eager::add);
+  }
+
+  /** Returns a description for each Config of the application. */
+  static List<Application> of(BeanCatalog catalog, LiveValues values) {
+    Map<Config, SchemaInputs> modules = new HashMap<>();
+    ValueReader main = values.reader();
+    modules.put(main.config(), new SchemaInputs(main));
+    catalog
+        .ownClasses()
+        .forEach(
+            (type, points) -> {
+              ValueReader reader = values.readerOf(type.getClassLoader());
+              SchemaInputs module =
+                  modules.computeIfAbsent(reader.config(), first -> new SchemaInputs(reader));
+              module.eager.addAll(points);
+              if (catalog.isInstantiated(type)) {
+                LiveClass.addHolders(type, module.eager, module.lazy);
+                module.beans.add(new Usage.Bean(type));
+              }
+            });
+    return modules.values().stream().map(module -> module.describe(catalog)).toList();
+  }
+
+  private Application describe(BeanCatalog catalog) {
+    lazy.removeAll(eager);
+    Set<ValuePoint> readOnce = new HashSet<>();
+    catalog.fixedUses().forEach(use -> readOnce.addAll(use.points()));
+    List<Usage> usages = new ArrayList<>(beans);
+    for (ValuePoint point : Stream.concat(eager.stream(), lazy.stream()).toList()) {
+      boolean restart = readOnce.contains(point);
+      if (point instanceof ValuePoint.Property one) {
+        usages.add(
+            new Usage.Value(
+                one.name(), one.type(), one.defaultValue(), lazy.contains(point), restart));
+      } else if (point instanceof ValuePoint.Group group) {
+        usages.add(new Usage.Group(group.type(), group.prefix(), reader.validates(group), restart));
+      }
+    }
+    return new Application(
+        reader.config(),
+        !(reader instanceof SpecifiedValues),
+        usages,
+        reader::isDeclaredSecret,
+        IgnoredProperties.isValidated(reader.config()));
+  }
+}
