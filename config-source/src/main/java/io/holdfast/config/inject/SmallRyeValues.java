@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.internal.SmallRyeArrays;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.smallrye.config.ConfigValidator;
 import io.smallrye.config.ConfigValue;
@@ -87,6 +88,11 @@ final class SmallRyeValues implements ValueReader {
         ValuePoint.rawType(property.type()))) {
       ConfigValue value = SecretKeys.doUnlocked(() -> config.getConfigValue(property.name()));
       return value.getRawValue() == null ? value.withValue(defaultValue) : value;
+    }
+    if (SmallRyeArrays.getsElements(property.type())
+        && !config.getIndexedProperties(property.name()).isEmpty()) {
+      return SecretKeys.doUnlocked(
+          () -> config.getValue(property.name(), ValuePoint.rawType(property.type())));
     }
     return ConfigProducerUtil.getValue(property.name(), property.type(), defaultValue, config);
   }

@@ -223,10 +223,6 @@ final class PortableVerdicts {
     if (injected && updated && hasUnknownBoolean(write)) {
       outcome = "unknown boolean";
       same = !stored;
-    } else if (stored && updated && !injected && "".equals(write.keys().get("typed.array[1]"))) {
-      // The manual lists this: only some releases of SmallRye Config read the elements of an array.
-      outcome = "unchecked";
-      same = test.runtime.hasSmallRyeConfig();
     } else if (write.name().equals("typed.provider") || write.name().equals("typed.supplier")) {
       // Payara discards an invalid value, and returns the default.
       same = stored == (injected && (write.keys().isEmpty() || !injection.equals("accepted 7 7")));

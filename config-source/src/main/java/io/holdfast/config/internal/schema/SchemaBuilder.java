@@ -4,6 +4,7 @@ import io.holdfast.config.core.schema.Limits;
 import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.SmallRyeArrays;
 import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
@@ -290,7 +291,7 @@ final class SchemaBuilder {
             Trait.LIST,
             conversion.list(),
             Trait.ARRAY,
-            conversion.list() && !declared.is(Flag.LIST),
+            conversion.list() && !getsElements(declared),
             Trait.MAY_BE_EMPTY,
             optional || conversion.acceptsEmpty(),
             Trait.SECRET,
@@ -318,6 +319,13 @@ final class SchemaBuilder {
         declared.place().group().filter(group -> !group.isEmpty()),
         conversion.constants(),
         constraints(declared, conversion.type()));
+  }
+
+  private boolean getsElements(Declaration declared) {
+    return declared.is(Flag.LIST)
+        || (application.smallRye()
+            && declared.annotated().isEmpty()
+            && SmallRyeArrays.getsElements(declared.declared()));
   }
 
   /** What the other runtimes do differently from a recent SmallRye Config. */
