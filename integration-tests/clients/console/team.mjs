@@ -1,5 +1,7 @@
 // From an empty secured store, without the command line: a team creates an application, and changes it under an approval rule.
 import assert from 'node:assert/strict';
+import {execFile} from 'node:child_process';
+import {promisify} from 'node:util';
 import {
   PASSWORD, button, call, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox, turnUsersOn,
 } from './visitor.mjs';
@@ -70,6 +72,26 @@ async function approveAndStart() {
   await link('Inbox').waitFor();
 }
 
+/** For the application that the console has created, the command must add nothing, and print the same lines. */
+async function compareWithCommand() {
+  const state = async () => {
+    const roles = (await call('auth/role/list')).roles.filter(role => role.startsWith('payments-'));
+    const permissions = await Promise.all(roles.map(async role => (await call('auth/role/get', {role})).perm));
+    return {roles, permissions, layers: await stored('config/')};
+  };
+  const before = await state();
+  for (const [option, framework, start] of [['spring', 'spring', 'spring.application.name='], ['smallrye', 'microprofile', 'holdfast.config.application=']]) {
+    const {stdout, stderr} = await promisify(execFile)(process.argv.at(-1), [
+      'application', 'create', 'payments', '--require-approval=prod', '--no-encryption', `--framework=${framework}`,
+      `--endpoints=${process.argv[2]}`, `--user=root:${PASSWORD}`, '--dial-timeout=60s', '--command-timeout=60s']);
+    await page.getByLabel('Framework').selectOption(option);
+    await see(start, main);
+    assert.equal(await page.getByRole('region', {name: 'Settings, in application.properties'}).innerText(), stdout.trim());
+    assert.deepEqual(before.roles.filter(role => !stderr.includes(role)), []);
+  }
+  assert.deepEqual(await state(), before);
+}
+
 await play({
   async 'the address of a member leads to a first step'() {
     await turnUsersOn();
@@ -88,6 +110,7 @@ await play({
     await confirm('Create');
     await see(/%prod\.holdfast\.config\.url=etcd:\/\/payments-prod@127\.0\.0\.1:\d+/);
     await see(/<version>\d+\.\d+/);
+    await compareWithCommand();
     await button('Create user payments-prod').click();
     await dialog.getByLabel('Password').fill(PASSWORD);
     await confirm('Create');

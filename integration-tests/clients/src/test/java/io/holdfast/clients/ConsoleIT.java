@@ -102,7 +102,7 @@ class ConsoleIT {
   @Test
   @Order(2)
   void aTeamCreatesAnApplicationAndChangesItWithApproval() {
-    visit("team");
+    visit("team", Flavor.launcher().toString());
   }
 
   @Test

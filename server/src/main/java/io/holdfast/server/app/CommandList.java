@@ -19,6 +19,7 @@ final class CommandList {
           new Section("Key-value", "put", "get", "del", "watch", "txn"),
           new Section(
               "Configuration",
+              "application",
               "edit",
               "diff",
               "import",

@@ -29,6 +29,7 @@ final class FamiliarForms {
           "tenant",
           "auth",
           "encryption",
+          "application",
           "schema",
           "config",
           "draft",

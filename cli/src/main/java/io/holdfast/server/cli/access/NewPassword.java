@@ -3,13 +3,24 @@ package io.holdfast.server.cli.access;
 import io.holdfast.server.cli.access.OptionValues.Source;
 import io.holdfast.server.cli.access.OptionValues.Value;
 import java.io.InputStream;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /** The password that a user is to have from now on; not that of whoever gives it. */
 public final class NewPassword {
   private static final String OPTION = "new-password-file";
 
+  private static final int PASSWORD_BYTES = 16;
+
   private NewPassword() {}
+
+  /** Returns a random password. */
+  public static String generate() {
+    byte[] secret = new byte[PASSWORD_BYTES];
+    new SecureRandom().nextBytes(secret);
+    return HexFormat.of().formatHex(secret);
+  }
 
   /**
    * The first line of a file, or what a person types twice.

@@ -22,6 +22,7 @@ public final class AdministrationCommands {
     commands.put("tenant", TenantCommand::new);
     commands.put("auth", AuthCommand::new);
     commands.put("encryption", EncryptionCommand::new);
+    commands.put("application", ApplicationCommand::new);
     commands.put("schema", SchemaCommand::new);
     commands.put("config", ConfigCommand::new);
     commands.put("draft", DraftCommand::new);

@@ -49,7 +49,7 @@ record EncryptedApplication(ApplicationKeys keys) {
   }
 
   /** Those of its prefixes that the encrypted ones do not cover completely. */
-  private List<String> leftOut(List<String> encrypted) {
+  List<String> leftOut(List<String> encrypted) {
     return keys.ownPrefixes().stream()
         .filter(own -> encrypted.stream().noneMatch(own::startsWith))
         .toList();

@@ -109,8 +109,7 @@ public final class EncryptionCommand extends Group {
     return 0;
   }
 
-  private static int addApplication(
-      StoreOptions store, Connection connection, EncryptedApplication application) {
+  static void encryptNewValues(Connection connection, EncryptedApplication application) {
     Encryption encryption = Administration.of(connection).encryption();
     try {
       // Members that can do this also encrypt the application's records.
@@ -125,6 +124,11 @@ public final class EncryptionCommand extends Group {
           "Upgrade all members to a Holdfast release that supports this, and run it again.");
     }
     application.keys().ownPrefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
+  }
+
+  private static int addApplication(
+      StoreOptions store, Connection connection, EncryptedApplication application) {
+    encryptNewValues(connection, application);
     Plans.misspelling(connection, application.keys().root(), application.keys().application())
         .or(
             () ->
@@ -258,7 +262,7 @@ public final class EncryptionCommand extends Group {
         .toList();
   }
 
-  private static List<String> prefixes(EncryptionStatus status) {
+  static List<String> prefixes(EncryptionStatus status) {
     return status.keys().stream().map(range -> range.key().asUtf8()).toList();
   }
 

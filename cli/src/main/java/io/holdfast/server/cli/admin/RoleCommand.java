@@ -4,6 +4,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Privilege;
+import io.holdfast.driver.admin.Role;
 import io.holdfast.driver.admin.Roles;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.input.ApplicationGrant;
@@ -220,18 +221,23 @@ public final class RoleCommand extends Group {
         .change("change", (roles, role) -> grant(roles, role, grant), "Role " + name + " updated");
   }
 
-  private static void grant(Roles roles, String name, ApplicationGrant grant) {
+  static void grant(Roles roles, String name, ApplicationGrant grant) {
+    Optional<List<Permission>> held = roles.get(name).map(Role::permissions);
+    if (held.isEmpty()) {
+      roles.add(name);
+    }
+    missing(held.orElse(List.of()), grant).forEach(one -> roles.grantPermission(name, one));
+  }
+
+  static List<Permission> missing(List<Permission> permissions, ApplicationGrant grant) {
     Map<KeyRange, Permission.Kind> held = new HashMap<>();
-    roles
-        .get(name)
-        .ifPresentOrElse(
-            role -> role.permissions().forEach(one -> held.put(one.range(), one.kind())),
-            () -> roles.add(name));
-    grant
+    permissions.forEach(one -> held.put(one.range(), one.kind()));
+    return grant
         .missing(prefix -> Optional.ofNullable(held.get(KeyRange.prefix(prefix))))
-        .forEach(
-            (prefix, kind) ->
-                roles.grantPermission(name, new Permission(kind, KeyRange.prefix(prefix))));
+        .entrySet()
+        .stream()
+        .map(one -> new Permission(one.getValue(), KeyRange.prefix(one.getKey())))
+        .toList();
   }
 
   @Command(

@@ -1,14 +1,13 @@
 package io.holdfast.server.cli.certificate;
 
 import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.server.cli.access.NewPassword;
 import io.holdfast.server.cli.admin.EncryptionCommand;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +17,6 @@ import java.util.stream.Collectors;
 
 /** Writes the folders of a secured cluster. Only their owner can read them. */
 final class ClusterFolders {
-  private static final int PASSWORD_BYTES = 16;
-
   private static final String CONFIGURATION =
       """
       # Start this member with: holdfast server --config-file holdfast.yaml
@@ -67,18 +64,12 @@ final class ClusterFolders {
   private final int days;
   private final String token = UUID.randomUUID().toString();
   private final String encryptionKey = EncryptionCommand.generateKey();
-  private final String password = newPassword();
+  private final String password = NewPassword.generate();
 
   ClusterFolders(Path directory, List<PlannedMember> members, int days) {
     this.directory = directory.toAbsolutePath().normalize();
     this.members = members;
     this.days = days;
-  }
-
-  private static String newPassword() {
-    byte[] secret = new byte[PASSWORD_BYTES];
-    new SecureRandom().nextBytes(secret);
-    return HexFormat.of().formatHex(secret);
   }
 
   /** Creates the directory, which must not exist. */

@@ -134,9 +134,11 @@ function connection(members) {
   return {isSecure, hosts: hosts.sort().join(',') || 'HOST:PORT'};
 }
 
+/** ConsoleIT compares these lines and the roles with those of `holdfast application create`. */
 function settings(framework, place, places, {isSecure, hosts}) {
   const url = one => `etcd://${rights.usersOn && one ? `${encodeURIComponent(nameFor(one))}@` : ''}${hosts}${isSecure ? '?tls=verify-full' : ''}`;
-  const common = [place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`, 'holdfast.config.report=true', 'holdfast.config.publish-schema=true'];
+  const common = [place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`, 'holdfast.config.report=true', 'holdfast.config.publish-schema=true',
+    'holdfast.config.on-failed-start=last-good'];
   // Each profile's instances have a user of their own.
   const byProfile = rights.usersOn ? places.filter(({profile}) => profile) : [];
   const lines = framework === 'spring' ? [
