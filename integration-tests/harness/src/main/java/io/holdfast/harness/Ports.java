@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
  * Free ports on the loopback address, from below those that systems lend to clients: a member that
@@ -36,6 +37,17 @@ public final class Ports {
       throw new IllegalStateException("no " + count + " free ports from " + FIRST + " to " + END);
     }
     return ports;
+  }
+
+  /** Returns the first of several consecutive free ports. */
+  public static synchronized int consecutive(int count) {
+    for (int i = 0; i < TRIES; i++) {
+      int first = ThreadLocalRandom.current().nextInt(FIRST, END - count);
+      if (IntStream.range(first, first + count).allMatch(port -> reserve(port) && isFree(port))) {
+        return first;
+      }
+    }
+    throw new IllegalStateException("no " + count + " consecutive ports are free");
   }
 
   /**

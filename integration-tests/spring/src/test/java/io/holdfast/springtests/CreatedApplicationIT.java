@@ -1,0 +1,83 @@
+package io.holdfast.springtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.harness.Await;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.Ports;
+import io.holdfast.harness.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts an application on a secured member with the output of {@code application create}. */
+@Tag("process")
+class CreatedApplicationIT extends WithStore {
+  @TempDir Path folder;
+
+  @Test
+  void thePrintedLinesWorkUnchanged() throws IOException {
+    run("holdfast init n1=localhost:" + Ports.consecutive(3));
+    Process member =
+        new ProcessBuilder(
+                Flavor.launcher().toString(),
+                "server",
+                "--config-file",
+                folder.resolve("cluster/n1/holdfast.yaml").toString())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    try {
+      awaitOutput("cat log", "ready to serve");
+      String lines =
+          run("holdfast application create shop --framework spring --password-dir 'a, b'");
+      Path file = Files.writeString(folder.resolve("application.properties"), lines);
+      settings.remove("spring.application.name");
+      settings.remove("spring.config.import");
+      settings.put("holdfast.config.driver.connectTimeout", "1m");
+      settings.put("holdfast.config.driver.requestTimeout", "1m");
+      arguments.addAll(
+          List.of("--spring.config.location=" + file.toUri(), "--spring.profiles.active=prod"));
+      start(Greeter.class);
+
+      run("holdfast put config/shop,prod/greeting ahoy");
+
+      await(() -> bean(Greeter.class).greet().equals("ahoy!"));
+      awaitOutput("holdfast get --prefix holdfast/schemas/config/shop/", "times");
+      awaitOutput("holdfast get --prefix holdfast/instances/shop/", "@prod@");
+      context.close();
+    } finally {
+      member.destroyForcibly().onExit().join();
+    }
+  }
+
+  private void awaitOutput(String command, String text) {
+    Await.until(() -> run(command).contains(text), TIMEOUT, () -> run(command));
+  }
+
+  private String run(String command) {
+    Programs.Outcome outcome =
+        Programs.run(
+            List.of(
+                "bash",
+                "-ec",
+                "cd \"$WORK\"; [ ! -d cluster ] || . cluster/admin/env.sh; " + command),
+            Map.of(
+                "WORK",
+                folder.toString(),
+                "PATH",
+                Flavor.launcher().getParent() + ":" + System.getenv("PATH"),
+                "HOLDFAST_DIAL_TIMEOUT",
+                "60s",
+                "HOLDFAST_COMMAND_TIMEOUT",
+                "60s"),
+            TIMEOUT);
+    assertEquals(0, outcome.exitCode(), outcome.err());
+    return outcome.out();
+  }
+}
