@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Splits lines into words as people write them in a shell, and takes their quotes off. */
-final class ShellWords {
+public final class ShellWords {
   /** A part of a word: in double quotes, in single ones, or without. */
   static final String PART = "\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^\\s\"']+";
 
@@ -21,9 +21,11 @@ final class ShellWords {
   private ShellWords() {}
 
   /**
+   * Returns the words of a line.
+   *
    * @throws IllegalArgumentException when a quote is not closed, or an escape unknown
    */
-  static List<String> of(String line) {
+  public static List<String> of(String line) {
     List<String> words = new ArrayList<>();
     Matcher part = PARTS.matcher(line);
     int end = 0;

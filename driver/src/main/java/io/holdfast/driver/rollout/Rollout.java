@@ -171,16 +171,29 @@ public record Rollout(
    * @param withoutEvidence the chosen instances whose library reports no evidence
    * @param stillRunning only from {@link Rollouts#get}: the instances that started with the change
    *     and still run, although it was rolled back
+   * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
+   *     instance to start: those that match it and run without the change
    */
   public record Findings(
       Optional<String> waitingFor,
       List<Evidence> evidence,
       Names unread,
       Names withoutEvidence,
-      Names stillRunning) {
+      Names stillRunning,
+      Names restartCandidates) {
     /** Those of a draft, and all that a store of an earlier release returns. */
     public static final Findings NONE =
         new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
+
+    /** Creates one without candidates for a restart. */
+    public Findings(
+        Optional<String> waitingFor,
+        List<Evidence> evidence,
+        Names unread,
+        Names withoutEvidence,
+        Names stillRunning) {
+      this(waitingFor, evidence, unread, withoutEvidence, stillRunning, Names.NONE);
+    }
   }
 
   /**
@@ -198,12 +211,29 @@ public record Rollout(
     public static final Names NONE = new Names(0, List.of());
   }
 
-  /** A running instance; each label is {@code name=value}. */
+  /**
+   * A running instance; each label is {@code name=value}.
+   *
+   * @param id changes with each start; empty if it takes no part in rollouts, and from a store of
+   *     an earlier release
+   */
   public record Instance(
       String name,
       String application,
       List<String> labels,
       long revision,
       Health health,
-      Optional<String> failure) {}
+      Optional<String> failure,
+      Optional<String> id) {
+    /** Creates one without an ID. */
+    public Instance(
+        String name,
+        String application,
+        List<String> labels,
+        long revision,
+        Health health,
+        Optional<String> failure) {
+      this(name, application, labels, revision, health, failure, Optional.empty());
+    }
+  }
 }

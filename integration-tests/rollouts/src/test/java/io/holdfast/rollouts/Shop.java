@@ -30,6 +30,9 @@ public final class Shop {
   static final String MODE_LINE = "the mode is ";
   static final String WORKERS_LINE = "started with workers: ";
 
+  /** It does not finish starting while this file is in its working directory. */
+  static final String HOLD_FILE = "hold";
+
   private Shop() {}
 
   @Singleton
@@ -41,7 +44,10 @@ public final class Shop {
       this.count = count;
     }
 
-    void start(@Observes Startup started) {
+    void start(@Observes Startup started) throws InterruptedException {
+      while (Files.exists(Path.of(HOLD_FILE))) {
+        TimeUnit.MILLISECONDS.sleep(20);
+      }
       System.out.println(WORKERS_LINE + Integer.parseInt(count));
     }
   }

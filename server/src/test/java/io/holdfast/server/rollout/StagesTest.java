@@ -290,11 +290,14 @@ class StagesTest {
     List.of("a", "b").forEach(reports::announce);
     rollouts.start(name, restart("1,100%"));
     assertEquals("1 instance to start; running without the change: pod-a, pod-b", waitingFor());
+    assertEquals(List.of("pod-a", "pod-b"), restartCandidates());
     rollouts.pause(name);
+    assertEquals(List.of(), restartCandidates());
     assertFalse(join("c"));
     rollouts.resume(name);
     assertEquals(List.of(true, true, false), List.of(join("c"), join("c"), join("d")));
     assertEquals("pod-c to become ready", waitingFor());
+    assertEquals(List.of(), restartCandidates());
     await(any -> APPLIED, one -> one.run().orElseThrow().stage() == 1);
 
     // Surge pods join before the old ones stop, and the canary is replaced too.
@@ -305,6 +308,10 @@ class StagesTest {
     store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("b"))));
     assertEquals("completed", reason(end(any -> APPLIED)));
     assertFalse(join("1"));
+  }
+
+  private List<String> restartCandidates() {
+    return rollouts.get(name).orElseThrow().findings().restartCandidates().names();
   }
 
   @Test

@@ -13,10 +13,12 @@ import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.coordination.CleanupStack;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Command;
@@ -41,8 +43,6 @@ public final class RolloutCommand extends Group {
   private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
   private static final String WAIT =
       "Print progress until it ends. The exit code is 7 if it is rolled back.";
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-  private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
 
   @Command(
       name = "start",
@@ -52,10 +52,10 @@ public final class RolloutCommand extends Group {
         "Examples:",
         "  holdfast rollout start bigger-pool --stages 1,50%%,100%% --bake 5m --wait",
         "  holdfast rollout start bigger-pool --stages zone=a@10m,100%%@30m",
-        "  holdfast rollout start new-port --restart --stages 1,100%%",
+        "  holdfast rollout start new-port --restart --restart-with ./restart.sh --stages 1",
         "  holdfast rollout start bigger-pool      # at once",
         "",
-        "The rollout continues if this command is interrupted."
+        "The rollout continues if this command is interrupted, but the restarts do not."
       })
   int start(
       @Mixin StoreOptions store,
@@ -92,12 +92,16 @@ public final class RolloutCommand extends Group {
                 stages == null ? "" : stages,
                 time("--bake", bake == null ? "1m" : bake),
                 time("--report-timeout", timeout)));
+    Optional<RestartProgram> program = trial.restartProgram();
     return use(
         store,
         override,
         "start",
         name,
         all -> {
+          if (program.isPresent()) {
+            return startAndRestart(store, all, name, trial, plan, program.get());
+          }
           Rollout started = trial.start(all, name, plan);
           if (wait) {
             return await(store, all, started);
@@ -121,34 +125,55 @@ public final class RolloutCommand extends Group {
     }
   }
 
-  /** Outlasts elections and restarts of members. */
-  private static int await(StoreOptions store, Rollouts all, Rollout first) {
-    Rollout rollout = first;
-    String shown = "";
-    String explained = "";
-    long answeredNanos = System.nanoTime();
-    while (rollout.state().isActive()) {
-      String line = RolloutAnswers.summary(rollout);
-      if (!line.equals(shown)) {
-        store.complain(line);
-        shown = line;
-      }
-      String progress = RolloutFindings.progress(rollout);
-      if (!progress.isEmpty() && !progress.equals(explained)) {
-        store.explain(progress);
-      }
-      explained = progress;
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+  private static int startAndRestart(
+      StoreOptions store,
+      Rollouts all,
+      String name,
+      TrialOptions trial,
+      Plan plan,
+      RestartProgram program) {
+    try {
+      InstanceHosts.check(find(all, name));
+    } catch (CommandFailure refused) {
+      throw refused.unchanged();
+    }
+    Rollout started = trial.start(all, name, plan);
+    Restarter restarter =
+        new Restarter(
+            new RolloutPoller(store, all, started),
+            program::start,
+            plan.startTimeout(),
+            store::complain);
+    String notice =
+        "interrupted: no more instances are restarted. Restart those that holdfast rollout status "
+            + TerminalText.line(name)
+            + " names, or abort the rollout.";
+    AtomicBoolean ended = new AtomicBoolean();
+    try (CleanupStack atExit = new CleanupStack()) {
+      atExit.add(
+          () -> {
+            if (!ended.get()) {
+              store.complain(notice);
+            }
+          });
       try {
-        rollout = all.get(withId(first)).orElseGet(() -> find(all, first.name()));
-        answeredNanos = System.nanoTime();
-      } catch (HoldfastException failed) {
-        if (!failed.errorState().isTransient()
-            || System.nanoTime() - answeredNanos > OUTAGE_MAX.toNanos()) {
-          throw failed;
-        }
+        return result(store, started, restarter.run());
+      } finally {
+        ended.set(true);
       }
     }
+  }
+
+  private static int await(StoreOptions store, Rollouts all, Rollout first) {
+    RolloutPoller poller = new RolloutPoller(store, all, first);
+    Rollout rollout = first;
+    while (rollout.state().isActive()) {
+      rollout = poller.next();
+    }
+    return result(store, first, rollout);
+  }
+
+  private static int result(StoreOptions store, Rollout first, Rollout rollout) {
     if (rollout.state() == Rollout.State.DRAFT
         || !rollout.draft().id().equals(first.draft().id())) {
       throw new CommandFailure(
@@ -311,7 +336,7 @@ public final class RolloutCommand extends Group {
         });
   }
 
-  private static String withId(Rollout rollout) {
+  static String withId(Rollout rollout) {
     return rollout.name() + "@" + rollout.draft().id();
   }
 

@@ -8,6 +8,7 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options of {@code rollout start} that say what counts as having tried a change. */
@@ -16,8 +17,17 @@ final class TrialOptions {
       names = "--restart",
       description =
           "Give the change only to instances that start during a stage, for properties that are"
-              + " read at startup. You restart them.")
+              + " read at startup. Restart them yourself, or add --restart-with.")
   private boolean restart;
+
+  @Option(
+      names = "--restart-with",
+      paramLabel = "command",
+      description =
+          "With --restart, run this for each instance that a stage or a rollback needs restarted,"
+              + " one at a time, without a shell, and with its host as the last argument."
+              + " Implies --wait.")
+  private String restartWith;
 
   @Option(
       names = "--start-timeout",
@@ -56,6 +66,13 @@ final class TrialOptions {
         requireTried,
         timeout,
         ignoreAlerts);
+  }
+
+  Optional<RestartProgram> restartProgram() {
+    if (restartWith != null && !restart) {
+      throw CommandFailure.usage("--restart-with requires --restart", "");
+    }
+    return Optional.ofNullable(restartWith).map(RestartProgram::parse);
   }
 
   private String option() {

@@ -8,17 +8,17 @@ import java.util.concurrent.locks.LockSupport;
  * What a command has of the store's, to be given back at its end: the newest first, and also when
  * somebody ends this process with Ctrl-C or SIGTERM.
  */
-final class CleanupStack implements AutoCloseable {
+public final class CleanupStack implements AutoCloseable {
   private final Deque<Runnable> ways = new ArrayDeque<>();
   private final Thread atEnd = new Thread(this::giveBack, "give-back");
   private boolean over;
 
-  CleanupStack() {
+  public CleanupStack() {
     Runtime.getRuntime().addShutdownHook(atEnd);
   }
 
   /** Something more; given back at once when the end has come already. */
-  synchronized void add(Runnable wayBack) {
+  public synchronized void add(Runnable wayBack) {
     if (over) {
       wayBack.run();
     } else {

@@ -103,7 +103,8 @@ public final class RolloutMessages {
             .toList(),
         names(info.getUnread()),
         names(info.getWithoutEvidence()),
-        names(info.getStillRunning()));
+        names(info.getStillRunning()),
+        names(info.getRestartCandidates()));
   }
 
   private static Rollout.Names names(Names names) {
@@ -135,7 +136,8 @@ public final class RolloutMessages {
         List.copyOf(instance.getLabelsList()),
         instance.getRevision(),
         Rollout.Health.valueOf(instance.getState().name()),
-        unlessEmpty(instance.getFailure()));
+        unlessEmpty(instance.getFailure()),
+        unlessEmpty(instance.getId()));
   }
 
   /** Protobuf has the empty text for an absent one. */

@@ -138,6 +138,7 @@ final class RolloutMessages {
     setIfAny(findings.unread(), info::setUnread);
     setIfAny(findings.withoutEvidence(), info::setWithoutEvidence);
     setIfAny(status.stillRunning(), info::setStillRunning);
+    setIfAny(status.restartCandidates(), info::setRestartCandidates);
     if (draft.isRejected()) {
       info.getRejectionBuilder()
           .setUser(draft.rejection().user())
@@ -200,6 +201,7 @@ final class RolloutMessages {
               : RolloutInstance.State.INELIGIBLE;
     }
     return RolloutInstance.newBuilder()
+        .setId(instance.id())
         .setName(instance.name())
         .setApplication(instance.application())
         .addAllLabels(instance.labels())

@@ -73,6 +73,18 @@ public final class Progression {
         .waitingFor(some -> named ? Names.ofInstances(some).listed() : instances(some.size()));
   }
 
+  /** The names of the instances whose restart would advance the run; none if it needs no start. */
+  public static List<String> restartCandidates(
+      Run run, List<Instance> eligible, Map<String, String> assigned) {
+    Progression now = new Progression(run, eligible, assigned, Elapsed.NONE);
+    boolean awaitsStart =
+        now.restarts()
+            && !run.paused()
+            && run.phase() == Run.Phase.CHOOSING
+            && now.startsMissing() > 0;
+    return awaitsStart ? now.unchosen().stream().map(Instance::name).toList() : List.of();
+  }
+
   private static List<Instance> those(List<Instance> all, Predicate<Instance> wanted) {
     return all.stream().filter(wanted).toList();
   }

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) {
   private static final int LISTED_MAX = 1_000;
   private static final int EVIDENCE_MAX = 100;
-  private static final int STILL_RUNNING_MAX = 100;
+  private static final int NAMES_MAX = 100;
 
   Status get(Name name) {
     Rollout rollout = steps.lookup(reader, permissions).find(name, any -> true).rollout();
@@ -57,6 +57,10 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     Participants all = Participants.of(reporting, reader.assignments(rollout));
     boolean active = rollout.isActive();
     boolean named = instances.size() == reporting.size();
+    List<String> candidates =
+        active
+            ? Progression.restartCandidates(rollout.run(), all.eligible(), all.assigned())
+            : List.of();
     Status review =
         review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, changes);
     return new Status(
@@ -67,7 +71,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         all.assigned().keySet(),
         conflicts,
         active ? Progression.waitingFor(rollout.run(), all.eligible(), all.assigned(), named) : "",
-        Names.of(stillRunning(rollout, all), named ? STILL_RUNNING_MAX : 0));
+        Names.of(stillRunning(rollout, all), named ? NAMES_MAX : 0),
+        Names.of(candidates, named ? NAMES_MAX : 0));
   }
 
   /** Those that started with the changes in a run that was rolled back. */

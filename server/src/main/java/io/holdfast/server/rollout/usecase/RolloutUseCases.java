@@ -67,9 +67,19 @@ public final class RolloutUseCases {
       Set<String> chosen,
       List<Key> conflicts,
       String waitingFor,
-      Names stillRunning) {
+      Names stillRunning,
+      Names restartCandidates) {
     Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
-      this(rollout, needsApproval, mayApprove, List.of(), Set.of(), List.of(), "", Names.NONE);
+      this(
+          rollout,
+          needsApproval,
+          mayApprove,
+          List.of(),
+          Set.of(),
+          List.of(),
+          "",
+          Names.NONE,
+          Names.NONE);
     }
 
     public static Status of(Rollout rollout) {

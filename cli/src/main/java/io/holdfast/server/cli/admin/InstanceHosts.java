@@ -1,0 +1,94 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollout.Health;
+import io.holdfast.driver.rollout.Rollout.Instance;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Derives hosts from the names of instances, which report them and are not trusted. */
+final class InstanceHosts {
+  private static final Pattern PROCESS_ID = Pattern.compile("^\\d+@");
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
+  private static final String BY_HAND = "Omit --restart-with, and restart the instances yourself.";
+
+  private InstanceHosts() {}
+
+  static String of(Instance instance) {
+    return PROCESS_ID.matcher(instance.name()).replaceFirst("");
+  }
+
+  /** Returns a host that is safe as an argument. */
+  static String checked(Instance instance) {
+    String host = of(instance);
+    // An instance reports localhost if it does not know its host.
+    if (!PLAIN.matcher(host).matches() || host.equalsIgnoreCase("localhost")) {
+      throw refusal(
+          "the instance \"" + instance.name() + "\" does not report a plain host name of its own",
+          "Set its holdfast.config.instance to the name of its pod or machine.");
+    }
+    return host;
+  }
+
+  /** Whether several instances that are not stopping report the host of this one. */
+  static boolean isShared(Rollout rollout, Instance instance) {
+    String host = of(instance);
+    return rollout.instances().stream()
+            .filter(one -> one.health() != Health.INELIGIBLE || one.id().isEmpty())
+            .filter(one -> of(one).equalsIgnoreCase(host))
+            .count()
+        > 1;
+  }
+
+  static CommandFailure shared(Instance instance) {
+    return refusal(
+        "several instances report the host "
+            + of(instance)
+            + ", so they cannot be restarted one at a time",
+        "Give each its own holdfast.config.instance, which the command then receives."
+            + " If one has just crashed, wait until its report expires.");
+  }
+
+  /** The instances that take part in rollouts and are not stopping. */
+  static List<Instance> running(Rollout rollout) {
+    return rollout.instances().stream().filter(one -> one.health() != Health.INELIGIBLE).toList();
+  }
+
+  /** Fails unless the status identifies every instance. */
+  static void checkComplete(Rollout rollout) {
+    if (rollout.instanceCount() > rollout.instances().size()) {
+      throw refusal(
+          "--restart-with cannot track %d instances: a status lists only %d"
+              .formatted(rollout.instanceCount(), rollout.instances().size()),
+          BY_HAND);
+    }
+    if (running(rollout).stream().anyMatch(one -> one.id().isEmpty())) {
+      throw refusal(
+          "this store does not support --restart-with",
+          "Upgrade all members to this release of Holdfast.");
+    }
+  }
+
+  /** Fails unless each instance of a draft can be restarted on its own. */
+  static void check(Rollout draft) {
+    checkComplete(draft);
+    if (running(draft).isEmpty()) {
+      throw refusal(
+          "there is no instance to restart: none that you may see reports a changed layer",
+          "Start the application with holdfast.config.report=true, and use an editor's role.");
+    }
+    for (Instance instance : running(draft)) {
+      checked(instance);
+      if (isShared(draft, instance)) {
+        throw shared(instance);
+      }
+    }
+  }
+
+  private static CommandFailure refusal(String message, String remedy) {
+    return new CommandFailure(ExitCodes.FAILED, TerminalText.line(message), remedy);
+  }
+}

@@ -1,0 +1,284 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollout.Health;
+import io.holdfast.driver.rollout.Rollout.Instance;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Restarts the instances that a rollout's stages and its rollback need, one at a time. It
+ * recognizes a replacement by its new ID, because a pod returns under another name and a machine
+ * under the same.
+ */
+final class Restarter {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
+  private static final int FUTILE_RESTARTS_MAX = 3;
+
+  /** The rollout in the store, and the time that passes while it is polled. */
+  interface Store {
+    /** Waits briefly, and returns the current status. */
+    Rollout next();
+
+    void abort(String reason);
+
+    long nanoTime();
+  }
+
+  private final Store store;
+  private final Function<String, CompletableFuture<Integer>> command;
+  private final Duration timeout;
+  private final Consumer<String> log;
+
+  /**
+   * The instances that started with the change, by ID. After a rollback, the status no longer names
+   * those that crashed or hang early in their start.
+   */
+  private final Map<String, Instance> canaries = new LinkedHashMap<>();
+
+  private final Rollout first;
+  private Rollout rollout;
+
+  /** The IDs that were known when the latest restart began. */
+  private final Set<String> known = new HashSet<>();
+
+  private Optional<Instance> restarting = Optional.empty();
+  private int futileRestarts;
+
+  /** A timeout of zero stands for the default. */
+  Restarter(
+      Store store,
+      Function<String, CompletableFuture<Integer>> command,
+      Duration timeout,
+      Consumer<String> log) {
+    this.store = store;
+    this.command = command;
+    this.timeout = timeout.isZero() ? DEFAULT_TIMEOUT : timeout;
+    this.log = log;
+    this.first = store.next();
+    this.rollout = first;
+  }
+
+  /** Returns the ended rollout. Fails if instances are left that need a restart. */
+  Rollout run() {
+    try {
+      runStages();
+    } catch (CommandFailure failure) {
+      if (!isSameRun() || rollout.state() == Rollout.State.COMPLETED) {
+        throw failure.withOutcome(RolloutAnswers.summary(rollout) + ".");
+      }
+      log.accept(failure.getMessage() + ". " + failure.remedy());
+      store.abort(failure.getMessage());
+      poll();
+    }
+    if (rollout.state() == Rollout.State.ROLLED_BACK) {
+      try {
+        restartCanaries();
+      } catch (CommandFailure failure) {
+        String left =
+            canaries.values().stream().map(Instance::name).collect(Collectors.joining(", "));
+        throw failure.withOutcome(
+            TerminalText.line(
+                RolloutAnswers.summary(rollout)
+                    + (left.isEmpty()
+                        ? "."
+                        : ". Restart these instances yourself: " + left + ".")));
+      }
+    }
+    return rollout;
+  }
+
+  private void runStages() {
+    while (rollout.state().isActive()) {
+      InstanceHosts.checkComplete(rollout);
+      Optional<Instance> next = candidate();
+      if (next.isEmpty()) {
+        poll();
+      } else if (InstanceHosts.isShared(rollout, next.get())) {
+        awaitAlone(next.get());
+      } else if (futileRestarts >= FUTILE_RESTARTS_MAX) {
+        throw failure(
+            futileRestarts + " replacements in a row started without the change",
+            "Check their logs, and that they match the stage.");
+      } else {
+        restart(next.get());
+        futileRestarts =
+            hasNewCanary() || rollout.state() == Rollout.State.PAUSED ? 0 : futileRestarts + 1;
+      }
+    }
+  }
+
+  /** Empty unless the stage needs a start and all canaries are ready. Replacements come last. */
+  private Optional<Instance> candidate() {
+    List<Instance> running = InstanceHosts.running(rollout);
+    if (running.stream().filter(one -> one.health() == Health.HEALTHY).count() < chosen()) {
+      return Optional.empty();
+    }
+    return running.stream()
+        .filter(one -> one.health() == Health.WAITING)
+        .filter(one -> rollout.findings().restartCandidates().names().contains(one.name()))
+        .min(Comparator.comparing(one -> !runs(first, one)));
+  }
+
+  private void restartCanaries() {
+    if (restarting.isPresent()
+        && !runs(rollout, restarting.get())
+        && !hasReplacement()
+        && !hasNewCanary()) {
+      throw failure(
+          restarting.get().name() + " has stopped and has no replacement",
+          "Start it before you restart any other instance.");
+    }
+    while (!canaries.isEmpty()) {
+      InstanceHosts.checkComplete(rollout);
+      // Those that serve no requests come first, so that no capacity is lost.
+      Instance next =
+          canaries.values().stream()
+              .min(
+                  Comparator.comparing(one -> one.health() == Health.HEALTHY && runs(rollout, one)))
+              .orElseThrow();
+      awaitAlone(next);
+      boolean cameBack =
+          !runs(rollout, next)
+              && InstanceHosts.running(rollout).stream()
+                  .anyMatch(one -> InstanceHosts.of(one).equals(InstanceHosts.of(next)));
+      if (!cameBack) {
+        restart(next);
+      }
+      canaries.remove(id(next));
+    }
+  }
+
+  /**
+   * The report of a crashed instance stays beside that of its successor until its lease expires.
+   */
+  private void awaitAlone(Instance instance) {
+    long sinceNanos = store.nanoTime();
+    while (InstanceHosts.isShared(rollout, instance)) {
+      if (isOverdue(sinceNanos)) {
+        throw InstanceHosts.shared(instance);
+      }
+      poll();
+    }
+  }
+
+  private void restart(Instance instance) {
+    String host = InstanceHosts.checked(instance);
+    rollout.instances().forEach(one -> known.add(id(one)));
+    known.addAll(canaries.keySet());
+    restarting = Optional.of(instance);
+    log.accept("restarting " + host + (rollout.state().isActive() ? "" : " to roll it back"));
+    runCommand(host);
+    long sinceNanos = store.nanoTime();
+    while (!isOver(instance)) {
+      // The leader limits how long a canary may take to become ready.
+      boolean starting =
+          rollout.instances().stream().anyMatch(one -> one.health() == Health.PENDING);
+      if (!starting && isOverdue(sinceNanos)) {
+        throw failure(
+            host
+                + (runs(rollout, instance) ? " still runs " : " has no replacement ")
+                + timeout.toSeconds()
+                + " s after the restart command",
+            "Check that the command restarts it, or raise --start-timeout.");
+      }
+      poll();
+    }
+    restarting = Optional.empty();
+  }
+
+  /** Keeps polling, because a canary can start and crash before the command returns. */
+  private void runCommand(String host) {
+    long sinceNanos = store.nanoTime();
+    CompletableFuture<Integer> exit = command.apply(host);
+    while (!exit.isDone()) {
+      if (isOverdue(sinceNanos) && exit.cancel(true)) {
+        throw failure(
+            "the restart command for " + host + " was killed after " + timeout.toSeconds() + " s",
+            "Check why it hangs, or raise --start-timeout.");
+      }
+      poll();
+    }
+    poll();
+    if (exit.join() != 0) {
+      throw failure(
+          "the restart command for " + host + " exited with code " + exit.join(),
+          "Check --restart-with, and your permission to run it.");
+    }
+  }
+
+  private boolean isOver(Instance restarted) {
+    return (rollout.state() == Rollout.State.ROLLED_BACK && hasNewCanary())
+        || (!runs(rollout, restarted) && hasReplacement());
+  }
+
+  private boolean hasReplacement() {
+    return rollout.instances().stream()
+        .filter(one -> one.health() == Health.HEALTHY || one.health() == Health.WAITING)
+        .anyMatch(one -> !known.contains(id(one)));
+  }
+
+  private boolean hasNewCanary() {
+    return !known.containsAll(canaries.keySet());
+  }
+
+  private void poll() {
+    rollout = store.next();
+    if (!isSameRun()) {
+      throw failure(first.name() + " was replaced or started again", "See holdfast rollout list.");
+    }
+    List<Instance> running = InstanceHosts.running(rollout);
+    if (rollout.state().isActive()) {
+      List<Instance> selected =
+          running.stream().filter(one -> one.health() != Health.WAITING).toList();
+      if (selected.size() == chosen()) {
+        // None has crashed, so any other has stopped in an orderly way.
+        canaries.clear();
+      }
+      selected.forEach(one -> canaries.put(id(one), one));
+    } else {
+      // A name that two instances share does not say which of them has the change.
+      running.stream()
+          .filter(one -> rollout.findings().stillRunning().names().contains(one.name()))
+          .filter(one -> !InstanceHosts.isShared(rollout, one))
+          .forEach(one -> canaries.putIfAbsent(id(one), one));
+    }
+  }
+
+  private boolean isSameRun() {
+    return rollout.run().map(Rollout.Run::started).equals(first.run().map(Rollout.Run::started));
+  }
+
+  private int chosen() {
+    return rollout.run().orElseThrow().chosen();
+  }
+
+  private boolean isOverdue(long sinceNanos) {
+    return store.nanoTime() - sinceNanos >= timeout.toNanos();
+  }
+
+  private static boolean runs(Rollout status, Instance instance) {
+    return InstanceHosts.running(status).stream().anyMatch(one -> one.id().equals(instance.id()));
+  }
+
+  private static String id(Instance instance) {
+    return instance.id().orElse("");
+  }
+
+  private static CommandFailure failure(String message, String remedy) {
+    return new CommandFailure(ExitCodes.FAILED, message, remedy);
+  }
+}

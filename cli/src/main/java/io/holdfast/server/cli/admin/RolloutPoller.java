@@ -1,0 +1,78 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.driver.rollout.Rollouts;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Polls a rollout and prints its progress. It outlasts elections and restarts of members. */
+final class RolloutPoller implements Restarter.Store {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
+
+  private final StoreOptions store;
+  private final Rollouts all;
+  private final Rollout first;
+  private String shown = "";
+  private String explained = "";
+
+  RolloutPoller(StoreOptions store, Rollouts all, Rollout first) {
+    this.store = store;
+    this.all = all;
+    this.first = first;
+    print(first);
+  }
+
+  @Override
+  public Rollout next() {
+    long askedNanos = nanoTime();
+    while (true) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      try {
+        Rollout rollout =
+            all.get(RolloutCommand.withId(first))
+                .orElseGet(() -> RolloutCommand.find(all, first.name()));
+        print(rollout);
+        return rollout;
+      } catch (HoldfastException failed) {
+        if (!failed.errorState().isTransient() || nanoTime() - askedNanos > OUTAGE_MAX.toNanos()) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  @Override
+  public void abort(String reason) {
+    try {
+      all.abort(RolloutCommand.withId(first), reason);
+    } catch (HoldfastException failed) {
+      // It may have ended by itself meanwhile.
+      if (next().state().isActive()) {
+        throw failed;
+      }
+    }
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  private void print(Rollout rollout) {
+    if (!rollout.state().isActive()) {
+      return;
+    }
+    String line = RolloutAnswers.summary(rollout);
+    if (!line.equals(shown)) {
+      store.complain(line);
+      shown = line;
+    }
+    String progress = RolloutFindings.progress(rollout);
+    if (!progress.isEmpty() && !progress.equals(explained)) {
+      store.explain(progress);
+    }
+    explained = progress;
+  }
+}
