@@ -2,7 +2,7 @@
 # Builds each package and uses it on a new Debian that has a Java runtime, systemd and no sources: a key is written,
 # the member killed, and the key read again.
 #
-#   integration-tests/packages.sh [clone] [archive] [deb] [image] [chart] [kustomize]
+#   integration-tests/packages.sh [clone] [archive] [deb] [secured] [image] [chart] [kustomize]
 #
 # A clone is of the last commit, and is built on this machine from what Maven has fetched before.
 #
@@ -12,12 +12,12 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 debian=$root/target/packages/debian
-[ $# -gt 0 ] || set -- clone archive deb image chart kustomize
+[ $# -gt 0 ] || set -- clone archive deb secured image chart kustomize
 
 if [ "$1" != --inside ]; then
   for kind in "$@"; do
     case $kind in
-      clone | archive | deb | image | chart | kustomize) ;;
+      clone | archive | deb | secured | image | chart | kustomize) ;;
       *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
     esac
   done

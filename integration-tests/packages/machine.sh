@@ -39,3 +39,40 @@ try_deb() {
   there test ! -e /usr/share/holdfast
   there test -d /var/lib/holdfast/data
 }
+
+# The guide to a secured cluster. n1 runs from the Debian package; n2, n3 and the commands run from the archive.
+try_secured() {
+  boot "$("$root/packaging/build" deb)"
+  there env HOLDFAST_ARCHIVE=never dpkg --install /package
+  mkdir program
+  tar -xzf "$("$root/packaging/build" archive)" -C program --strip-components 1
+  export HOLDFAST_ARCHIVE=never HOLDFAST_DIAL_TIMEOUT=60s HOLDFAST_COMMAND_TIMEOUT=60s PATH=$PWD/program:$PATH
+  ssh() {
+    local host=${1#root@}
+    [ "$host" != 127.0.0.1 ] || { there "$2"; return; }
+    mkdir "$host" && tar -xf - -C "$host"
+    holdfast server --config-file "$host/holdfast.yaml" >"$host.log" 2>&1 &
+    await grep 'ready to serve' "$host.log"
+  }
+  # The guide's "wait" must not wait for the machine.
+  disown -a
+  SHOP_PASSWORD=cluster/admin/root-password
+  eval "$(sed -n '/^```sh/,/^```$/{/^```$/q;/^```/d;s/\bn\([123]\)\b/127.0.0.\1/g;p}' "$root/docs/security/securing-a-cluster.md")"
+  local findings
+  findings=$(there runuser -u holdfast -- holdfast doctor --config-file /var/lib/holdfast/holdfast.yaml)
+  expect '^$' "$(grep -v '^ok' <<<"$findings")"
+
+  reinstall() { tar -C cluster/127.0.0.1 -cf - . | there /usr/share/holdfast/install-member 2>&1; }
+  there systemctl stop holdfast
+  expect 'already exists' "$(reinstall)"
+
+  there sh -c 'echo JAVA_OPTS=-XX:MaxMetaspaceSize=8m >>/etc/default/holdfast'
+  there systemctl start --no-block holdfast
+  await there sh -c '[ "$(systemctl show --value -p NRestarts holdfast)" -gt 0 ]'
+  expect 'OutOfMemoryError' "$(there journalctl -u holdfast)"
+  there systemctl stop holdfast
+
+  there sh -c 'sed -i /^JAVA_OPTS/d /etc/default/holdfast && rm -r /var/lib/holdfast'
+  expect 'failed' "$(reinstall)"
+  there test -f /var/lib/holdfast/bootstrapped
+}

@@ -71,7 +71,7 @@ class SecuredApplicationsIT {
             "HOLDFAST_KEY",
             file("admin.key")));
     try (OperationsGuide guide = new OperationsGuide(folder)) {
-      guide.walk("security/securing-a-cluster.md", "Step by step", anybody);
+      guide.walk("security/securing-a-cluster.md", "Use client certificates instead", anybody);
       guide.walk("getting-started/rollouts.md", "Prepare the application", admin);
       guide.walk(PAGE, "Set up a team", admin);
       try (Connection root = Drivers.connect(url("admin") + "&user=root&passwordFile=" + password);

@@ -45,7 +45,9 @@ class SecurityGuideIT {
             "CLIENT_URL", clientUrl,
             "PEER_URL", "https://127.0.0.1:" + ports.get(1));
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      String said = guide.walk("security/securing-a-cluster.md", "Step by step", variables);
+      String said =
+          guide.walk(
+              "security/securing-a-cluster.md", "Use client certificates instead", variables);
       assertTrue(said.endsWith("config/shop/greeting\nhello\n"), said);
       assertEquals(0, curl("shop", "/health").exitCode());
       assertNotEquals(0, curl("", "/health").exitCode(), "served without a certificate");

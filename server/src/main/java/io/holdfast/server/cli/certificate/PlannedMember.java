@@ -59,17 +59,18 @@ record PlannedMember(String name, String host, int clientPort) {
   }
 
   MemberUrl metricsUrl() {
-    return new MemberUrl("http", "127.0.0.1", clientPort + 2);
+    return new MemberUrl("http", isLoopback() ? host : "127.0.0.1", clientPort + 2);
   }
 
   /** Behind NAT, a host cannot bind the address at which others reach it. */
   MemberUrl listening(MemberUrl advertised) {
-    boolean loopback =
-        host.equalsIgnoreCase("localhost")
-            || (InetAddresses.isInetAddress(host)
-                && InetAddresses.forString(host).isLoopbackAddress());
-    return loopback
+    return isLoopback()
         ? advertised
         : new MemberUrl("https", host.contains(":") ? "::" : "0.0.0.0", advertised.port());
+  }
+
+  private boolean isLoopback() {
+    return host.equalsIgnoreCase("localhost")
+        || (InetAddresses.isInetAddress(host) && InetAddresses.forString(host).isLoopbackAddress());
   }
 }
