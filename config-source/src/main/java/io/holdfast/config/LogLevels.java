@@ -82,6 +82,7 @@ final class LogLevels {
       config.getPropertyNames().forEach(name -> register(config, name, true));
     }
     changed.forEach(name -> register(config, name, false));
+    rememberUnsetLevels();
     // All of them: a level may be an expression.
     List<String> stale = new ArrayList<>();
     for (Map.Entry<String, Setting> entry : settings.entrySet()) {
@@ -102,6 +103,18 @@ final class LogLevels {
           .ifPresent(other -> report(other, set(config, other, settings.get(other))));
     }
     return stale;
+  }
+
+  /** An administrator may have changed the level of a logger while no property was setting it. */
+  private void rememberUnsetLevels() {
+    settings.forEach(
+        (name, setting) -> {
+          if (!problems.containsKey(name)
+              && setting.text().isEmpty()
+              && strongestFor(setting.logger()).isEmpty()) {
+            originals.put(setting.logger().getName(), setting.logger().getLevel());
+          }
+        });
   }
 
   /** By the order of names: {@code holdfast} before {@code quarkus}, a quoted category first. */
