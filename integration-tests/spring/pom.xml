@@ -13,10 +13,11 @@
   <name>Holdfast on Spring Boot</name>
   <packaging>pom</packaging>
 
-  <!-- Both compile and run the tests in src. -->
+  <!-- The first two compile and run the tests in src. -->
   <modules>
     <module>boot-3</module>
     <module>boot-4</module>
+    <module>cloud</module>
   </modules>
 
   <properties>

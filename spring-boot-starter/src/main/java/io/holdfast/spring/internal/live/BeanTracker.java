@@ -49,7 +49,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   final Pools pools = new Pools();
   final ConfigurableListableBeanFactory factory;
   private final ConfigurableApplicationContext context;
-  private final boolean follows;
+  final boolean follows;
+  final InitialValues initialValues = new InitialValues();
   private final BeanDefinitions definitions = new BeanDefinitions(this);
   private final Set<String> tracked = ConcurrentHashMap.newKeySet();
   private volatile boolean refreshed;
@@ -235,6 +236,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
 
   @Override
   public boolean postProcessAfterInstantiation(Object bean, String name) {
+    initialValues.remember(
+        bean, members.computeIfAbsent(ClassUtils.getUserClass(bean), BeanTracker::membersOf));
     if (definition(name).filter(RootBeanDefinition::isSingleton).isPresent()) {
       INSTANTIATED.get().putIfAbsent(name, updater.source().current());
     } else if (definition(name).isPresent()) {
@@ -263,7 +266,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     return bean;
   }
 
-  private void track(Object bean, String name, Values values) {
+  private void track(Object bean, String name, Values atCreation) {
+    Values values = ScopedCreation.owner().map(owner -> owner.marker).orElse(atCreation);
     Class<?> type = ClassUtils.getUserClass(bean);
     Optional<RootBeanDefinition> definition = definition(name);
     Optional<Method> factoryMethod = definition.map(RootBeanDefinition::getResolvedFactoryMethod);

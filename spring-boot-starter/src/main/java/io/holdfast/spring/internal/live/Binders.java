@@ -213,7 +213,7 @@ final class Binders {
   <T> T bind(Bindable<T> type) {
     ConfigurationProperties annotation = type.getAnnotation(ConfigurationProperties.class);
     Bindable<T> target = type;
-    if (type.getBindMethod() != BindMethod.VALUE_OBJECT) {
+    if (type.getBindMethod() != BindMethod.VALUE_OBJECT && type.getValue() == null) {
       @SuppressWarnings("unchecked") // It is an instance of the Bindable's own type.
       T empty = (T) BeanUtils.instantiateClass(type.getType().toClass());
       target = type.withExistingValue(empty);
@@ -232,11 +232,11 @@ final class Binders {
     for (ConfigurationPropertiesBindHandlerAdvisor advisor : advisors.get()) {
       handler = advisor.apply(handler);
     }
-    return binder()
-        .bindOrCreate(
-            annotation.prefix(),
-            target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY),
-            handler);
+    target = target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY);
+    // If no property is set, bindOrCreate would ignore the given object.
+    return target.getValue() == null
+        ? binder().bindOrCreate(annotation.prefix(), target, handler)
+        : binder().bind(annotation.prefix(), target, handler).orElseGet(target.getValue());
   }
 
   private List<Validator> validators(Bindable<?> target) {

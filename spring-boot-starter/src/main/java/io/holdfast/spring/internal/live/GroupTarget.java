@@ -2,12 +2,16 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.spring.internal.Declaration;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -15,6 +19,7 @@ import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A {@code @ConfigurationProperties} bean. The new values are bound to a new object and validated
@@ -25,9 +30,9 @@ final class GroupTarget implements Target {
   private static final System.Logger LOG = System.getLogger(GroupTarget.class.getName());
 
   private final BeanTracker beans;
-  private final String beanName;
+  final String beanName;
   private final Class<?> type;
-  private final Bindable<?> bindable;
+  private final Bindable<Object> bindable;
   private final String prefix;
   private final String uniformPrefix;
   private final Instances<Object> instances = new Instances<>();
@@ -36,6 +41,13 @@ final class GroupTarget implements Target {
    * Whether a new object is like the bean before its binding, and binding it affects nothing else.
    */
   private volatile boolean reproducible;
+
+  private final Supplier<Optional<Rebinding>> rebinding = SingletonSupplier.of(this::findRebinding);
+  private final Supplier<Optional<LibraryUse>> library = SingletonSupplier.of(this::findLibraryUse);
+  private volatile boolean scoped;
+
+  /** The last time that Spring Cloud's own refresh has bound the bean. */
+  private List<StartupRead> rebound = List.of();
 
   /** An object, and the uniform names that binding it has read. */
   private record Bound(Object object, Set<String> read) {}
@@ -62,6 +74,7 @@ final class GroupTarget implements Target {
   /** Called before a JavaBean is bound. */
   void add(Object bean, Values values, boolean lasting, boolean fromFactoryMethod) {
     instances.add(bean, values, lasting);
+    scoped = values.isMarker();
     reproducible =
         isImmutable()
             || (isPlain(type)
@@ -77,17 +90,38 @@ final class GroupTarget implements Target {
   static boolean isPlain(Class<?> type) {
     return !AutoCloseable.class.isAssignableFrom(type)
         && Stream.of(type.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0)
-        && Stream.of(type.getDeclaredFields())
-            .noneMatch(
-                field ->
-                    Modifier.isStatic(field.getModifiers())
-                        && !Modifier.isFinal(field.getModifiers())
-                        && Binders.accessor(type, SpringNames.letters(field.getName()))
-                            .isPresent());
+        && hasNoStaticProperty(type);
+  }
+
+  private static boolean hasNoStaticProperty(Class<?> type) {
+    return Stream.of(type.getDeclaredFields())
+        .noneMatch(
+            field ->
+                Modifier.isStatic(field.getModifiers())
+                    && !Modifier.isFinal(field.getModifiers())
+                    && Binders.accessor(type, SpringNames.letters(field.getName())).isPresent());
   }
 
   private boolean isUpdated() {
     return reproducible && !isImmutable() && isOwnBean(type);
+  }
+
+  /** With Spring Cloud, more beans are updated, and their init methods run again. */
+  private Optional<Rebinding> findRebinding() {
+    return instances.all().stream()
+        .findFirst()
+        .filter(
+            bean ->
+                beans.updater.refresh().isEnabled() && !isImmutable() && hasNoStaticProperty(type))
+        .flatMap(bean -> Rebinding.of(beans, beanName, bean))
+        .filter(found -> !isUpdated() || found.initializes());
+  }
+
+  private Optional<LibraryUse> findLibraryUse() {
+    return rebinding
+        .get()
+        .filter(found -> !isOwnBean(type))
+        .map(found -> new LibraryUse(beans, beanName, instances.all().get(0), found));
   }
 
   private boolean isOwnBean(Class<?> candidate) {
@@ -109,7 +143,10 @@ final class GroupTarget implements Target {
   public List<Declaration> declarations() {
     return List.of(
         new Declaration.Group(
-            prefix, bindable, isUpdated() || isUnused(), beans.pools.updatedOf(beanName)));
+            prefix,
+            bindable,
+            scoped || isUpdated() || isUnused() || (isOwnBean(type) && rebinding.get().isPresent()),
+            beans.pools.updatedOf(beanName)));
   }
 
   @Override
@@ -119,18 +156,18 @@ final class GroupTarget implements Target {
 
   @Override
   public void prepare(Update update) {
-    Optional<Object> old = reproducible ? bindOldValues(update) : Optional.empty();
+    Optional<Object> old =
+        reproducible || rebinding.get().isPresent() ? bindOldValues(update) : Optional.empty();
     if (old.isPresent()) {
-      Set<String> read = new HashSet<>();
-      Object next =
-          beans
-              .updater
-              .source()
-              .with(update.change.after, read, () -> beans.binders.bind(bindable));
-      update.read.addAll(read);
-      update.actions.add(() -> current = Optional.of(new Bound(next, read)));
-      if (isUpdated()) {
-        instances.all().forEach(bean -> copy(update, uniformPrefix, bean, old.get(), next, true));
+      Bound next = bind(update.change.after);
+      update.read.addAll(next.read);
+      update.withNewValues(() -> beans.updater.refresh().validated(next.object));
+      boolean copies = isUpdated() || rebinding.get().isPresent();
+      if (copies) {
+        update.actions.add(() -> assign(update, old.get(), next.object));
+      }
+      update.actions.add(() -> current = Optional.of(next));
+      if (copies) {
         return;
       }
     } else {
@@ -141,10 +178,122 @@ final class GroupTarget implements Target {
       }
     }
     if (!isUnused()) {
+      update.keptBy(rebound, beans.pools.remaining(beanName, update.effects));
       String advice = isImmutable() ? " (immutable; inject Live<" + title() + "> instead)" : "";
       update.keptBy(
           instances.creation(title() + advice), beans.pools.remaining(beanName, update.effects));
     }
+  }
+
+  private Bound bind(Values values) {
+    Set<String> read = new HashSet<>();
+    return new Bound(
+        beans
+            .updater
+            .source()
+            .with(
+                values,
+                read,
+                () ->
+                    beans.binders.bind(
+                        isImmutable() ? bindable : bindable.withExistingValue(instantiate()))),
+        read);
+  }
+
+  private Object instantiate() {
+    if (rebinding.get().isPresent()) {
+      return rebinding.get().orElseThrow().instantiate();
+    }
+    Object empty = BeanUtils.instantiateClass(type);
+    // An injected value is the default of its property.
+    if (!scoped && !beans.injectedMembers(type, Optional.empty()).isEmpty()) {
+      beans.factory.autowireBean(empty);
+    }
+    return empty;
+  }
+
+  private Object initialized(Object object) {
+    return rebinding.get().map(found -> found.initialize(object)).orElse(object);
+  }
+
+  /** An init method may have effects elsewhere, so it runs only when all values are valid. */
+  private void assign(Update update, Object old, Object next) {
+    update.withNewValues(() -> initialized(next));
+    library.get().ifPresent(use -> reportKept(update, use, old, next));
+    VarHandle.releaseFence();
+    instances
+        .all()
+        .forEach(bean -> copy(update, uniformPrefix, bean, old, next, library.get().isEmpty()));
+  }
+
+  private void reportKept(Update update, LibraryUse use, Object old, Object next) {
+    List<StartupRead> users = new ArrayList<>(instances.creation(title()));
+    users.addAll(use.users(update.change.before, title()));
+    for (Change.Effect effect : beans.pools.remaining(beanName, update.effects)) {
+      // These are the property's own field, and those that are derived from it.
+      List<Field> fields =
+          Fields.of(type).stream()
+              .filter(
+                  field -> {
+                    List<Change.Effect> own = effectsOn(update, nameOf(uniformPrefix, field));
+                    return own.isEmpty() ? differs(field, old, next) : own.contains(effect);
+                  })
+              .toList();
+      if (update.read.contains(effect.uniform())
+          && !isUnused()
+          && !use.takesEffect(effect.uniform(), fields)) {
+        update.keptBy(users, List.of(effect));
+      }
+    }
+  }
+
+  private static boolean differs(Field field, Object one, Object other) {
+    return !Fields.same(
+        ReflectionUtils.getField(field, one), ReflectionUtils.getField(field, other));
+  }
+
+  private static String nameOf(String path, Field field) {
+    return (path.isEmpty() ? "" : path + ".") + SpringNames.letters(field.getName());
+  }
+
+  private static List<Change.Effect> effectsOn(Update update, String name) {
+    return update.effects.stream().filter(one -> SpringNames.isUnder(one.uniform(), name)).toList();
+  }
+
+  /** Returns whether binding and initializing the bean again would change nothing. */
+  boolean isUpToDate() {
+    if (!isUpdated() && rebinding.get().isEmpty()) {
+      return false;
+    }
+    try {
+      Object fresh = initialized(bind(beans.updater.source().current()).object);
+      return current.map(last -> List.of(last.object)).orElseGet(instances::all).stream()
+          .allMatch(known -> Fields.same(known, fresh));
+    } catch (RuntimeException failure) {
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "leaving {0} to Spring Cloud: {1}",
+          title(),
+          failure.getClass());
+      return false;
+    }
+  }
+
+  /** Spring Cloud has bound the bean again, and may have given its proxy another target. */
+  void reboundInPlace() {
+    Values values = beans.updater.source().current();
+    current = Optional.empty();
+    rebound =
+        isImmutable()
+            ? List.of()
+            : List.of(new StartupRead(title() + " at the last refresh", values));
+    Optional.ofNullable(beans.factory.getSingleton(beanName))
+        .map(Instances::withoutProxies)
+        .filter(
+            target ->
+                type.isInstance(target)
+                    && instances.all().stream().noneMatch(known -> known == target))
+        .ifPresent(target -> instances.add(target, values, false));
   }
 
   /**
@@ -156,7 +305,9 @@ final class GroupTarget implements Target {
       return Optional.of(current.get().object);
     }
     try {
-      return Optional.of(update.withOldValues(() -> beans.binders.bind(bindable)));
+      Bound old = bind(update.change.before);
+      update.read.addAll(old.read);
+      return Optional.of(update.withOldValues(() -> initialized(old.object)));
     } catch (RuntimeException failure) {
       LOG.log(System.Logger.Level.DEBUG, "cannot bind a new {0}: {1}", title(), failure.getClass());
       return Optional.empty();
@@ -170,10 +321,10 @@ final class GroupTarget implements Target {
    */
   private void copy(
       Update update, String path, Object bean, Object old, Object next, boolean reached) {
+    boolean initializes = rebinding.get().filter(Rebinding::initializes).isPresent();
     for (Field field : Fields.of(next.getClass())) {
-      String name = (path.isEmpty() ? "" : path + ".") + SpringNames.letters(field.getName());
-      List<Change.Effect> own =
-          update.effects.stream().filter(one -> SpringNames.isUnder(one.uniform(), name)).toList();
+      String name = nameOf(path, field);
+      List<Change.Effect> own = effectsOn(update, name);
       Object present = ReflectionUtils.getField(field, bean);
       Object before = ReflectionUtils.getField(field, old);
       Object after = ReflectionUtils.getField(field, next);
@@ -181,32 +332,54 @@ final class GroupTarget implements Target {
       // state.
       boolean concerned =
           !own.isEmpty()
+              || (initializes && !field.isSynthetic())
               || (!update.read.contains(name)
                   && !field.isSynthetic()
                   && Fields.same(present, before));
       if (!concerned || Fields.same(before, after)) {
         continue;
       }
-      List<StartupRead> readers = reached ? beans.code.readersOf(field) : List.of();
+      List<StartupRead> readers = reached ? readersOf(field) : List.of();
       List<Change.Effect> causes = own.isEmpty() ? update.effects : own;
       if (!own.isEmpty() && isNestedBean(present, before, after)) {
         copy(update, name, present, before, after, !readers.isEmpty());
-      } else if (!Fields.same(present, before)
-          && (!readers.isEmpty() || beans.code.isWritten(field))) {
+      } else if (!(initializes && (own.isEmpty() || readers.isEmpty()))
+          && library.get().isEmpty()
+          && !Fields.same(present, before)
+          && (readers.stream().anyMatch(read -> !read.values().isMarker())
+              || beans.code.isWritten(field))) {
         // Startup code has adjusted the bound value.
         update.keptBy(instances.creation(title()), causes);
+        update.keptBy(rebound, causes);
       } else {
         update.keptBy(readers, causes);
-        update.actions.add(() -> ReflectionUtils.setField(field, bean, after));
+        ReflectionUtils.setField(field, bean, after);
       }
     }
+  }
+
+  private List<StartupRead> readersOf(Field field) {
+    return beans.code.readersOf(field).stream()
+        .filter(read -> rebinding.get().filter(found -> found.repeats(read)).isEmpty())
+        .toList();
+  }
+
+  /** Unlike a value such as a media type, which may be shared, it is meant to be modified. */
+  private static boolean isJavaBean(Class<?> nested) {
+    return (nested.isMemberClass()
+            || Stream.of(nested.getMethods())
+                .anyMatch(method -> method.getName().startsWith("set")))
+        && !Map.class.isAssignableFrom(nested)
+        && Stream.<Class<?>>iterate(nested, one -> one != Object.class, Class::getSuperclass)
+            .noneMatch(one -> one.getModule().isNamed());
   }
 
   private boolean isNestedBean(Object present, Object before, Object after) {
     return after != null
         && Stream.of(present, before)
             .allMatch(one -> one != null && one.getClass() == after.getClass())
-        && isOwnBean(after.getClass())
+        && (isOwnBean(after.getClass())
+            || (library.get().isPresent() && isJavaBean(after.getClass())))
         && Stream.of(after.getClass().getDeclaredConstructors())
             .anyMatch(one -> one.getParameterCount() == 0);
   }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.AopProxyUtils;
 
 /** The objects of one target, held weakly, since prototypes are never destroyed. Thread-safe. */
 final class Instances<T> {
@@ -17,6 +18,10 @@ final class Instances<T> {
 
   /** A {@code lasting} object is not replaced by the next request. */
   void add(T instance, Values values, boolean lasting) {
+    if (values.isMarker()) {
+      // The object is recreated, not updated.
+      return;
+    }
     for (Reference<? extends T> gone = collected.poll(); gone != null; gone = collected.poll()) {
       references.remove(gone);
     }
@@ -24,6 +29,11 @@ final class Instances<T> {
     if (lasting) {
       createdWith = Optional.of(values);
     }
+  }
+
+  static Object withoutProxies(Object bean) {
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    return target == null ? bean : withoutProxies(target);
   }
 
   List<T> all() {

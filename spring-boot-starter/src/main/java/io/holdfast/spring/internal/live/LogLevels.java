@@ -39,10 +39,19 @@ record LogLevels(BeanTracker beans) implements Target {
     LoggingSystem system =
         beans.factory.getBean(
             LoggingApplicationListener.LOGGING_SYSTEM_BEAN_NAME, LoggingSystem.class);
+    OriginalLevels originals = beans.updater.source().lookups.originalLevels;
     Stream.concat(before.keySet().stream(), after.keySet().stream())
         .distinct()
         .filter(logger -> before.get(logger) != after.get(logger))
-        .forEach(logger -> update.actions.add(() -> system.setLogLevel(logger, after.get(logger))));
+        .forEach(
+            logger ->
+                update.actions.add(
+                    () -> {
+                      if (!before.containsKey(logger)) {
+                        originals.remember(logger, system.getLoggerConfiguration(logger));
+                      }
+                      system.setLogLevel(logger, after.getOrDefault(logger, originals.of(logger)));
+                    }));
   }
 
   /** By logger; a logger's own level overrides that of its group. */

@@ -53,6 +53,8 @@ final class Lookups {
   private final Map<String, Set<StartupRead>> ofPrefixes = new ConcurrentHashMap<>();
   final Set<String> unread = ConcurrentHashMap.newKeySet();
 
+  final OriginalLevels originalLevels = new OriginalLevels();
+
   private volatile Optional<Thread> starter = Optional.of(Thread.currentThread());
 
   void startupEnded() {
@@ -80,7 +82,7 @@ final class Lookups {
     if (!enumerated) {
       LAST_NAME.set(name);
     }
-    boolean startup = isStartupCode();
+    boolean startup = !ScopedCreation.records(name) && isStartupCode();
     if (!startup && unread.isEmpty()) {
       return;
     }
@@ -97,6 +99,12 @@ final class Lookups {
       new StartupRead(caller.title, values)
           .addTo(caller.binds ? ofPrefixes : ofProperties, uniform);
     }
+  }
+
+  /** Forgets a lookup of this method, because a listener repeats it after each change. */
+  void forget(String name, String method) {
+    Optional.ofNullable(ofProperties.get(SpringNames.uniform(name)))
+        .ifPresent(reads -> reads.removeIf(read -> read.title().equals(method)));
   }
 
   /** Records a lookup whose result is kept, although no starting thread makes it. */
@@ -126,6 +134,9 @@ final class Lookups {
         boolean levels =
             type == LoggingApplicationListener.class
                 && frame.getMethodName().equals("setLogLevels");
+        if (levels) {
+          originalLevels.rememberAtStartup();
+        }
         found = Optional.of(new Caller(levels ? Role.TRACKED : role, titleOf(frame), binds));
       } else if (role != Role.CALLER && role != Role.INFRASTRUCTURE) {
         return found.orElse(new Caller(role, "a bean definition", binds));

@@ -101,7 +101,7 @@ public final class PropertyEvidence {
     }
   }
 
-  private void compare(String name, List<StartupRead> reads, Values present) {
+  synchronized void compare(String name, List<StartupRead> reads, Values present) {
     for (StartupRead read : reads) {
       source.lookups.unread.remove(SpringNames.uniform(name));
       if (read.values().differsIn(name, present) && !listed.isLive(name)) {

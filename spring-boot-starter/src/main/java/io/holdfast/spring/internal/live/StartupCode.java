@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,6 +50,9 @@ final class StartupCode {
           "(org\\.springframework|\\w+\\.(github|gitlab)|\\w\\w\\.(co|com|org|ac|gov)|\\w+)\\.\\w+");
 
   private record Created(Class<?> type, Optional<Method> factoryMethod, List<String> initMethods) {}
+
+  /** The events that are published after each change. */
+  final Set<Class<?>> changeEvents = new CopyOnWriteArraySet<>(Set.of(ConfigChangedEvent.class));
 
   private final Set<String> packages = ConcurrentHashMap.newKeySet();
   private final Map<Created, Values> created = new ConcurrentHashMap<>();
@@ -285,7 +289,11 @@ final class StartupCode {
   /** What the bean reads again when it is notified of a change is not read only once. */
   private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
     CodeWalk again =
-        walk(classes, bean, calls(bean, method -> listensTo(method, ConfigChangedEvent.class)));
+        walk(
+            classes,
+            bean,
+            calls(
+                bean, method -> changeEvents.stream().anyMatch(event -> listensTo(method, event))));
     BiConsumer<String, CodeWalk> doubt =
         (title, access) ->
             access.followUnknown().read.stream()
@@ -295,6 +303,10 @@ final class StartupCode {
         (title, access) -> {
           access.read.removeAll(again.read);
           access.read.forEach(field -> new StartupRead(title, values).addTo(readers, field));
+          again
+              .environmentLookups
+              .keySet()
+              .forEach(name -> lookups.forget(name, access.environmentLookups.get(name)));
           access.environmentLookups.keySet().removeAll(again.environmentLookups.keySet());
           access.environmentLookups.forEach(
               (name, method) -> lookups.recordKept(name, new StartupRead(method, values)));

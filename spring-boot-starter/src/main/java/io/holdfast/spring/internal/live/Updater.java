@@ -36,6 +36,11 @@ public final class Updater {
   private final Contexts contexts = new Contexts();
   private final Queue<Late> late = new ConcurrentLinkedQueue<>();
   final Listeners listeners = new Listeners();
+  private final Refresh refresh = new Refresh(this);
+
+  /** Held while values are bound or set, by a change or by Spring Cloud's own refresh. */
+  final Object beanLock = new Object();
+
   private volatile Sources sources;
 
   private volatile Runnable wake = () -> {};
@@ -63,6 +68,10 @@ public final class Updater {
 
   public Contexts contexts() {
     return contexts;
+  }
+
+  public Refresh refresh() {
+    return refresh;
   }
 
   Sources sources() {
@@ -113,7 +122,7 @@ public final class Updater {
 
   /** A target has an object that was made from these values, perhaps while a change was applied. */
   void created(Target target, Values values) {
-    if (applying || !values.equals(source.current())) {
+    if (!values.isMarker() && (applying || !values.equals(source.current()))) {
       late.add(new Late(target, values));
       wake.run();
     }
@@ -137,18 +146,16 @@ public final class Updater {
             || snapshot.revision() != offered.snapshot.revision()
             || !snapshot.differences(offered.snapshot).isEmpty();
     try {
+      refresh.progress.applying(true);
       List<Target> all = contexts.targets();
       if (applying) {
         offer(offered.changedTo(snapshot), all);
       }
+      applying = false;
+      catchUp();
     } finally {
       applying = false;
-    }
-    for (Late one = late.poll(); one != null; one = late.poll()) {
-      List<Update> updates =
-          prepare(new Change(sources, one.values, source.current()), List.of(one.target));
-      commit(updates);
-      evidence.add(updates);
+      refresh.progress.idle();
     }
     evidence.conclude(rejections, snapshot);
     listeners.applied(before, source.current());
@@ -178,6 +185,18 @@ public final class Updater {
     return new Outcome(reasons, evidence.restartRequired(), reasons.isEmpty(), reasons.isEmpty());
   }
 
+  /** Updates the beans that were created during a change. */
+  private void catchUp() {
+    for (Late one = late.poll(); one != null; one = late.poll()) {
+      synchronized (beanLock) {
+        Change change = new Change(sources, one.values, source.current());
+        commit(change, prepare(change, List.of(one.target)));
+      }
+    }
+    refresh.recreate(rejections::add, () -> true);
+    refresh.announce(new Change(sources, source.current(), source.current()), rejections::add);
+  }
+
   private void offer(Values next, List<Target> all) {
     if (!rejections.isEmpty()) {
       Change news = new Change(sources, offered, next);
@@ -195,6 +214,7 @@ public final class Updater {
     // Each further round holds back more properties. One after a setter's failure restores the
     // other beans.
     Set<String> held;
+    Values announced = previous;
     do {
       held = heldNames();
       Map<String, Optional<StoredProperty>> kept =
@@ -203,15 +223,29 @@ public final class Updater {
           held.isEmpty()
               ? next
               : next.changedTo(next.snapshot.with(next.snapshot.revision(), kept));
-      Change change = new Change(sources, source.current(), candidate);
-      List<Update> updates = prepare(change, all);
-      if (held.equals(heldNames())) {
-        evidence.changing(change);
-        source.publish(candidate);
-        commit(updates);
-        evidence.add(updates);
+      if (takesEffect(new Change(sources, source.current(), candidate), all, held)
+          && refresh.isEnabled()) {
+        refresh.announce(new Change(sources, announced, candidate), rejections::add);
+        announced = candidate;
       }
     } while (!held.equals(heldNames()));
+  }
+
+  /** Returns false if further properties have been rejected. */
+  private boolean takesEffect(Change change, List<Target> all, Set<String> held) {
+    synchronized (beanLock) {
+      List<Update> updates = prepare(change, all);
+      if (!held.equals(heldNames())) {
+        return false;
+      }
+      evidence.changing(change);
+      refresh.progress.applying(false);
+      source.publish(change.after);
+      commit(change, updates);
+      refresh.progress.applying(true);
+    }
+    refresh.recreate(rejections::add, () -> held.equals(heldNames()));
+    return held.equals(heldNames());
   }
 
   private Set<String> heldNames() {
@@ -229,10 +263,12 @@ public final class Updater {
     return updates;
   }
 
-  private void commit(List<Update> updates) {
+  private void commit(Change change, List<Update> updates) {
     // Fields need not be volatile: a thread that sees a new object must see all of its state.
     VarHandle.releaseFence();
     updates.forEach(update -> succeeds(update, () -> update.actions.forEach(Runnable::run)));
+    evidence.add(updates);
+    refresh.committed(change, updates);
   }
 
   private boolean succeeds(Update update, Runnable step) {

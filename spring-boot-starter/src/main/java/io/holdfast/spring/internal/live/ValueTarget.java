@@ -8,6 +8,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.springframework.beans.factory.ObjectFactory;
@@ -73,7 +74,8 @@ final class ValueTarget implements Target {
 
   @Override
   public List<Declaration> declarations() {
-    boolean live = startupReads().stream().noneMatch(StartupRead::certain);
+    boolean live =
+        startupReads().stream().noneMatch(read -> read.certain() && !read.values().isMarker());
     return points.stream()
         .<Declaration>map(
             point ->
@@ -121,7 +123,12 @@ final class ValueTarget implements Target {
   private void inject(Object bean, Object[] values) {
     if (member instanceof Field field) {
       ReflectionUtils.makeAccessible(field);
-      ReflectionUtils.setField(field, bean, values[0]);
+      ReflectionUtils.setField(
+          field,
+          bean,
+          Optional.ofNullable(values[0])
+              .or(() -> beans.initialValues.of(bean, field))
+              .orElse(null));
     } else if (member instanceof Method setter) {
       ReflectionUtils.makeAccessible(setter);
       ReflectionUtils.invokeMethod(setter, bean, values);

@@ -27,8 +27,10 @@ final class Values {
 
   private final Set<String> enumerated;
   private final Map<String, String> bySpelling;
+  private final boolean marker;
 
   Values(ConfigSnapshot snapshot) {
+    this.marker = false;
     this.snapshot = snapshot;
     this.names =
         snapshot.listedNames().stream()
@@ -46,7 +48,8 @@ final class Values {
     }
   }
 
-  private Values(ConfigSnapshot snapshot, Values sameNames) {
+  private Values(ConfigSnapshot snapshot, Values sameNames, boolean marker) {
+    this.marker = marker;
     this.snapshot = snapshot;
     this.names = sameNames.names;
     this.withPlaceholders = sameNames.withPlaceholders;
@@ -62,7 +65,16 @@ final class Values {
         return new Values(next);
       }
     }
-    return new Values(next, this);
+    return new Values(next, this, false);
+  }
+
+  /** Stands for the values of one bean that is recreated, and so never has old ones. */
+  static Values marker() {
+    return new Values(ConfigSnapshot.EMPTY, new Values(ConfigSnapshot.EMPTY), true);
+  }
+
+  boolean isMarker() {
+    return marker;
   }
 
   private static boolean hasPlaceholder(ConfigSnapshot snapshot, String name) {
@@ -90,7 +102,7 @@ final class Values {
 
   /** Whether the property has another value there, however it is spelled. */
   boolean differsIn(String name, Values other) {
-    return !valueOf(name).equals(other.valueOf(name));
+    return !marker && !valueOf(name).equals(other.valueOf(name));
   }
 
   Optional<String> valueOf(String name) {

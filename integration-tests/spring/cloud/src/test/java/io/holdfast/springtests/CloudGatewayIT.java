@@ -1,0 +1,126 @@
+package io.holdfast.springtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.context.ApplicationEvent;
+
+/** Spring Cloud Gateway, the load balancer and Eureka's client use the store's current values. */
+@Tag("process")
+class CloudGatewayIT extends CloudApplication {
+  private void changeRoutes(String kind) {
+    useGateway(kind);
+    String route = GATEWAY + kind + ".routes[0].";
+    change(
+        route + "id=shop",
+        route + "uri=" + backendUrl,
+        route + "predicates[0]=Path=/shop",
+        route + "filters[0]=PrefixPath=/a");
+    start(Complete.class);
+    change(route + "filters[0]=PrefixPath=/b");
+    refresh();
+    assertEquals("/b/shop", get("/shop"));
+    change(route + "filters[0]=PrefixPath=/a");
+    assertEquals("/a/shop", get("/shop"));
+    assertCurrent();
+
+    change(route + "predicates[0]=Pth=/hunter2", route + "filters[0]=PrefixPath=/c");
+    assertEquals(1, config().rejected().size());
+    assertFalse(get("/actuator/health").contains("hunter2"));
+    assertEquals("/a/shop", get("/shop"));
+    refresh();
+    assertEquals("/a/shop", get("/shop"));
+    change(route + "predicates[0]=Path=/shop");
+    assertEquals("/c/shop", get("/shop"));
+    assertCurrent();
+
+    change(route + "id", route + "uri", route + "predicates[0]", route + "filters[0]");
+    assertEquals(404, send(request("/shop")).statusCode());
+    assertCurrent();
+  }
+
+  @Test
+  void onWebFlux() {
+    settings.put(GATEWAY + "webflux.default-filters[0]", "Retry=1");
+    changeRoutes("webflux");
+
+    // Gateway loads a route without an id on another thread.
+    String route = GATEWAY + "webflux.routes[0].";
+    String instance = "spring.cloud.discovery.client.simple.instances.shop[0].uri";
+    change(
+        instance + "=" + backendUrl,
+        route + "uri=lb://shop",
+        route + "predicates[0]=Path=/shop",
+        route + "metadata.cors.allowedOrigins=*",
+        route + "metadata.cors.allowedMethods=GET",
+        route + "metadata.cors.maxAge=30");
+    assertEquals("/shop", get("/shop"));
+    assertEquals(
+        List.of("*"),
+        send(request("/shop").header("Origin", backendUrl))
+            .headers()
+            .allValues("Access-Control-Allow-Origin"));
+    change(instance);
+    assertEquals(503, send(request("/shop")).statusCode());
+    assertCurrent();
+
+    String canary = GATEWAY + "webflux.routes[1].";
+    change(
+        route + "id=main",
+        route + "uri=" + backendUrl,
+        route + "predicates[1]=Weight=shop,1",
+        canary + "id=canary",
+        canary + "uri=" + backendUrl,
+        canary + "predicates[0]=Weight=shop,9999");
+    change(canary + "id", canary + "uri", canary + "predicates[0]");
+    assertEquals("/shop", get("/shop"));
+
+    Set<String> readOnce =
+        Set.of(
+            GATEWAY + "webflux.httpclient.connect-timeout",
+            "server.compression.min-response-size",
+            "resilience4j.circuitbreaker.configs.default.sliding-window-size",
+            "resilience4j.timelimiter.instances.shop.timeout-duration");
+    change(readOnce.stream().map(one -> one + "=5000").toArray(String[]::new));
+    assertEquals(readOnce, config().restartRequired());
+    change(readOnce.toArray(String[]::new));
+    assertCurrent();
+  }
+
+  @Test
+  void onMvc() {
+    changeRoutes("webmvc");
+  }
+
+  @Test
+  void eurekaRegistersAgainOnlyForItsOwnProperties() {
+    useGateway("none");
+    settings.put("eureka.client.enabled", true);
+    settings.put("eureka.client.fetch-registry", false);
+    settings.put("eureka.instance.instance-id", "${random.uuid}");
+    start(Complete.class);
+    AtomicInteger registrations = new AtomicInteger();
+    context.addApplicationListener(
+        (ApplicationEvent event) -> {
+          if (event instanceof InstanceRegisteredEvent<?>) {
+            registrations.incrementAndGet();
+          }
+        });
+    change("logging.level.acme=DEBUG");
+    assertEquals(0, registrations.get());
+    change(
+        "eureka.instance.metadata-map.color=green",
+        "eureka.client.registry-fetch-interval-seconds=7");
+    assertCurrent();
+    await(() -> registration.contains("green") && registration.contains("\"UP\""));
+    change("eureka.instance.metadata-map.color");
+    await(() -> !registration.contains("green") && registration.contains("\"UP\""));
+    assertCurrent();
+  }
+}

@@ -1,0 +1,176 @@
+package io.holdfast.spring.internal.live;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Decides which properties of a library's properties bean take effect when its fields are set. In
+ * doubt, a property requires a restart. Only the thread that applies changes uses it.
+ */
+final class LibraryUse {
+  /**
+   * Spring builds too much indirectly for its class files to be conclusive. These are the uniform
+   * names that it is known to read at each use, or when Gateway reloads its routes.
+   */
+  private static final Pattern READ_AGAIN_BY_SPRING =
+      Pattern.compile(
+          """
+      ( spring.cloud.gateway.server.webflux.
+          ( routes | defaultfilters | failonroutedefinitionerror | streamingmediatypes
+          | globalcors.corsconfigurations | filter.secureheaders | filter.removehopbyhop
+          | xforwarded.(for|host|port|proto|prefix)(enabled|append) )
+      | spring.cloud.gateway.server.webmvc.routes(map)?
+      | spring.cloud.discovery.client.simple.instances
+      | spring.cloud.loadbalancer.(hint | retry.(maxretries\\w+ | retryonalloperations))
+      | (server|spring.web).error.include(message|stacktrace|bindingerrors|path)
+      )\\b.*
+      """,
+          Pattern.COMMENTS);
+
+  /** Eureka's refresh-scoped beans read these again, but the load balancer keeps the zone. */
+  private static final Pattern OF_EUREKA =
+      Pattern.compile("eureka\\.(?!instance.metadatamap.zone|client.(availabilityzones|region)).*");
+
+  private final BeanTracker beans;
+  private final String name;
+  private final Object bean;
+  private final Class<?> type;
+  private final Rebinding rebinding;
+
+  /** In this analysis, the library counts as a part of the application. */
+  private final StartupCode code = new StartupCode(new Lookups());
+
+  private final Map<String, StartupRead> users = new HashMap<>();
+
+  LibraryUse(BeanTracker beans, String name, Object bean, Rebinding rebinding) {
+    this.beans = beans;
+    this.name = name;
+    this.bean = bean;
+    this.type = ClassUtils.getUserClass(bean);
+    this.rebinding = rebinding;
+  }
+
+  private boolean isSprings() {
+    return type.getName().startsWith("org.springframework.");
+  }
+
+  private boolean isScoped(String user) {
+    return beans.definition(user).filter(one -> "refresh".equals(one.getScope())).isPresent();
+  }
+
+  /** Returns the beans and child contexts that may have been built from changed values. */
+  List<StartupRead> users(Values beforeChange, String title) {
+    for (String user : beans.factory.getDependentBeans(name)) {
+      if (!isScoped(user)) {
+        users.putIfAbsent(user, new StartupRead(title, beforeChange));
+      }
+    }
+    List<StartupRead> all = new ArrayList<>(users.values());
+    if (type.getName().matches("org\\.springframework\\.cloud\\..*(loadbalancer|openfeign).*")) {
+      beans
+          .updater
+          .refresh()
+          .childStarts
+          .forEach(values -> all.add(new StartupRead(title, values)));
+    }
+    return all;
+  }
+
+  /** Returns whether a property takes effect by the change of these fields of the bean. */
+  boolean takesEffect(String uniform, List<Field> fields) {
+    List<String> all = List.of(beans.factory.getDependentBeans(name));
+    List<String> lasting = all.stream().filter(user -> !isScoped(user)).toList();
+    boolean recreates = lasting.size() < all.size();
+    boolean known =
+        READ_AGAIN_BY_SPRING.matcher(uniform).matches()
+            || (recreates && (lasting.isEmpty() || OF_EUREKA.matcher(uniform).matches()));
+    if (!known && isSprings()) {
+      return false;
+    }
+    examineSingletons();
+    return (known
+            || (lasting.stream().allMatch(this::isExamined)
+                && (recreates || lasting.stream().anyMatch(this::readsLater))
+                && fields.stream().allMatch(field -> code.isOwn(field.getDeclaringClass()))))
+        && fields.stream()
+            .flatMap(field -> code.readersOf(field).stream())
+            .allMatch(read -> rebinding.repeats(read) || (known && !read.certain()));
+  }
+
+  private void examineSingletons() {
+    code.changeEvents.addAll(beans.code.changeEvents);
+    if (!isSprings()) {
+      code.addSources(Set.of(type));
+    }
+    code.addPackageOf(type);
+    for (String other : beans.factory.getBeanDefinitionNames()) {
+      singleton(other)
+          .map(ClassUtils::getUserClass)
+          .ifPresent(
+              otherType -> {
+                List<Class<?>> own =
+                    Stream.<Class<?>>of(otherType, creator(other, otherType))
+                        .filter(beans.code::isOwn)
+                        .toList();
+                own.forEach(code::addPackageOf);
+                if (!isSprings() || !own.isEmpty() || other.equals(name)) {
+                  code.add(otherType, beans.definition(other), beans.updater.source().current());
+                }
+              });
+    }
+    code.examineNewBeans();
+  }
+
+  private Optional<Object> singleton(String user) {
+    return Optional.of(user)
+        .filter(beans.factory::containsSingleton)
+        .map(beans.factory::getSingleton)
+        .map(Instances::withoutProxies);
+  }
+
+  private Class<?> creator(String user, Class<?> userType) {
+    return beans
+        .definition(user)
+        .map(RootBeanDefinition::getResolvedFactoryMethod)
+        .<Class<?>>map(Method::getDeclaringClass)
+        .orElse(userType);
+  }
+
+  /** The analysis does not follow the bean from one organization's code into another's. */
+  private boolean isExamined(String user) {
+    return singleton(user)
+        .filter(
+            one -> {
+              Class<?> creator = creator(user, one.getClass());
+              return holdsBean(one)
+                  ? code.isOwn(one.getClass())
+                  : code.isOwn(creator) && !beans.code.isOwn(creator);
+            })
+        .isPresent();
+  }
+
+  private boolean readsLater(String user) {
+    return singleton(user)
+        .filter(this::holdsBean)
+        .filter(one -> !AnnotatedElementUtils.hasAnnotation(one.getClass(), Configuration.class))
+        .isPresent();
+  }
+
+  private boolean holdsBean(Object user) {
+    return Fields.of(user.getClass()).stream()
+        .anyMatch(field -> ReflectionUtils.getField(field, user) == bean);
+  }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.spring.internal.live;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Tells the threads that create beans how far the current change has come. Thread-safe. */
+final class Progress {
+  /** The limit ends a wait in which the caller holds a lock that the change needs. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+  /** A span of time between two steps of a change, or between two changes. */
+  static final class Phase {
+    /** Whether the Environment and the singletons have the same values throughout. */
+    final boolean consistent;
+
+    private final Optional<Thread> applier;
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    private Phase(Optional<Thread> applier, boolean consistent) {
+      this.applier = applier;
+      this.consistent = consistent;
+    }
+
+    boolean isApplying() {
+      return applier.isPresent();
+    }
+
+    boolean isOfAnotherThread() {
+      return applier.filter(one -> !one.equals(Thread.currentThread())).isPresent();
+    }
+
+    boolean hasEnded() {
+      return ended.getCount() == 0;
+    }
+
+    /** Waits if another thread is applying a change, and returns whether the phase has ended. */
+    boolean awaitEnd() {
+      try {
+        return isOfAnotherThread()
+            ? ended.await(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)
+            : hasEnded();
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+  }
+
+  private final AtomicReference<Phase> phase =
+      new AtomicReference<>(new Phase(Optional.empty(), true));
+
+  Phase phase() {
+    return phase.get();
+  }
+
+  void applying(boolean consistent) {
+    phase.getAndSet(new Phase(Optional.of(Thread.currentThread()), consistent)).ended.countDown();
+  }
+
+  void idle() {
+    phase.getAndSet(new Phase(Optional.empty(), true)).ended.countDown();
+  }
+}

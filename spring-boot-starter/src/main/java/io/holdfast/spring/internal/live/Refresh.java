@@ -1,0 +1,241 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.spring.internal.Declaration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.annotation.AnnotationAwareOrderComparator;
+
+/**
+ * The steps that stand for Spring Cloud's refresh after each change. This class needs no Spring
+ * Cloud, and does nothing until the package {@code cloud} enables it. Thread-safe.
+ */
+public final class Refresh {
+  /** A part of the application that is notified once the beans have their new values. */
+  public interface Participant {
+    String title();
+
+    /** Throws to reject a properties object that has been bound, before anything changes. */
+    default void validate(Object properties) {}
+
+    /**
+     * Whether a failure of {@link #refresh} may be caused by the property with this uniform name.
+     */
+    default boolean uses(String name) {
+      return true;
+    }
+
+    /**
+     * Throws to reject the change, and is then called again with the previous values.
+     *
+     * @param keys the changed properties that it uses, including those that refer to a changed one
+     * @param recreated the new instances of refresh-scoped beans
+     */
+    void refresh(Set<String> keys, List<Object> recreated);
+  }
+
+  /**
+   * A step that has failed after the validation. It is tried again when a rejected property or
+   * another of its inputs changes.
+   */
+  record Step(String title, Predicate<String> inputs) implements Target {
+    @Override
+    public List<Declaration> declarations() {
+      return List.of();
+    }
+
+    @Override
+    public boolean reads(String name) {
+      return inputs.test(name);
+    }
+
+    @Override
+    public void prepare(Update update) {
+      // The step can be tried only with values that are in effect.
+    }
+  }
+
+  final Progress progress = new Progress();
+
+  /** The values with which child contexts have started. */
+  final Set<Values> childStarts = ConcurrentHashMap.newKeySet();
+
+  private final Updater updater;
+  private final Map<BeanTracker, Map<String, ScopedBean>> scoped = new ConcurrentHashMap<>();
+
+  // Only the thread that applies changes uses this.
+  private final List<Object> recreated = new ArrayList<>();
+
+  Refresh(Updater updater) {
+    this.updater = updater;
+  }
+
+  /**
+   * Enables the refresh, unless the application has turned off the updates of its beans.
+   *
+   * @param events the types of the events that follow each change
+   * @return for a bean's name, what records its creations in the refresh scope
+   */
+  public Optional<Function<String, ScopedBean>> enable(
+      ConfigurableListableBeanFactory factory, ScopedBean.Cache cache, Set<Class<?>> events) {
+    return updater
+        .contexts()
+        .active()
+        .filter(one -> one.factory.equals(factory) && one.follows)
+        .findFirst()
+        .map(
+            beans -> {
+              Map<String, ScopedBean> byName = new ConcurrentHashMap<>();
+              scoped.put(beans, byName);
+              beans.code.changeEvents.addAll(events);
+              ScopedCreation.observeSingletons(beans);
+              beans
+                  .context()
+                  .addApplicationListener(
+                      (ApplicationEvent event) -> {
+                        if (event instanceof ContextRefreshedEvent) {
+                          childStarts.add(updater.source().current());
+                        } else if (event instanceof ContextClosedEvent
+                            && event.getSource().equals(beans.context())) {
+                          scoped.remove(beans);
+                        }
+                      });
+              return name ->
+                  byName.computeIfAbsent(name, first -> new ScopedBean(beans, name, cache));
+            });
+  }
+
+  boolean isEnabled() {
+    return !scoped.isEmpty();
+  }
+
+  private List<Participant> participants() {
+    return !isEnabled()
+        ? List.of()
+        : updater
+            .contexts()
+            .active()
+            .filter(one -> !one.isAdopted() && one.isRefreshed())
+            .flatMap(
+                beans ->
+                    beans.factory.getBeansOfType(Participant.class, true, false).values().stream())
+            .sorted(AnnotationAwareOrderComparator.INSTANCE)
+            .toList();
+  }
+
+  Object validated(Object properties) {
+    participants().forEach(one -> one.validate(properties));
+    return properties;
+  }
+
+  private List<ScopedBean> scopedBeans() {
+    return scoped.values().stream().flatMap(byName -> byName.values().stream()).toList();
+  }
+
+  /** Notes which refresh-scoped beans these updates have made stale. */
+  void committed(Change change, List<Update> updates) {
+    scopedBeans().forEach(bean -> bean.note(change, updates));
+  }
+
+  /**
+   * Recreates the stale beans, each after those that it uses.
+   *
+   * @param proceeds false once a rejection requires another round, which takes over the rest
+   */
+  void recreate(Consumer<Rejection> rejections, BooleanSupplier proceeds) {
+    List<ScopedBean> ordered = new ArrayList<>();
+    Set<ScopedBean> visited = new HashSet<>();
+    scopedBeans().forEach(bean -> addInOrder(bean, visited, ordered));
+    for (ScopedBean bean : ordered) {
+      if (proceeds.getAsBoolean()) {
+        bean.recreateIfStale(ordered, rejections).ifPresent(recreated::add);
+      }
+    }
+  }
+
+  private void addInOrder(ScopedBean bean, Set<ScopedBean> visited, List<ScopedBean> ordered) {
+    if (visited.add(bean)) {
+      Set<String> used = bean.dependencies();
+      scopedBeans().stream()
+          .filter(other -> used.contains(other.name))
+          .forEach(other -> addInOrder(other, visited, ordered));
+      ordered.add(bean);
+    }
+  }
+
+  /** Notifies the participants of a change, and of the beans that were recreated since the last. */
+  void announce(Change change, Consumer<Rejection> rejections) {
+    List<Object> instances = List.copyOf(recreated);
+    recreated.clear();
+    for (Participant participant : participants()) {
+      Set<String> keys = new TreeSet<>();
+      SortedSet<String> causes = new TreeSet<>();
+      for (Change.Effect effect : change.effects) {
+        if (participant.uses(effect.uniform())
+            && effect.causes().stream()
+                .anyMatch(
+                    name ->
+                        change.before.snapshot.isListed(name)
+                            || change.after.snapshot.isListed(name))) {
+          keys.add(effect.name());
+          causes.addAll(effect.causes());
+        }
+      }
+      try {
+        participant.refresh(keys, instances);
+      } catch (RuntimeException failure) {
+        rejections.accept(
+            new Rejection(
+                new Step(participant.title(), name -> change.names.isEmpty()),
+                causes.isEmpty() ? new TreeSet<>(change.names) : causes,
+                Rejection.reasonFor(failure)));
+      }
+    }
+  }
+
+  /** Runs a step of Spring Cloud's own refresh between two changes, so it sees accepted values. */
+  public <T> T betweenChanges(Supplier<T> step) {
+    synchronized (updater.beanLock) {
+      return step.get();
+    }
+  }
+
+  /** Lets Spring Cloud bind a bean again in place, unless the bean has the current values. */
+  public boolean rebind(String name, BooleanSupplier inPlace) {
+    if (!isEnabled() || updater.source().lookups.isStartupCode()) {
+      return inPlace.getAsBoolean();
+    }
+    return betweenChanges(
+        () -> {
+          List<GroupTarget> groups =
+              updater.contexts().targets().stream()
+                  .filter(GroupTarget.class::isInstance)
+                  .map(GroupTarget.class::cast)
+                  .filter(group -> group.beanName.equals(name))
+                  .toList();
+          if (!groups.isEmpty() && groups.stream().allMatch(GroupTarget::isUpToDate)) {
+            return true;
+          }
+          boolean rebound = inPlace.getAsBoolean();
+          if (rebound) {
+            groups.forEach(GroupTarget::reboundInPlace);
+          }
+          return rebound;
+        });
+  }
+}

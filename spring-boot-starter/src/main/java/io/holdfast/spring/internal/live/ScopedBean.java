@@ -1,0 +1,222 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.keys.SpringNames;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.config.Scope;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A bean in Spring Cloud's refresh scope, which is recreated when an input changes. Thread-safe.
+ */
+public final class ScopedBean {
+  /** The scope that holds the instance. */
+  public interface Cache extends Scope {
+    /** Destroys the instance after its running calls, and before another can be created. */
+    void destroyExclusively(String name);
+
+    /** Keeps a failed creation, which becomes a rejection, out of the scope's health indicator. */
+    void forgetError(String name);
+  }
+
+  private record Created(Object instance, Values values) {}
+
+  final String name;
+
+  /** Stands for this bean in each {@link StartupRead} of its code. */
+  final Values marker = Values.marker();
+
+  /** The uniform names that its creations have looked up, as a property or as a prefix. */
+  final Set<String> lookedUp = ConcurrentHashMap.newKeySet();
+
+  private final BeanTracker beans;
+  private final Cache cache;
+  private final Progress progress;
+  private final ScopedCopies copies;
+  private final Set<String> called = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<Object> replacement = new AtomicReference<>();
+
+  /** Whether it must be recreated even if its properties have the values that it was made from. */
+  private final AtomicBoolean outdated = new AtomicBoolean();
+
+  private volatile ObjectFactory<?> factory;
+  private volatile Optional<Created> created = Optional.empty();
+  private volatile Optional<Runnable> destruction = Optional.empty();
+
+  // Only the thread that applies changes uses these.
+  private final SortedSet<String> causes = new TreeSet<>();
+  private final Set<Target> inputs = new HashSet<>();
+  private boolean destroyed;
+
+  ScopedBean(BeanTracker beans, String name, Cache cache) {
+    this.beans = beans;
+    this.name = name;
+    this.cache = cache;
+    this.progress = beans.updater.refresh().progress;
+    this.copies = new ScopedCopies(beans, name);
+  }
+
+  /**
+   * Gets the instance. If a change makes its creation fail, the caller waits for the old values.
+   */
+  public Object get(Supplier<Object> fromCache) {
+    ScopedCreation.owner().ifPresentOrElse(caller -> caller.called.add(name), copies::noteCaller);
+    while (true) {
+      Progress.Phase phase = progress.phase();
+      try {
+        return fromCache.get();
+      } catch (BeansException failure) {
+        if (phase.isApplying() || phase.hasEnded()) {
+          cache.forgetError(name);
+        }
+        if (ScopedCreation.owner().isPresent() || !phase.awaitEnd()) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /** Supplies the instance when the cache has none. */
+  public Object create(ObjectFactory<?> creator) {
+    Object ready = replacement.getAndSet(null);
+    if (ready != null) {
+      destruction.ifPresent(callback -> cache.registerDestructionCallback(name, callback));
+      return ready;
+    }
+    factory = creator;
+    Progress.Phase phase = progress.phase();
+    Values values = beans.updater.source().current();
+    // The running change does not know what the code of a new bean reads.
+    boolean unknown = created.isEmpty() && phase.isOfAnotherThread();
+    destruction = Optional.empty();
+    Object instance = ScopedCreation.run(this, creator);
+    created = Optional.of(new Created(instance, values));
+    if (unknown || !phase.consistent || !values.equals(beans.updater.source().current())) {
+      outdated.set(true);
+      beans.updater.requestApply();
+    }
+    return instance;
+  }
+
+  public void destroyedBy(Runnable callback) {
+    destruction = Optional.of(callback);
+  }
+
+  /** Returns the names of the beans that it uses, directly or not. */
+  Set<String> dependencies() {
+    Set<String> found = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(called);
+    open.add(name);
+    while (!open.isEmpty()) {
+      String next = open.pop();
+      if (found.add(next)) {
+        Collections.addAll(open, beans.factory.getDependenciesForBean(next));
+        if (!ScopedProxyUtils.isScopedTarget(next)) {
+          open.add(ScopedProxyUtils.getTargetBeanName(next));
+        }
+      }
+    }
+    return found;
+  }
+
+  private boolean hasLookedUp(String uniform) {
+    return lookedUp.stream().anyMatch(prefix -> SpringNames.isUnder(uniform, prefix));
+  }
+
+  private boolean isAmong(List<StartupRead> reads) {
+    return reads.stream().anyMatch(read -> read.values().equals(marker));
+  }
+
+  /** Notes the stored properties of a change that reach this bean. */
+  void note(Change change, List<Update> updates) {
+    for (Change.Effect effect : change.effects) {
+      if (hasLookedUp(effect.uniform())
+          || isAmong(beans.updater.source().lookups.atStartup(effect.uniform()))) {
+        causes.addAll(effect.causes());
+      }
+    }
+    Set<String> used = dependencies();
+    for (Update update : updates) {
+      if ((update.target instanceof GroupTarget group && used.contains(group.beanName))
+          || update.kept.values().stream().anyMatch(this::isAmong)) {
+        inputs.add(update.target);
+        update.effects.stream()
+            .filter(effect -> update.read.contains(effect.uniform()))
+            .forEach(effect -> causes.addAll(effect.causes()));
+      }
+    }
+  }
+
+  /** Returns the new instance, if one was needed and could be created. */
+  Optional<Object> recreateIfStale(List<ScopedBean> all, Consumer<Rejection> rejections) {
+    SortedSet<String> names = new TreeSet<>(causes);
+    causes.clear();
+    Optional<Created> old = created;
+    if (old.isEmpty()) {
+      return Optional.empty();
+    }
+    Values values = beans.updater.source().current();
+    Optional<Object> next = Optional.empty();
+    if (outdated.getAndSet(false)
+        || names.stream().anyMatch(one -> destroyed || old.get().values.differsIn(one, values))) {
+      try {
+        next = Optional.of(recreate());
+        copies.compare(names, old.get().instance, next.get());
+        for (ScopedBean other : all) {
+          if (all.indexOf(other) > all.indexOf(this) && other.dependencies().contains(name)) {
+            other.causes.addAll(names);
+            other.outdated.set(true);
+          }
+        }
+      } catch (RuntimeException failure) {
+        Refresh.Step step =
+            new Refresh.Step(
+                title(),
+                uniform ->
+                    hasLookedUp(uniform) || inputs.stream().anyMatch(one -> one.reads(uniform)));
+        rejections.accept(new Rejection(step, names, Rejection.reasonFor(failure)));
+      }
+    }
+    copies.report(names);
+    return next;
+  }
+
+  /** An instance that must be destroyed may hold something that the next needs, such as a port. */
+  private Object recreate() {
+    if (destruction.isPresent() || destroyed) {
+      destroyed = true;
+      cache.destroyExclusively(name);
+    } else {
+      replacement.set(create(factory));
+      cache.remove(name);
+    }
+    Object instance = cache.get(name, factory);
+    destroyed = false;
+    return instance;
+  }
+
+  private String title() {
+    RootBeanDefinition definition = beans.definition(name).orElseThrow();
+    Method method = definition.getResolvedFactoryMethod();
+    return method == null
+        ? ClassUtils.getUserClass(created.orElseThrow().instance).getSimpleName()
+        : ValueTarget.titleOf(method);
+  }
+}

@@ -1,0 +1,62 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.formats.keys.SpringNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/** The creation of a refresh-scoped bean on this thread. What it reads needs no restart. */
+final class ScopedCreation {
+  private static final ThreadLocal<ScopedCreation> CURRENT = new ThreadLocal<>();
+
+  private final ScopedBean bean;
+
+  /** For each singleton that it has asked for first, whether that is still being created. */
+  private final List<BooleanSupplier> singletons = new ArrayList<>();
+
+  private ScopedCreation(ScopedBean bean) {
+    this.bean = bean;
+  }
+
+  static Object run(ScopedBean bean, ObjectFactory<?> factory) {
+    ScopedCreation outer = CURRENT.get();
+    CURRENT.set(new ScopedCreation(bean));
+    try {
+      return factory.getObject();
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  static void observeSingletons(BeanTracker beans) {
+    beans.factory.addBeanPostProcessor(
+        new InstantiationAwareBeanPostProcessor() {
+          @Override
+          public Object postProcessBeforeInstantiation(Class<?> type, String name) {
+            if (CURRENT.get() != null
+                && beans.definition(name).filter(RootBeanDefinition::isSingleton).isPresent()) {
+              CURRENT.get().singletons.add(() -> beans.factory.isCurrentlyInCreation(name));
+            }
+            return null;
+          }
+        });
+  }
+
+  /** Returns the refresh-scoped bean that keeps what this thread reads now. */
+  static Optional<ScopedBean> owner() {
+    return Optional.ofNullable(CURRENT.get())
+        .filter(one -> one.singletons.stream().noneMatch(BooleanSupplier::getAsBoolean))
+        .map(one -> one.bean);
+  }
+
+  /** Records a lookup for the {@link #owner}, and returns whether there is one. */
+  static boolean records(String property) {
+    Optional<ScopedBean> owner = owner();
+    owner.ifPresent(bean -> bean.lookedUp.add(SpringNames.uniform(property)));
+    return owner.isPresent();
+  }
+}
