@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -94,6 +95,25 @@ class RefreshIT extends WithStore {
     assertEquals("2 bcb", client.get());
     change("link", "zone", "suffix", "mail.max-size");
     assertEquals("10 aaa", client.get());
+    assertCurrent();
+  }
+
+  @RefreshScope
+  static class Flags {
+    private final Map<String, String> cache = new ConcurrentHashMap<>();
+    @Autowired Environment environment;
+
+    String get(String flag) {
+      return cache.computeIfAbsent(flag, first -> environment.getProperty(flag, "off"));
+    }
+  }
+
+  @Test
+  void aBeanThatCachesLaterLookupsIsRecreated() {
+    start(Complete.class, Flags.class);
+    assertEquals("off", bean(Flags.class).get("beta"));
+    change("beta=on");
+    assertEquals("on", bean(Flags.class).get("beta"));
     assertCurrent();
   }
 

@@ -21,6 +21,7 @@ import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.Scope;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -144,10 +145,24 @@ public final class ScopedBean {
     return reads.stream().anyMatch(read -> read.values().equals(marker));
   }
 
+  /**
+   * Such a bean of the application may have looked up and cached any property since its creation.
+   */
+  private boolean holdsEnvironment() {
+    return created.stream()
+        .flatMap(one -> Fields.of(Instances.withoutProxies(one.instance).getClass()).stream())
+        .anyMatch(
+            field ->
+                PropertyResolver.class.isAssignableFrom(field.getType())
+                    && beans.code.isOwn(field.getDeclaringClass()));
+  }
+
   /** Notes the stored properties of a change that reach this bean. */
   void note(Change change, List<Update> updates) {
+    boolean readsAny = holdsEnvironment();
     for (Change.Effect effect : change.effects) {
-      if (hasLookedUp(effect.uniform())
+      if (readsAny
+          || hasLookedUp(effect.uniform())
           || isAmong(beans.updater.source().lookups.atStartup(effect.uniform()))) {
         causes.addAll(effect.causes());
       }
