@@ -55,6 +55,8 @@ abstract class CloudApplication extends WithStore {
     settings.put("spring.cloud.config.enabled", false);
     settings.put("spring.cloud.function.enabled", false);
     settings.put("spring.cloud.inetutils.ignored-interfaces", ".*");
+    // Within this build, the class path has gRPC without the transport that this filter needs.
+    settings.put(GATEWAY + "webflux.filter.json-to-grpc.enabled", false);
     settings.put("eureka.client.enabled", false);
     settings.put("eureka.client.service-url.defaultZone", backendUrl + "/eureka");
     settings.put("management.endpoints.web.exposure.include", "health,refresh");

@@ -3,6 +3,7 @@ package io.holdfast.springtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -86,11 +87,15 @@ class CloudGatewayIT extends CloudApplication {
             GATEWAY + "webflux.httpclient.connect-timeout",
             "server.compression.min-response-size",
             "resilience4j.circuitbreaker.configs.default.sliding-window-size",
-            "resilience4j.timelimiter.instances.shop.timeout-duration");
+            "resilience4j.timelimiter.configs.default.timeout-duration");
     change(readOnce.stream().map(one -> one + "=5000").toArray(String[]::new));
     assertEquals(readOnce, config().restartRequired());
     change(readOnce.toArray(String[]::new));
     assertCurrent();
+
+    // The registry is refresh-scoped only on Boot 4.
+    change("resilience4j.timelimiter.instances.shop.timeout-duration=5s");
+    assertEquals(bean(TimeLimiterRegistry.class).find("shop").isPresent(), isCurrent());
   }
 
   @Test

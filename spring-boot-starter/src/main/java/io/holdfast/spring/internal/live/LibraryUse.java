@@ -44,6 +44,10 @@ final class LibraryUse {
   private static final Pattern OF_EUREKA =
       Pattern.compile("eureka\\.(?!instance.metadatamap.zone|client.(availabilityzones|region)).*");
 
+  /** Spring Cloud's circuit breaker factories keep these, even if the registry is recreated. */
+  private static final Pattern KEPT_BY_SPRING =
+      Pattern.compile("resilience4j\\.(circuitbreaker|timelimiter|\\w*bulkhead)\\.configs\\..*");
+
   private final BeanTracker beans;
   private final String name;
   private final Object bean;
@@ -97,7 +101,7 @@ final class LibraryUse {
     boolean known =
         READ_AGAIN_BY_SPRING.matcher(uniform).matches()
             || (recreates && (lasting.isEmpty() || OF_EUREKA.matcher(uniform).matches()));
-    if (!known && isSprings()) {
+    if ((!known && isSprings()) || KEPT_BY_SPRING.matcher(uniform).matches()) {
       return false;
     }
     examineSingletons();
