@@ -56,7 +56,6 @@ try_secured() {
   }
   # The guide's "wait" must not wait for the machine.
   disown -a
-  SHOP_PASSWORD=cluster/admin/root-password
   eval "$(sed -n '/^```sh/,/^```$/{/^```$/q;/^```/d;s/\bn\([123]\)\b/127.0.0.\1/g;p}' "$root/docs/security/securing-a-cluster.md")"
   local findings
   findings=$(there runuser -u holdfast -- holdfast doctor --config-file /var/lib/holdfast/holdfast.yaml)

@@ -61,13 +61,8 @@ class SecuredClusterIT {
 
   @Test
   void theGuideLeadsToAnApplicationAndTheClusterSurvivesLostData() throws IOException {
-    Files.writeString(folder.resolve("shop.password"), "the password of shop");
     try (OperationsGuide guide = new OperationsGuide(folder)) {
-      run(
-          "SHOP_PASSWORD=shop.password\n"
-              + guide
-                  .commandsOf(PAGE, "Set up three members")
-                  .replace("holdfast init n1 n2 n3", init()));
+      run(guide.commandsOf(PAGE, "Set up three members").replace("holdfast init n1 n2 n3", init()));
       run(guide.commandsOf(PAGE, "Renew the certificates"));
     }
     anApplicationReceivesAPut();
@@ -105,14 +100,14 @@ class SecuredClusterIT {
   }
 
   private void anApplicationReceivesAPut() throws IOException {
-    run("holdfast put config/shop/mode normal");
+    Path resources = Files.createDirectories(folder.resolve("shop/META-INF"));
+    Files.copy(
+        folder.resolve("application.properties"),
+        resources.resolve("microprofile-config.properties"));
+    // ShopProcess sets a URL, which would override the one in the file.
     String url =
-        "etcd://shop@localhost:"
-            + ports.get(0)
-            + "?connectTimeout=1m&requestTimeout=1m&tls=verify-full&rootcert="
-            + folder.resolve("cluster/admin/ca.pem")
-            + "&passwordFile="
-            + folder.resolve("shop.password");
+        run("sed -n 's/^%prod.holdfast.config.url=//p' application.properties").strip()
+            + "&connectTimeout=1m&requestTimeout=1m";
     try (ShopProcess shop =
         new ShopProcess(
             folder.resolve("shop"),
