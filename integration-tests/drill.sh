@@ -8,7 +8,8 @@ case ${1:-} in
   erase) test=ErasureIT; set -- "$1" -Dholdfast.erase.megabytes=1000 "${@:2}" ;;
   upgrade) test=RollingUpgradeSoak ;;
   kubernetes) test=StatefulSetSoak ;;
-  *) echo "usage: $0 alerts | erase | kubernetes | upgrade [-Dholdfast.upgrade.from=COMMIT,...]" >&2; exit 2 ;;
+  node) exec integration-tests/node/run.sh "${@:2}" ;;
+  *) echo "usage: $0 alerts | erase | kubernetes | node [STEP...] | upgrade [-Dholdfast.upgrade.from=COMMIT,...]" >&2; exit 2 ;;
 esac
 shift
 

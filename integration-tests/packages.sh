@@ -2,22 +2,22 @@
 # Builds each package and uses it on a new Debian that has a Java runtime, systemd and no sources: a key is written,
 # the member killed, and the key read again.
 #
-#   integration-tests/packages.sh [clone] [archive] [deb] [secured] [image] [chart] [kustomize]
+#   integration-tests/packages.sh [clone] [archive] [deb] [secured] [image]
 #
 # A clone is of the last commit, and is built on this machine from what Maven has fetched before.
 #
-# Needs root, git, mmdebstrap, systemd-nspawn, podman (with runc where cgroups are hybrid), iproute2, openssl and python3; for the last two also helm, kubectl and
-# kube-apiserver. The Debian is fetched once, into target/packages/debian. All else runs in namespaces without a way out.
+# Needs root, git, mmdebstrap, systemd-nspawn, podman (with runc where cgroups are hybrid) and iproute2.
+# The Debian is fetched once, into target/packages/debian. All else runs in namespaces without a way out.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 debian=$root/target/packages/debian
-[ $# -gt 0 ] || set -- clone archive deb secured image chart kustomize
+[ $# -gt 0 ] || set -- clone archive deb secured image
 
 if [ "$1" != --inside ]; then
   for kind in "$@"; do
     case $kind in
-      clone | archive | deb | secured | image | chart | kustomize) ;;
+      clone | archive | deb | secured | image) ;;
       *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
     esac
   done
@@ -48,18 +48,6 @@ ip link set lo up
 mount -t tmpfs none /run
 mount -t tmpfs none /dev/shm
 
-await() { # await COMMAND...
-  local end=$((SECONDS + 180))
-  until "$@" >/dev/null 2>&1; do
-    [ "$SECONDS" -lt "$end" ] || { echo "never: $*"; "$@"; return; }
-    sleep 0.5
-  done
-}
-
-expect() { # expect PATTERN TEXT
-  grep -qE -- "$1" <<<"$2" || { echo "expected /$1/ in: $2"; return 1; }
-}
-
 main_job() { # main_job FUNCTION-THAT-KILLS-AND-STARTS COMMAND-LINE...
   local crash=$1
   shift
@@ -69,6 +57,7 @@ main_job() { # main_job FUNCTION-THAT-KILLS-AND-STARTS COMMAND-LINE...
   expect '^hello$' "$("$@" get greeting --print-value-only)"
 }
 
+. "$root/integration-tests/packages/support.sh"
 . "$root/integration-tests/packages/clone.sh"
 . "$root/integration-tests/packages/machine.sh"
 . "$root/integration-tests/packages/containers.sh"

@@ -1,3 +1,7 @@
+# "production" enables TLS, authentication, encryption at rest, compaction, backups, the audit log, scrape annotations and
+# sign-in by service accounts. It generates each Secret that you do not name below. Choose it when you install.
+preset: ""
+
 image:
   repository: holdfast
   # Defaults to the chart's appVersion.
@@ -43,6 +47,29 @@ storage:
   # Defaults to the cluster's default StorageClass.
   className: ""
 
+# Where the preset keeps its WAL archive. Set className or existingClaim, or for S3:
+#   flags: {archive: s3://BUCKET/PREFIX, archive-s3-endpoint: https://HOST, archive-s3-region: REGION}
+backups:
+  # A StorageClass with ReadWriteMany, on other disks than the members' volumes. The claim outlives the release.
+  className: ""
+  # Each member archives a snapshot per day and per restart, and all writes, for seven days.
+  size: 32Gi
+  existingClaim: ""
+  # A Secret whose key "credentials" has aws_access_key_id and aws_secret_access_key.
+  s3Secret: ""
+
+# With the preset, pods sign in with a service account token of this issuer, for the audience "holdfast". The default is
+# https://kubernetes.default.svc.CLUSTER_DOMAIN. Managed clusters have another, which this command prints:
+#   kubectl get --raw /.well-known/openid-configuration
+# The issuer is added to flags.oidc-issuers, unless an entry there has the username-prefix "k8s:".
+serviceAccountIssuer: ""
+
+# A job that restores the WAL archive while replicas is 0; see docs/operations/kubernetes.md.
+restore:
+  enabled: false
+  # Options for "holdfast snapshot restore", separated by spaces: --to-time, --to-revision, --chain or --bump-revision.
+  options: ""
+
 service:
   type: ClusterIP
   annotations: {}
@@ -54,14 +81,19 @@ tls:
   # DNS names: NAME.NAMESPACE.svc, NAME.NAMESPACE.svc.cluster.local, *.NAME-peers.NAMESPACE.svc.cluster.local, localhost
   client:
     existingSecret: ""
+    # Instead of existingSecret, a cert-manager issuer that supplies ca.crt, such as {name: clients, kind: Issuer}.
+    issuerRef: {}
+    # Further names for a certificate from the preset or from issuerRef.
+    extraDnsNames: []
     # Require client certificates (mutual TLS).
     requireCertificates: false
   # Use a dedicated CA: any certificate that it signs is trusted as a member.
   # DNS names: *.NAME-peers.NAMESPACE.svc.cluster.local
   peer:
     existingSecret: ""
+    issuerRef: {}
 
-# A Secret with root's password. If set, a post-install job enables authentication.
+# A Secret with root's password. Without the preset, a post-install job enables authentication if this is set.
 auth:
   existingSecret: ""
   key: password

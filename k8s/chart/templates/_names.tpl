@@ -17,14 +17,21 @@ labels:
   app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
+{{- /* For a claim that outlives the release. */ -}}
+{{- define "holdfast.kept" -}}
+annotations:
+  helm.sh/resource-policy: keep
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
+{{- end -}}
+
 {{- /* What follows a pod's name in its host name. */ -}}
 {{- define "holdfast.domain" -}}
 {{ include "holdfast.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
-{{- /* Of tls.client or tls.peer. */ -}}
+{{- /* Takes a list of the root context and "client" or "peer". */ -}}
 {{- define "holdfast.scheme" -}}
-{{ if .existingSecret }}https{{ else }}http{{ end }}
+{{ if hasKey (include "holdfast.secrets" (first .) | fromYaml) (last .) }}https{{ else }}http{{ end }}
 {{- end -}}
 
 {{- /* Both are empty for "no". An upgrade with --reuse-values lacks the values that its release did not have. */ -}}
@@ -43,14 +50,14 @@ labels:
 
 {{- define "holdfast.endpoints" -}}
 {{- range $number := until (int .Values.replicas) -}}
-{{ if $number }},{{ end }}{{ include "holdfast.scheme" $.Values.tls.client }}://{{ include "holdfast.name" $ }}-{{ $number }}.{{ include "holdfast.domain" $ }}:2379
+{{ if $number }},{{ end }}{{ include "holdfast.scheme" (list $ "client") }}://{{ include "holdfast.name" $ }}-{{ $number }}.{{ include "holdfast.domain" $ }}:2379
 {{- end -}}
 {{- end -}}
 
 {{- define "holdfast.members" -}}
 {{- range $number := until (int .Values.replicas) -}}
 {{- $pod := printf "%s-%d" (include "holdfast.name" $) $number -}}
-{{ if $number }},{{ end }}{{ $pod }}={{ include "holdfast.scheme" $.Values.tls.peer }}://{{ $pod }}.{{ include "holdfast.domain" $ }}:2380
+{{ if $number }},{{ end }}{{ $pod }}={{ include "holdfast.scheme" (list $ "peer") }}://{{ $pod }}.{{ include "holdfast.domain" $ }}:2380
 {{- end -}}
 {{- end -}}
 

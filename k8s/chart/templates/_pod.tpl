@@ -1,4 +1,4 @@
-{{- /* What the pods of members and of the job have in common. */ -}}
+{{- /* What the pods of members and of the jobs have in common. */ -}}
 {{- define "holdfast.pod" -}}
 serviceAccountName: {{ include "holdfast.serviceAccount" . }}
 automountServiceAccountToken: false
@@ -31,28 +31,65 @@ resources: {{ toJson .Values.resources }}
 {{- /* How the command line inside a pod reaches the cluster. */ -}}
 {{- define "holdfast.clientVariables" -}}
 - {name: HOLDFAST_ENDPOINTS, value: {{ include "holdfast.endpoints" . | quote }}}
-{{- if .Values.tls.client.existingSecret }}
+{{- if (include "holdfast.secrets" . | fromYaml).client }}
 - {name: HOLDFAST_CACERT, value: /etc/holdfast/client/ca.crt}
 - {name: HOLDFAST_CERT, value: /etc/holdfast/client/tls.crt}
 - {name: HOLDFAST_KEY, value: /etc/holdfast/client/tls.key}
 {{- end }}
+{{- if include "holdfast.production" . }}
+- {name: HOLDFAST_USER, value: root}
+- {name: HOLDFAST_PASSWORD_FILE, value: /etc/holdfast/auth/{{ .Values.auth.key }}}
+{{- end }}
 {{- end -}}
 
-{{- /* Both take a dictionary from a folder's name to values with an existingSecret. */ -}}
+{{- /* Takes a list of one value. Uses toJson, because Helm prints large numbers with an exponent. */ -}}
+{{- define "holdfast.flagValue" -}}
+{{ ternary (first .) (toJson (first .)) (kindIs "string" (first .)) }}
+{{- end -}}
+
+{{- define "holdfast.arguments" -}}
+{{- range $flag, $value := . }}
+- {{ printf "--%s=%s" $flag (include "holdfast.flagValue" (list $value)) | quote }}
+{{- end }}
+{{- end -}}
+
+{{- /* Both take a selection of holdfast.secrets. */ -}}
 {{- define "holdfast.volumes" -}}
 - {name: temporary, emptyDir: {}}
-{{- range $folder, $values := . }}
-{{- with $values.existingSecret }}
-- {name: {{ $folder }}, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
-{{- end }}
+{{- range $folder, $secret := . }}
+- {name: {{ $folder }}, secret: {secretName: {{ quote $secret }}, defaultMode: 0440}}
 {{- end }}
 {{- end -}}
 
 {{- define "holdfast.mounts" -}}
 - {name: temporary, mountPath: /tmp}
-{{- range $folder, $values := . }}
-{{- if $values.existingSecret }}
+{{- range $folder, $secret := . }}
 - {name: {{ $folder }}, mountPath: /etc/holdfast/{{ $folder }}, readOnly: true}
 {{- end }}
+{{- end -}}
+
+{{- define "holdfast.storageMounts" -}}
+- {name: data, mountPath: /var/lib/holdfast}
+{{- if include "holdfast.backupClaim" . }}
+- {name: backups, mountPath: /var/backups/holdfast}
 {{- end }}
+{{- end -}}
+
+{{- define "holdfast.otherVolumes" -}}
+{{- with include "holdfast.backupClaim" . }}
+- {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+{{- end }}
+{{- with .Values.extraVolumes }}
+{{ toYaml . }}
+{{- end }}
+{{- end -}}
+
+{{- define "holdfast.dataClaim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.storage.className }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests:
+    storage: {{ .Values.storage.size }}
 {{- end -}}

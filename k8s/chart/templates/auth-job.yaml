@@ -1,5 +1,5 @@
-{{- if and .Values.auth.existingSecret (int .Values.replicas) }}
-{{- $secrets := dict "client" .Values.tls.client "auth" .Values.auth }}
+{{- if and .Values.auth.existingSecret (int .Values.replicas) (not (include "holdfast.production" .)) }}
+{{- $secrets := pick (include "holdfast.secrets" . | fromYaml) "client" "auth" }}
 apiVersion: batch/v1
 kind: Job
 metadata:

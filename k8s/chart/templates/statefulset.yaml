@@ -1,9 +1,15 @@
 {{- $name := include "holdfast.name" . }}
 {{- $host := printf "$(POD_NAME).%s" (include "holdfast.domain" .) }}
-{{- $client := include "holdfast.scheme" .Values.tls.client }}
-{{- $peer := include "holdfast.scheme" .Values.tls.peer }}
-{{- $secrets := dict "client" .Values.tls.client "peer" .Values.tls.peer "encryption" .Values.encryption }}
-{{- if and .Values.tls.client.requireCertificates (not .Values.tls.client.existingSecret) }}
+{{- $client := include "holdfast.scheme" (list $ "client") }}
+{{- $peer := include "holdfast.scheme" (list $ "peer") }}
+{{- $secrets := include "holdfast.secrets" . | fromYaml }}
+{{- $annotations := .Values.podAnnotations }}
+{{- if not (include "holdfast.production" .) }}
+{{- $secrets = omit $secrets "auth" }}
+{{- else if not .Values.serviceMonitor.enabled }}
+{{- $annotations = merge (deepCopy (default dict $annotations)) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381") }}
+{{- end }}
+{{- if and .Values.tls.client.requireCertificates (not $secrets.client) }}
 {{- fail "tls.client.requireCertificates requires tls.client.existingSecret to be set" }}
 {{- end }}
 {{- $automatic := include "holdfast.automatic" . }}
@@ -32,7 +38,7 @@ spec:
         {{- /* Scraping by annotations copies pod labels to the metrics. The alerting rules select this one. */}}
         {{- $job := ternary $name (printf "holdfast-%s" $name) (contains "holdfast" $name) }}
         {{- merge (deepCopy (default dict .Values.podLabels)) (dict "job" $job) | toYaml | nindent 8 }}
-      annotations: {{ toJson .Values.podAnnotations }}
+      annotations: {{ toJson $annotations }}
     spec:
       {{- include "holdfast.pod" . | nindent 6 }}
       {{- if $automatic }}
@@ -67,7 +73,7 @@ spec:
             - --initial-cluster-state={{ .Values.clusterState }}
             - --initial-cluster-token={{ $name }}
             - --listen-metrics-urls=http://0.0.0.0:2381
-            {{- if .Values.tls.client.existingSecret }}
+            {{- if $secrets.client }}
             - --cert-file=/etc/holdfast/client/tls.crt
             - --key-file=/etc/holdfast/client/tls.key
             {{- end }}
@@ -75,7 +81,7 @@ spec:
             - --trusted-ca-file=/etc/holdfast/client/ca.crt
             - --client-cert-auth
             {{- end }}
-            {{- if .Values.tls.peer.existingSecret }}
+            {{- if $secrets.peer }}
             - --peer-cert-file=/etc/holdfast/peer/tls.crt
             - --peer-key-file=/etc/holdfast/peer/tls.key
             - --peer-trusted-ca-file=/etc/holdfast/peer/ca.crt
@@ -83,13 +89,10 @@ spec:
             # A new pod connects to its peers before its DNS record exists.
             - --peer-skip-client-san-verification
             {{- end }}
-            {{- if .Values.encryption.existingSecret }}
+            {{- if $secrets.encryption }}
             - --encryption-key-file=/etc/holdfast/encryption/{{ .Values.encryption.key }}
             {{- end }}
-            {{- /* By toJson, as Helm prints large numbers with an exponent. */}}
-            {{- range $flag, $value := .Values.flags }}
-            - {{ printf "--%s=%s" $flag (ternary $value (toJson $value) (kindIs "string" $value)) | quote }}
-            {{- end }}
+            {{- include "holdfast.arguments" (include "holdfast.flags" . | fromJson) | indent 12 }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- include "holdfast.clientVariables" . | nindent 12 }}
@@ -121,7 +124,7 @@ spec:
             timeoutSeconds: 5
             terminationGracePeriodSeconds: 30
           volumeMounts:
-            - {name: data, mountPath: /var/lib/holdfast}
+            {{- include "holdfast.storageMounts" . | nindent 12 }}
             {{- include "holdfast.mounts" $secrets | nindent 12 }}
             {{- if $automatic }}
             - {name: kubernetes, mountPath: /etc/holdfast/kubernetes, readOnly: true}
@@ -142,17 +145,9 @@ spec:
               - configMap: {name: kube-root-ca.crt}
               - downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}
         {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "holdfast.otherVolumes" . | indent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+        {{- include "holdfast.dataClaim" . | nindent 8 }}

@@ -35,7 +35,7 @@ public record ChainName(String text, String cluster, Instant begun) {
   }
 
   /** The chains of an archive, complete or not, oldest first. */
-  static List<ChainName> allIn(ArchiveStore store) throws IOException {
+  public static List<ChainName> allIn(ArchiveStore store) throws IOException {
     return store.folders().stream()
         .flatMap(folder -> parse(folder).stream())
         .sorted(Comparator.comparing(ChainName::begun))

@@ -2,8 +2,11 @@ package io.holdfast.server.member.opening;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.MemberRecord;
+import io.holdfast.server.backupfile.archive.ArchiveStore;
+import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.logging.WaitLog;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.ConfigRules;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.MemberEnvironment;
@@ -205,6 +208,7 @@ final class PodOrigin {
     if (pods.ordinal() != 0) {
       throw new NotYet(pods.podName(0) + " has not bootstrapped the cluster yet");
     }
+    requireUnusedArchive();
     List<MemberRecord> founders = new ArrayList<>();
     for (int pod = 0; pod < replicas; pod++) {
       String url = pods.peerUrl(pod);
@@ -213,6 +217,29 @@ final class PodOrigin {
     }
     LOGGER.log(Level.INFO, "no pod has data: bootstrapping a cluster of " + replicas);
     return new MemberOrigin.Founder(InitialCluster.of(id, founders));
+  }
+
+  /** Pods that archive to S3 have no volume on which the marker could outlive their data. */
+  private void requireUnusedArchive() throws NotYet {
+    if (BootstrapOptions.of(config).marker().isEmpty() || config.archive().isEmpty()) {
+      return;
+    }
+    try {
+      ArchiveStore archive = config.archive().get().open(environment.disk());
+      if (!ChainName.allIn(archive).isEmpty()) {
+        throw new NotYet(
+            "no pod has data, but the archive "
+                + archive
+                + " shows that a cluster has run before: restore it (see"
+                + " docs/operations/kubernetes.md), or set --archive to an unused location to start"
+                + " an empty cluster");
+      }
+    } catch (IOException e) {
+      throw new NotYet(
+          "no pod has data, and the archive, which may hold an earlier cluster, cannot be read ("
+              + e.getMessage()
+              + "): check the --archive flags");
+    }
   }
 
   /** Only the leader accepts a change, and it checks that the quorum is safe. */

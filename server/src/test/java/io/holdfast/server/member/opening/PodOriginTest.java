@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.MemberRecord;
+import io.holdfast.server.backupfile.archive.ArchivePlace;
+import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.member.config.ArchiveOptions;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.StatefulSet;
@@ -19,6 +23,8 @@ import io.holdfast.server.transport.PeerSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +42,14 @@ import org.junit.jupiter.api.io.TempDir;
 class PodOriginTest {
   private static final long CLUSTER = 77;
   private static final long OLD_ID = 5;
+  private static final Duration DAY = Duration.ofDays(1);
   private static final StatefulSet.Scale FORBIDDEN =
       name -> {
         throw new IOException("HTTP status 403");
       };
 
   @TempDir Path directory;
+  @TempDir Path backups;
 
   private final Map<String, Answer> responses = new HashMap<>();
   private StatefulSet.Scale scale = name -> 3;
@@ -49,6 +57,7 @@ class PodOriginTest {
   private int ordinal;
   private int listed = 3;
   private boolean mayBootstrap = true;
+  private Optional<Path> marker = Optional.empty();
 
   private final MachineEnvironment environment =
       new MachineEnvironment(PeerSecurity.plaintext()) {
@@ -113,6 +122,23 @@ class PodOriginTest {
     empty(1, 2);
     member(4, Availability.UNREADY, Set.of(), List.of());
     assertWaits();
+  }
+
+  @Test
+  void withTheMarkerFlagAUsedOrUnreadableArchivePreventsTheBootstrap() throws IOException {
+    empty(1, 2);
+    marker = Optional.of(backups.resolve("marker"));
+    assertInstanceOf(MemberOrigin.Founder.class, decide());
+
+    Path archive = Files.createFile(backups.resolve("archive"));
+    assertWaits();
+    Files.delete(archive);
+    Files.createDirectories(
+        archive.resolve(ChainName.of(CLUSTER, "db-1", Instant.EPOCH, 1).text()));
+    assertWaits();
+
+    marker = Optional.empty();
+    assertInstanceOf(MemberOrigin.Founder.class, decide());
   }
 
   @Test
@@ -246,6 +272,10 @@ class PodOriginTest {
     String name = "db-" + ordinal;
     return MemberConfig.builder(name, directory)
         .initialCluster(initial)
+        .option(BootstrapOptions.class, new BootstrapOptions(Optional.empty(), false, marker))
+        .archive(
+            new ArchiveOptions(
+                new ArchivePlace.Folder(backups.resolve("archive")), DAY, DAY, DAY, DAY, 1))
         .listenPeerUrls(List.of("http://127.0.0.1:0"))
         .initialAdvertisePeerUrls(List.of(url(ordinal)))
         .statefulSet(

@@ -1,7 +1,8 @@
 # Nearly every value of the chart.
+image: {repository: localhost/holdfast}
 imagePullSecrets: [{name: pull}]
 flags: {quota-backend-bytes: 4000000000, auto-compaction-retention: 24h}
-storage: {size: 1Gi, className: fast}
+storage: {size: 1Gi, className: local}
 tls:
   client: {existingSecret: client, requireCertificates: true}
   peer: {existingSecret: peer}
@@ -22,8 +23,9 @@ extraVolumes: [{name: audit, emptyDir: {}}]
 extraVolumeMounts: [{name: audit, mountPath: /audit}]
 extraContainers:
   - name: audit
-    image: holdfast
-    command: [tail, -F, /audit/audit.log]
+    image: localhost/shop:1
+    imagePullPolicy: Never
+    command: [sh, -c, "trap exit TERM; tail -F /audit/audit.log & wait"]
     volumeMounts: [{name: audit, mountPath: /audit}]
     securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 networkPolicy:

@@ -1,0 +1,48 @@
+# shellcheck shell=bash disable=SC2154
+# The drill's images. No registry is used: the base is a minimal Debian with this machine's JDK.
+
+# Needs the network, so it runs before the node starts.
+build_programs() {
+  local boot
+  if [ ! -f "$cache/debian.tar" ]; then
+    mmdebstrap --quiet --variant=essential --include=passwd bookworm "$cache/part.tar"
+    mv "$cache/part.tar" "$cache/debian.tar"
+  fi
+  [ "${HOLDFAST_BUILD:-}" = never ] ||
+    (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server,spring-boot-starter,integration-tests/demo -am package)
+  boot=$(sed -n 's:.*<spring-boot.version>\(.*\)</.*:\1:p' "$root/pom.xml")
+  (cd "$root" && ./mvnw -B -ntp -q -f "$here/spring" dependency:copy-dependencies "-Dspring-boot.version=$boot" "-DoutputDirectory=$work/spring")
+}
+
+load_image() { podman save "$1" | ctr --namespace k8s.io images import -; }
+
+derive_image() { # derive_image NAME BASE DIRECTORY ENTRYPOINT
+  printf 'FROM %s\nCOPY . /app\nUSER 10001\nENTRYPOINT %s\n' "$2" "$4" >Containerfile
+  podman build --tag "$1" --file Containerfile "$3"
+  load_image "localhost/$1"
+}
+
+step_base_images() {
+  local jdk
+  jdk=${IMAGE_JDK:-$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java[.]home = //p')}
+  cp "$cache/debian.tar" java.tar
+  tar -C "$jdk" --append --file java.tar --dereference --exclude src.zip --ignore-failed-read --transform 's:^:opt/java/:' bin conf lib release
+  podman import --change 'ENV PATH=/opt/java/bin:/usr/local/bin:/usr/sbin:/usr/bin' java.tar localhost/java
+  mkdir -p sandbox
+  cp "$(command -v busybox)" sandbox
+  derive_image sandbox scratch sandbox '["/app/busybox", "sleep", "inf"]'
+}
+
+step_server_image() {
+  CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/packaging/build" image
+  load_image "localhost/holdfast:$version"
+}
+
+step_application_images() {
+  local java='"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"'
+  cp "$root/spring-boot-starter/target/holdfast-spring-boot-starter-$version.jar" spring
+  javac -cp 'spring/*' -d spring "$here/spring/Orders.java"
+  derive_image orders:1 localhost/java spring "[$java, \"-cp\", \"/app:/app/*\", \"orders.Orders\"]"
+  derive_image shop:1 localhost/java "$root/integration-tests/demo/target/quarkus-app" \
+    "[$java, \"-Dquarkus.http.host=0.0.0.0\", \"-jar\", \"/app/quarkus-run.jar\"]"
+}

@@ -1,0 +1,64 @@
+{{- /*
+The preset's Secrets. Each is a hook that is rendered only while it is missing, so it is not part of the release:
+no upgrade, rollback or uninstall changes it.
+*/}}
+{{- if include "holdfast.production" . }}
+{{- $name := include "holdfast.name" . }}
+{{- $namespace := .Release.Namespace }}
+{{- $new := dict }}
+{{- $renewed := list }}
+
+{{- range $use, $values := dict "client" .Values.tls.client "peer" .Values.tls.peer "auth" .Values.auth "encryption" .Values.encryption }}
+{{- if not (or $values.existingSecret $values.issuerRef (lookup "v1" "Secret" $namespace (printf "%s-%s" $name $use))) }}
+  {{- /* The second lookup needs wider permissions, and runs only if Helm has yet to create the namespace. */}}
+  {{- if not (or (lookup "v1" "ServiceAccount" $namespace "default") (lookup "v1" "Namespace" "" "kube-system")) }}
+    {{- fail "without access to the cluster, as in 'helm template', each run would generate different secrets: set auth.existingSecret, encryption.existingSecret, and existingSecret or issuerRef under tls.client and tls.peer" }}
+  {{- end }}
+  {{- if eq $use "auth" }}
+    {{- $_ := set $new $use (dict $values.key (randAlphaNum 32)) }}
+  {{- else if eq $use "encryption" }}
+    {{- $_ := set $new $use (dict $values.key (printf "%s\n" (randBytes 32))) }}
+  {{- else }}
+    {{- $ca := "" }}
+    {{- with lookup "v1" "Secret" $namespace (printf "%s-%s-ca" $name $use) }}
+      {{- $ca = buildCustomCert (get .data "tls.crt") (get .data "tls.key") }}
+      {{- $renewed = append $renewed $use }}
+    {{- else }}
+      {{- $ca = genCA (printf "%s %s CA" $name $use) 3650 }}
+      {{- $_ := set $new (printf "%s-ca" $use) (dict "tls.crt" $ca.Cert "tls.key" $ca.Key) }}
+    {{- end }}
+    {{- /* Apple's systems refuse a server certificate that is valid for more than 825 days. */}}
+    {{- $issued := genSignedCert (printf "%s-%s" $name $use) nil (get (include "holdfast.dnsNames" $ | fromYaml) $use) 820 $ca }}
+    {{- $_ := set $new $use (dict "tls.crt" $issued.Cert "tls.key" $issued.Key "ca.crt" $ca.Cert) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{- range $use, $data := $new }}
+{{- if not (has $use $renewed) }}
+  {{- $remedy := printf "the Secret %s-%s is missing, and a new one would not match the existing data: restore it from your copy, or set existingSecret" $name $use }}
+  {{- if or $.Values.restore.enabled (eq $.Values.clusterState "existing") (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+    {{- fail $remedy }}
+  {{- end }}
+  {{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+    {{- if regexMatch (printf "^(data-%s-[0-9]+|%s-backups)$" $name $name) .metadata.name }}
+      {{- fail (printf "%s. To start without that data, delete the claim %s" $remedy .metadata.name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-{{ $use }}
+  {{- include "holdfast.metadata" $ | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    # The default policy would delete an existing Secret.
+    helm.sh/hook-delete-policy: hook-failed
+data:
+  {{- range $key, $value := $data }}
+  {{ quote $key }}: {{ b64enc $value }}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,38 @@
+# A Quarkus application that signs in with its service account; see docs/operations/kubernetes.md.
+# For Spring Boot, set SPRING_APPLICATION_NAME, and SPRING_CONFIG_IMPORT to "holdfast:" and the URL.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: shop}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: shop}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: shop}}
+  template:
+    metadata: {labels: {app: shop}}
+    spec:
+      serviceAccountName: shop
+      containers:
+        - name: shop
+          # Replace this with your image.
+          image: localhost/shop:1
+          env:
+            - {name: HOLDFAST_CONFIG_APPLICATION, value: shop}
+            - name: HOLDFAST_CONFIG_URL
+              value: etcd://holdfast.holdfast.svc:2379?tls=verify-full&rootcert=/var/run/secrets/holdfast/ca.crt&tokenFile=/var/run/secrets/holdfast/token
+            - {name: HOLDFAST_CONFIG_INSTANCE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: HOLDFAST_CONFIG_REPORT, value: "true"}
+            - {name: HOLDFAST_CONFIG_PUBLISH_SCHEMA, value: "true"}
+            - {name: HOLDFAST_CONFIG_ON_FAILED_START, value: last-good}
+          startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, failureThreshold: 150}
+          # The pod keeps serving until the Service has stopped routing to it.
+          lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
+          volumeMounts: [{name: holdfast, mountPath: /var/run/secrets/holdfast}]
+      volumes:
+        - name: holdfast
+          projected:
+            sources:
+              - serviceAccountToken: {path: token, audience: holdfast, expirationSeconds: 600}
+              - configMap: {name: holdfast-ca}
