@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal;
 
-import java.util.Set;
+import java.util.function.Predicate;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.core.convert.TypeDescriptor;
 
@@ -16,12 +16,12 @@ public sealed interface Declaration {
    * A {@code @ConfigurationProperties} bean.
    *
    * @param target its type and annotations, without an instance
-   * @param liveNames the uniform names that need no restart even if the others do
+   * @param liveNames matches the uniform names that need no restart even if the others do
    */
-  record Group(String prefix, Bindable<?> target, boolean live, Set<String> liveNames)
+  record Group(String prefix, Bindable<?> target, boolean live, Predicate<String> liveNames)
       implements Declaration {
     public Group(String prefix, Bindable<?> target, boolean live) {
-      this(prefix, target, live, Set.of());
+      this(prefix, target, live, name -> false);
     }
   }
 }

@@ -2,8 +2,12 @@ package io.holdfast.springtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,7 +27,11 @@ class CloudGatewayIT extends CloudApplication {
         route + "uri=" + backendUrl,
         route + "predicates[0]=Path=/shop",
         route + "filters[0]=PrefixPath=/a");
+    settings.put("holdfast.config.publish-schema", "true");
     start(Complete.class);
+    awaitSchema();
+    assertFalse(plansRestart(route + "id", "other"));
+    assertTrue(plansRestart("server.compression.enabled", "true"));
     change(route + "filters[0]=PrefixPath=/b");
     refresh();
     assertEquals("/b/shop", get("/shop"));
@@ -44,6 +52,14 @@ class CloudGatewayIT extends CloudApplication {
     change(route + "id", route + "uri", route + "predicates[0]", route + "filters[0]");
     assertEquals(404, send(request("/shop")).statusCode());
     assertCurrent();
+  }
+
+  private boolean plansRestart(String property, String value) {
+    KeyChange change = KeyChange.put("config/" + name + "/" + property, value);
+    Plan plan = Administration.of(STORE).schemas().plan(List.of(change), Plan.Options.DEFAULT);
+    return plan.applications().get(0).profiles().stream()
+        .flatMap(profile -> profile.changes().stream())
+        .anyMatch(Plan.Change::restartRequired);
   }
 
   @Test

@@ -141,12 +141,14 @@ final class GroupTarget implements Target {
 
   @Override
   public List<Declaration> declarations() {
+    Set<String> ofPools = beans.pools.updatedOf(beanName);
+    boolean refreshes = beans.updater.refresh().isEnabled();
     return List.of(
         new Declaration.Group(
             prefix,
             bindable,
             scoped || isUpdated() || isUnused() || (isOwnBean(type) && rebinding.get().isPresent()),
-            beans.pools.updatedOf(beanName)));
+            name -> ofPools.contains(name) || (refreshes && LibraryUse.isReadAgain(name))));
   }
 
   @Override

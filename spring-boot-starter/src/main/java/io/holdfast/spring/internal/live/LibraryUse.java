@@ -67,6 +67,10 @@ final class LibraryUse {
     this.rebinding = rebinding;
   }
 
+  static boolean isReadAgain(String uniform) {
+    return READ_AGAIN_BY_SPRING.matcher(uniform).matches();
+  }
+
   private boolean isSprings() {
     return type.getName().startsWith("org.springframework.");
   }
@@ -99,7 +103,7 @@ final class LibraryUse {
     List<String> lasting = all.stream().filter(user -> !isScoped(user)).toList();
     boolean recreates = lasting.size() < all.size();
     boolean known =
-        READ_AGAIN_BY_SPRING.matcher(uniform).matches()
+        isReadAgain(uniform)
             || (recreates && (lasting.isEmpty() || OF_EUREKA.matcher(uniform).matches()));
     if ((!known && isSprings()) || KEPT_BY_SPRING.matcher(uniform).matches()) {
       return false;

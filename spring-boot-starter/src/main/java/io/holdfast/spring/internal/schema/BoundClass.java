@@ -119,7 +119,7 @@ final class BoundClass {
         one ->
             one.set(
                 Trait.RESTART_REQUIRED,
-                !group.live() && !group.liveNames().contains(SpringNames.uniform(one.name))));
+                !group.live() && !group.liveNames().test(SpringNames.uniform(one.name))));
     return walk.found;
   }
 
