@@ -10,8 +10,10 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -39,8 +41,12 @@ final class SpecifiedValues implements ValueReader {
   private final Optional<Method> injection;
 
   SpecifiedValues(Config config) {
+    this(config, Implementation.of(config));
+  }
+
+  SpecifiedValues(Config config, Implementation runtime) {
     this.config = config;
-    this.runtime = Implementation.of(config);
+    this.runtime = runtime;
     this.injection = runtime == Implementation.SMALLRYE ? injectionOf(config) : Optional.empty();
   }
 
@@ -128,12 +134,27 @@ final class SpecifiedValues implements ValueReader {
       return findOnPayara(property);
     }
     if (runtime == Implementation.HELIDON && !inGroup) {
+      if (Map.class.isAssignableFrom(ValuePoint.rawType(property.type()))) {
+        return Optional.of(mapOnHelidon(property.name()));
+      }
       Optional<String> text = config.getOptionalValue(property.name(), String.class);
       if (text.isPresent()) {
         return convertOnHelidon(text.get(), property.type());
       }
     }
     return lookUp(property);
+  }
+
+  /** Helidon injects the text of all properties with the prefix, which it removes from the keys. */
+  private Map<String, String> mapOnHelidon(String prefix) {
+    Map<String, String> entries = new HashMap<>();
+    for (String name : config.getPropertyNames()) {
+      if (name.startsWith(prefix)) {
+        String key = name.substring(prefix.length() + (name.startsWith(prefix + ".") ? 1 : 0));
+        config.getOptionalValue(name, String.class).ifPresent(text -> entries.put(key, text));
+      }
+    }
+    return entries;
   }
 
   /** Helidon converts the empty elements of an injected collection too. */
