@@ -88,6 +88,15 @@ public class PortableFollowing implements Extension {
     }
   }
 
+  /** Comes last, so that it also covers what {@link #follow} adds. */
+  <T> void createInApplication(
+      @Observes @Priority(Integer.MAX_VALUE) ProcessInjectionTarget<T> process) {
+    InjectionTarget<T> target = process.getInjectionTarget();
+    Deployment.payaraLoader(process.getAnnotatedType().getJavaClass().getClassLoader())
+        .filter(loader -> PayaraTarget.isNeededBy(target))
+        .ifPresent(loader -> process.setInjectionTarget(new PayaraTarget<>(target, loader)));
+  }
+
   /** A library in an EAR cannot look up the beans of its web modules. */
   void collect(@Observes ProcessBean<?> process) {
     Bean<?> bean = process.getBean();

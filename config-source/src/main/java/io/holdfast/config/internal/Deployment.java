@@ -84,6 +84,11 @@ public final class Deployment {
     }
   }
 
+  /** On Payara, returns the loader of the whole application that a module belongs to. */
+  public static Optional<ClassLoader> payaraLoader(ClassLoader module) {
+    return identify(module).filter(ClassLoader.class::isInstance).map(ClassLoader.class::cast);
+  }
+
   /** A loader that an application has created, such as a plugin's, belongs to that application. */
   private static ClassLoader outsideServers(ClassLoader loader) {
     return Stream.iterate(loader, Objects::nonNull, ClassLoader::getParent)

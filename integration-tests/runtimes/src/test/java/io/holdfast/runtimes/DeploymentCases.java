@@ -1,6 +1,7 @@
 package io.holdfast.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
@@ -31,8 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class DeploymentCases {
   private static final String OWN = "config/shop/";
-  private static final Pattern DEPLOYED =
-      Pattern.compile("CWWKZ0001I.*shop|WFLYSRV0010.*shop|shop was successfully deployed");
   private static final String THREADS = "/monitor/threads";
 
   /** The tests without an order use the EAR, and come before its undeployment. */
@@ -65,7 +64,7 @@ abstract class DeploymentCases {
             .with("front.war", Archive.war("front").withProperties("color=red"))
             .with("office.war", Archive.war("office").withProperties("color=blue")));
     // What a request looks up before that counts as read at startup, until it is repeated.
-    server.awaitLog(DEPLOYED);
+    awaitDeployment("shop");
     await("/front/read/ledger", "0");
     awaitModes("start");
     server.await(() -> reports("shop").toString(), all -> all.contains("\"id\""), "a report");
@@ -144,6 +143,30 @@ abstract class DeploymentCases {
     connection.delete(OWN + "color");
     await("/front/read/color", front);
     await("/office/color", office);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"war", "ear"})
+  @Order(UNDEPLOYS + 4)
+  void aBeanThatTheHealthEndpointCreatesHasTheStoredValues(String packaging) throws IOException {
+    assumeTrue(kind == EnterpriseServer.PAYARA, "only Payara calls checks with its own loader");
+    String name = "probed-" + packaging;
+    connection.put("config/" + name + "/mode", packaging);
+    deploy(
+        name + "." + packaging,
+        packaging.equals("war")
+            ? Archive.war("probed").withLibraryIn("WEB-INF/lib").withProperties(settings(name))
+            : Archive.ear()
+                .withLibraryIn("lib")
+                .with("lib/common.jar", Archive.jar("common").withProperties(settings(name)))
+                .with("probed.war", Archive.war("probed")));
+    try {
+      awaitDeployment(name);
+      server.awaitCheck("probed" + (" " + packaging).repeat(4));
+    } finally {
+      undeploy(name + "." + packaging);
+    }
+    awaitInstances(name, 0);
   }
 
   @Test
@@ -233,6 +256,12 @@ abstract class DeploymentCases {
         Files.write(directory.resolve(name), archive.bytes()),
         file,
         StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private void awaitDeployment(String name) {
+    server.awaitLog(
+        Pattern.compile(
+            "(CWWKZ0001I|WFLYSRV0010).*" + name + "|" + name + " was successfully deployed"));
   }
 
   private void undeploy(String name) throws IOException {

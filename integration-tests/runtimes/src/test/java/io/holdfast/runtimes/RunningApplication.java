@@ -180,6 +180,11 @@ final class RunningApplication implements AutoCloseable {
     await(() -> get(health), body -> body.contains("holdfast-config"), "all checks up");
   }
 
+  /** Waits until the health endpoint lists a check of this name. */
+  void awaitCheck(String name) {
+    await(() -> get(health), body -> body.contains(name), "the check " + name);
+  }
+
   static JsonObject json(String text) {
     try (JsonReader reader = Json.createReader(new StringReader(text))) {
       return reader.readObject();

@@ -1,0 +1,84 @@
+package io.holdfast.config.inject;
+
+import io.holdfast.config.internal.Deployment;
+import jakarta.enterprise.context.spi.CreationalContext;
+import jakarta.enterprise.inject.spi.InjectionPoint;
+import jakarta.enterprise.inject.spi.InjectionTarget;
+import java.util.Set;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.inject.ConfigProperties;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/**
+ * Creates a bean with its application's context class loader if the thread has another one.
+ * Payara's health endpoint calls the checks with its own loader. A bean that is first used there
+ * would be injected from another Config, and keep its defaults instead of the stored values.
+ *
+ * @param application the outermost loader; there, Payara finds no Config for a web module of an EAR
+ */
+record PayaraTarget<T>(InjectionTarget<T> target, ClassLoader application)
+    implements InjectionTarget<T> {
+  /** Whether the runtime injects configuration into the target. */
+  static boolean isNeededBy(InjectionTarget<?> target) {
+    return target.getInjectionPoints().stream().anyMatch(PayaraTarget::isConfiguration);
+  }
+
+  private static boolean isConfiguration(InjectionPoint point) {
+    return point.getType().equals(Config.class)
+        || point.getQualifiers().stream()
+            .anyMatch(one -> one instanceof ConfigProperty || one instanceof ConfigProperties);
+  }
+
+  @Override
+  public T produce(CreationalContext<T> context) {
+    ClassLoader former = enter();
+    try {
+      return target.produce(context);
+    } finally {
+      Thread.currentThread().setContextClassLoader(former);
+    }
+  }
+
+  @Override
+  public void inject(T instance, CreationalContext<T> context) {
+    inApplication(() -> target.inject(instance, context));
+  }
+
+  @Override
+  public void postConstruct(T instance) {
+    inApplication(() -> target.postConstruct(instance));
+  }
+
+  private void inApplication(Runnable code) {
+    ClassLoader former = enter();
+    try {
+      code.run();
+    } finally {
+      Thread.currentThread().setContextClassLoader(former);
+    }
+  }
+
+  /** Returns the loader to restore. */
+  private ClassLoader enter() {
+    ClassLoader former = Thread.currentThread().getContextClassLoader();
+    if (Deployment.payaraLoader(former).filter(application::equals).isEmpty()) {
+      Thread.currentThread().setContextClassLoader(application);
+    }
+    return former;
+  }
+
+  @Override
+  public void preDestroy(T instance) {
+    target.preDestroy(instance);
+  }
+
+  @Override
+  public void dispose(T instance) {
+    target.dispose(instance);
+  }
+
+  @Override
+  public Set<InjectionPoint> getInjectionPoints() {
+    return target.getInjectionPoints();
+  }
+}
