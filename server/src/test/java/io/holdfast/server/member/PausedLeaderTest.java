@@ -17,6 +17,7 @@ import io.holdfast.server.node.RaftNode;
 import io.holdfast.server.transport.Availability;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,7 +79,7 @@ class PausedLeaderTest {
     OpenedStorage storage =
         OpenedStorage.open(cluster.config(0).build(), Environments.aheadBy(pausedNanos), resources);
     Replica replica = new Replica(storage, resources);
-    UseCases useCases = new UseCases(replica, Optional.empty(), Optional.empty(), resources);
+    UseCases useCases = new UseCases(replica, Optional.empty(), List.of(), resources);
     Duties duties = new Duties(replica, useCases, resources);
     replica.start(new AnswersToPeers(replica, useCases, duties, () -> Availability.READY));
     resources.<AutoCloseable>opened(replica.context().node()::stop);
