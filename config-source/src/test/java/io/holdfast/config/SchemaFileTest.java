@@ -332,7 +332,7 @@ class SchemaFileTest {
         live float required
         modes enum list =fast FAST READ_ONLY
         pause duration restartRequired =PT1S
-        ports int list array =1,2
+        ports int list =1,2
         price string =\\${5}
         provided long mayBeEmpty
         size int required

@@ -2,6 +2,7 @@ package io.holdfast.config.internal;
 
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -211,7 +212,7 @@ public final class Deployment {
       KNOWN.values().remove(this);
     }
     startedOrEnded.countDown();
-    for (Runnable ending : endings) {
+    for (Runnable ending : List.copyOf(endings)) {
       if (endings.remove(ending)) {
         ending.run();
       }

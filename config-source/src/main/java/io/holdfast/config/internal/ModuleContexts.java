@@ -40,6 +40,7 @@ public final class ModuleContexts {
   }
 
   /** Captures the context of the thread that starts a module, which has no user's identity. */
+  @SuppressWarnings("BanJNDI") // Both names are constants in the server's own namespace.
   public void capture(ClassLoader module) {
     try {
       // Servers start the modules other than web modules without a component's namespace.

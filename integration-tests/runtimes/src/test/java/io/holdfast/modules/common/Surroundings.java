@@ -6,6 +6,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 
 /** Describes the context that application code finds on its thread. */
+@SuppressWarnings("BanJNDI") // The names are constants in the server's own namespace.
 public final class Surroundings {
   private Surroundings() {}
 
