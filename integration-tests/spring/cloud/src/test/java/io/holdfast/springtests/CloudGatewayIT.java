@@ -1,5 +1,6 @@
 package io.holdfast.springtests;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,12 +9,14 @@ import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.gateway.config.HttpClientProperties;
 import org.springframework.context.ApplicationEvent;
 
 /** Spring Cloud Gateway, the load balancer and Eureka's client use the store's current values. */
@@ -112,6 +115,29 @@ class CloudGatewayIT extends CloudApplication {
     // The registry is refresh-scoped only on Boot 4.
     change("resilience4j.timelimiter.instances.shop.timeout-duration=5s");
     assertEquals(bean(TimeLimiterRegistry.class).find("shop").isPresent(), isCurrent());
+  }
+
+  @Test
+  void settingsThatEachRequestReadsAreChangedAndRestored() {
+    useGateway("webflux");
+    String route = GATEWAY + "webflux.routes[0].";
+    change(route + "id=shop", route + "uri=" + backendUrl, route + "predicates[0]=Path=/shop");
+    start(Complete.class);
+    assertAll(
+        () -> {
+          // The default of this set is a mutable constant.
+          String removed = GATEWAY + "webflux.filter.remove-hop-by-hop.headers";
+          change(removed + "=date");
+          assertEquals(0, send(request("/shop")).headers().allValues("Date").size());
+          change(removed);
+          assertEquals(1, send(request("/shop")).headers().allValues("Date").size());
+        },
+        () -> {
+          change(GATEWAY + "webflux.httpclient.response-timeout=5m");
+          assertEquals(
+              Duration.ofMinutes(5), bean(HttpClientProperties.class).getResponseTimeout());
+          assertCurrent();
+        });
   }
 
   @Test

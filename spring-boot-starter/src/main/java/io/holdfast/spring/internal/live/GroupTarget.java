@@ -45,6 +45,7 @@ final class GroupTarget implements Target {
   private final Supplier<Optional<Rebinding>> rebinding = SingletonSupplier.of(this::findRebinding);
   private final Supplier<Optional<LibraryUse>> library = SingletonSupplier.of(this::findLibraryUse);
   private volatile boolean scoped;
+  private volatile Optional<SharedDefaults> defaults = Optional.empty();
 
   /** The last time that Spring Cloud's own refresh has bound the bean. */
   private List<StartupRead> rebound = List.of();
@@ -75,6 +76,9 @@ final class GroupTarget implements Target {
   void add(Object bean, Values values, boolean lasting, boolean fromFactoryMethod) {
     instances.add(bean, values, lasting);
     scoped = values.isMarker();
+    if (defaults.isEmpty() && !isImmutable()) {
+      defaults = Optional.of(new SharedDefaults(bean));
+    }
     reproducible =
         isImmutable()
             || (isPlain(type)
@@ -203,6 +207,12 @@ final class GroupTarget implements Target {
   }
 
   private Object instantiate() {
+    Object fresh = create();
+    defaults.ifPresent(shared -> shared.detach(fresh));
+    return fresh;
+  }
+
+  private Object create() {
     if (rebinding.get().isPresent()) {
       return rebinding.get().orElseThrow().instantiate();
     }

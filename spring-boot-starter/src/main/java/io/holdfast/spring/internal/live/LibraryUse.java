@@ -31,6 +31,7 @@ final class LibraryUse {
       ( spring.cloud.gateway.server.webflux.
           ( routes | defaultfilters | failonroutedefinitionerror | streamingmediatypes
           | globalcors.corsconfigurations | filter.secureheaders | filter.removehopbyhop
+          | httpclient.responsetimeout
           | xforwarded.(for|host|port|proto|prefix)(enabled|append) )
       | spring.cloud.gateway.server.webmvc.routes(map)?
       | spring.cloud.discovery.client.simple.instances
