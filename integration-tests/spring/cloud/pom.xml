@@ -87,6 +87,7 @@
                 <include>**/springtests/Cloud*.java</include>
                 <include>**/LinkageIT.java</include>
                 <include>**/WithStore.java</include>
+                <include>**/WithVerdicts.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -22,7 +22,7 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import reactor.core.scheduler.Schedulers;
 
 /** Runs web applications, and a backend that echoes each path and also acts as a Eureka server. */
-abstract class CloudApplication extends WithStore {
+abstract class CloudApplication extends WithVerdicts {
   static final String GATEWAY = "spring.cloud.gateway.server.";
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
