@@ -42,6 +42,7 @@ abstract class CloudApplication extends WithVerdicts {
         "/",
         exchange -> {
           byte[] path = exchange.getRequestURI().getPath().getBytes(StandardCharsets.UTF_8);
+          exchange.getResponseHeaders().add("X-Backend", "echo");
           exchange.sendResponseHeaders(200, path.length);
           exchange.getResponseBody().write(path);
           exchange.close();

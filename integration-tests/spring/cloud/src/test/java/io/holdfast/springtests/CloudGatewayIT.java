@@ -127,10 +127,10 @@ class CloudGatewayIT extends CloudApplication {
         () -> {
           // The default of this set is a mutable constant.
           String removed = GATEWAY + "webflux.filter.remove-hop-by-hop.headers";
-          change(removed + "=date");
-          assertEquals(0, send(request("/shop")).headers().allValues("Date").size());
+          change(removed + "=x-backend");
+          assertEquals(0, send(request("/shop")).headers().allValues("X-Backend").size());
           change(removed);
-          assertEquals(1, send(request("/shop")).headers().allValues("Date").size());
+          assertEquals(1, send(request("/shop")).headers().allValues("X-Backend").size());
         },
         () -> {
           change(GATEWAY + "webflux.httpclient.response-timeout=5m");
