@@ -1,8 +1,8 @@
 package io.holdfast.server.app.flag;
 
 import io.holdfast.formats.text.SavedText;
+import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.BootstrapOptions;
-import io.holdfast.server.member.usecase.PasswordHasher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ public final class BootstrapFlags {
           PASSWORD_FILE, "cannot be read (" + e + "); check the path and its permissions");
     }
     long minimum = Math.max(1, values.whole(Flags.PASSWORD_MIN_LENGTH));
-    if (password.codePoints().count() < minimum || !PasswordHasher.fits(password)) {
+    if (password.codePoints().count() < minimum || !AuthOptions.fitsBcrypt(password)) {
       throw values.unusable(
           PASSWORD_FILE,
           "its first line must be a password of " + minimum + " characters to 72 bytes");

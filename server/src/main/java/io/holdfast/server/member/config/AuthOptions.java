@@ -2,6 +2,7 @@ package io.holdfast.server.member.config;
 
 import io.holdfast.server.token.JwtOptions;
 import io.holdfast.server.token.OpenIdOptions;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +27,9 @@ public record AuthOptions(
   /** See {@link #BCRYPT_COST_MIN}. */
   public static final int BCRYPT_COST_MAX = 31;
 
+  /** bcrypt looks at no more; whoever chose a longer password shall know. */
+  private static final int PASSWORD_BYTES_MAX = 72;
+
   public AuthOptions {
     if (tokenTtlSeconds <= 0) {
       throw new IllegalArgumentException("a token lives for a time: " + tokenTtlSeconds + " s");
@@ -38,6 +42,11 @@ public record AuthOptions(
   /** With the store's own tokens only. */
   public AuthOptions(long tokenTtlSeconds, int bcryptCost, Optional<JwtOptions> signedTokens) {
     this(tokenTtlSeconds, bcryptCost, 0, signedTokens, List.of());
+  }
+
+  /** Whether bcrypt uses the whole password. */
+  public static boolean fitsBcrypt(String password) {
+    return password.getBytes(StandardCharsets.UTF_8).length <= PASSWORD_BYTES_MAX;
   }
 
   /** etcd's: simple tokens of 300 seconds, cost 10. */

@@ -1,7 +1,7 @@
 package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.error.EtcdError;
-import java.nio.charset.StandardCharsets;
+import io.holdfast.server.member.config.AuthOptions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.concurrent.Callable;
@@ -22,8 +22,6 @@ import org.wildfly.security.password.util.ModularCrypt;
  * queue, so that a flood of sign-ins delays sign-ins only. Thread-safe.
  */
 public final class PasswordHasher {
-  /** bcrypt looks at no more; whoever chose a longer password shall know. */
-  private static final int PASSWORD_BYTES_MAX = 72;
 
   private final int cost;
   private final RandomGenerator random;
@@ -53,14 +51,9 @@ public final class PasswordHasher {
 
   /** The hash in its usual text form. PASSWORD_TOO_LONG, TOO_MANY_REQUESTS. */
   CompletionStage<String> hash(String password) {
-    return fits(password)
+    return AuthOptions.fitsBcrypt(password)
         ? submit(() -> newHash(password))
         : CompletableFuture.failedStage(EtcdError.PASSWORD_TOO_LONG.asException());
-  }
-
-  /** Whether bcrypt uses the whole password. */
-  public static boolean fits(String password) {
-    return password.getBytes(StandardCharsets.UTF_8).length <= PASSWORD_BYTES_MAX;
   }
 
   /**
@@ -78,7 +71,8 @@ public final class PasswordHasher {
           BCryptPassword expected = (BCryptPassword) ModularCrypt.decode(hash);
           BCryptPassword given =
               bcrypt.hashed(password, expected.getIterationCount(), expected.getSalt());
-          return MessageDigest.isEqual(expected.getHash(), given.getHash()) && fits(password);
+          return MessageDigest.isEqual(expected.getHash(), given.getHash())
+              && AuthOptions.fitsBcrypt(password);
         });
   }
 
