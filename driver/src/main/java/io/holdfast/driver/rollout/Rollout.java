@@ -63,7 +63,10 @@ public record Rollout(
   public enum Health {
     /** It runs with the stored values. */
     WAITING,
-    /** It is chosen, and has not reported the change yet. */
+    /**
+     * It is chosen, and has not reported the change yet. After a rollout with restarts, it is still
+     * starting.
+     */
     PENDING,
     HEALTHY,
     /** It runs with the change, and was not ready before it either. */

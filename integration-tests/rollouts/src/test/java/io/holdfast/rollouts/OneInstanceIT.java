@@ -20,6 +20,7 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.harness.Await;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
@@ -120,6 +121,15 @@ class OneInstanceIT {
     }
   }
 
+  @Singleton
+  static class StartupCode {
+    static Runnable work;
+
+    void run(@Observes Startup event) {
+      work.run();
+    }
+  }
+
   @BeforeAll
   static void startStore() {
     store = StoreProcess.start();
@@ -187,6 +197,7 @@ class OneInstanceIT {
   private void startCandidate() {
     startContainer();
     awaitReport("\"id\":");
+    await(() -> !report().contains("starting"));
   }
 
   private String report() {
@@ -480,6 +491,16 @@ class OneInstanceIT {
 
     rollouts.abort("mail", "changed my mind");
     awaitReport("\"restartRequired\":[\"mail.port\"]");
+  }
+
+  @Test
+  void anInstanceWithoutARolloutReportsTheEndOfItsStart() {
+    StartupCode.work = () -> awaitReport("\"starting\":true");
+    container =
+        SeContainerInitializer.newInstance()
+            .addBeanClasses(Pool.class, StartupCode.class)
+            .initialize();
+    await(() -> !report().contains("starting"));
   }
 
   @Test

@@ -310,6 +310,19 @@ class StagesTest {
     assertFalse(join("1"));
   }
 
+  @Test
+  void aStageWaitsForTheReplacementOfAStoppedInstance() {
+    List.of("a", "b").forEach(reports::announce);
+    rollouts.start(name, restart("100%"));
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("a"))));
+    assertTrue(join("c"));
+    store.delete(DeleteRequest.of(KeyRange.single(reports.keyOf("b"))));
+    await(any -> APPLIED, any -> !waitingFor().contains("pod-c to become ready"));
+    assertEquals("the replacement of 1 instance, or the start timeout", waitingFor());
+    assertTrue(join("d"));
+    assertEquals("completed", reason(end(any -> APPLIED)));
+  }
+
   private List<String> restartCandidates() {
     return rollouts.get(name).orElseThrow().findings().restartCandidates().names();
   }
@@ -328,6 +341,7 @@ class StagesTest {
     Rollout ended = endInSilence();
     assertTrue(reason(ended).endsWith("pod-b: it did not become ready within 1 s of its start"));
     assertEquals(new Names(1, List.of("pod-b")), ended.findings().stillRunning());
+    assertEquals(Rollout.Health.PENDING, ended.instances().get(0).health());
 
     rollouts.start(name, restart("1"));
     assertTrue(join("c"));

@@ -146,10 +146,10 @@ final class Restarter {
       InstanceHosts.checkComplete(rollout);
       // Those that serve no requests come first, so that no capacity is lost.
       Instance next =
-          canaries.values().stream()
-              .min(
-                  Comparator.comparing(one -> one.health() == Health.HEALTHY && runs(rollout, one)))
-              .orElseThrow();
+          canaries.values().stream().min(Comparator.comparing(this::serves)).orElseThrow();
+      if (serves(next)) {
+        awaitStarts();
+      }
       awaitAlone(next);
       boolean cameBack =
           !runs(rollout, next)
@@ -159,6 +159,37 @@ final class Restarter {
         restart(next);
       }
       canaries.remove(id(next));
+    }
+  }
+
+  private boolean serves(Instance canary) {
+    return canary.health() == Health.HEALTHY && runs(rollout, canary);
+  }
+
+  /** The platform may have restarted a crashed canary by itself. */
+  private void awaitStarts() {
+    long sinceNanos = store.nanoTime();
+    while (stillStarting().isPresent() && !isOverdue(sinceNanos)) {
+      poll();
+    }
+    requireStarted();
+  }
+
+  private Optional<Instance> stillStarting() {
+    return rollout.instances().stream()
+        .filter(one -> one.health() == Health.PENDING && !canaries.containsKey(id(one)))
+        .findFirst();
+  }
+
+  private void requireStarted() {
+    Optional<Instance> late = stillStarting();
+    if (late.isPresent()) {
+      throw failure(
+          TerminalText.line(late.get().name())
+              + " is still starting after "
+              + timeout.toSeconds()
+              + " s",
+          "Check its log, or raise --start-timeout.");
     }
   }
 
@@ -186,8 +217,10 @@ final class Restarter {
     while (!isOver(instance)) {
       // The leader limits how long a canary may take to become ready.
       boolean starting =
-          rollout.instances().stream().anyMatch(one -> one.health() == Health.PENDING);
+          rollout.state().isActive()
+              && rollout.instances().stream().anyMatch(one -> one.health() == Health.PENDING);
       if (!starting && isOverdue(sinceNanos)) {
+        requireStarted();
         throw failure(
             host
                 + (runs(rollout, instance) ? " still runs " : " has no replacement ")

@@ -59,6 +59,30 @@ class RestarterTest {
   }
 
   @Test
+  void aRollbackKeepsTheLastServingInstanceUntilAnotherHasStarted() {
+    run(
+        "RUNNING 2 a/1/HEALTHY b/2/PENDING",
+        "ROLLED_BACK 2 a/1/WAITING b/3/PENDING",
+        "ROLLED_BACK 2 a/1/WAITING b/3/WAITING",
+        "ROLLED_BACK 2 a/4/WAITING b/3/WAITING");
+    assertEquals(List.of("a at 2"), events);
+  }
+
+  @Test
+  void aRollbackStopsAtAReplacementThatNeverFinishesStarting() {
+    CommandFailure failure =
+        assertThrows(
+            CommandFailure.class,
+            () ->
+                run(
+                    "RUNNING 2 a/1/HEALTHY b/2/HEALTHY",
+                    "ROLLED_BACK 2 a/1/WAITING b/2/WAITING",
+                    "ROLLED_BACK 2 a/3/PENDING b/2/WAITING"));
+    assertEquals("a is still starting after 300 s", failure.getMessage());
+    assertEquals(List.of("a at 1"), events);
+  }
+
+  @Test
   void aCanaryThatCrashedIsRestarted() {
     run(
         TWO,

@@ -42,6 +42,7 @@ public final class Participant {
   private static final System.Logger LOG = Loggers.named("internal.rollout.Participant");
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
   private static final long RETRY_SECONDS_MAX = 300;
+  private static final long START_POLL_MILLIS = 50;
   private static final long FAREWELL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Connection connection;
@@ -61,6 +62,7 @@ public final class Participant {
   private Optional<Watch> watch = Optional.empty();
   private CompletableFuture<Boolean> retry = new CompletableFuture<>();
   private boolean offered;
+  private boolean started;
   private boolean watching;
   private boolean stopping;
   private boolean orderly;
@@ -173,6 +175,31 @@ public final class Participant {
   /** The application has started as soon as the condition holds. */
   public void startedOnce(BooleanSupplier condition) {
     context.probe().startedOnce(condition);
+    if (condition.getAsBoolean()) {
+      reportStarted();
+    } else {
+      context.probe().thread(() -> awaitStart(condition), "holdfast-config-rollout").start();
+    }
+  }
+
+  private void awaitStart(BooleanSupplier condition) {
+    try {
+      while (!isClosed() && !condition.getAsBoolean()) {
+        TimeUnit.MILLISECONDS.sleep(START_POLL_MILLIS);
+      }
+      reportStarted();
+    } catch (InterruptedException byContainer) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  private synchronized void reportStarted() {
+    started = true;
+    report();
   }
 
   private void offer() {
@@ -242,7 +269,10 @@ public final class Participant {
   private synchronized void report() {
     if (offered && !closed) {
       // First: a trial has its result before it stops being a starting one.
-      boolean starting = trials.values().stream().anyMatch(Trial::isStarting);
+      boolean starting =
+          trials.isEmpty()
+              ? watching && !started
+              : trials.values().stream().anyMatch(Trial::isStarting);
       boolean eligible = watching && (context.probe().isAttached() || !trials.isEmpty());
       report.takesPart(
           eligible ? Optional.of(id) : Optional.empty(),

@@ -85,7 +85,7 @@ public final class InstanceReport implements AutoCloseable {
 
   /** Where an instance is in its life, as far as a rollout needs to know. */
   public enum Phase {
-    /** It has started with the changes of a rollout, and has not been ready yet. */
+    /** It is starting. With the changes of a rollout, that lasts until it is ready. */
     STARTING,
     RUNNING,
     /** It is shutting down in an orderly way, so another instance can take its place. */

@@ -194,11 +194,14 @@ final class RolloutMessages {
       state = trial.get().ready() ? RolloutInstance.State.HEALTHY : RolloutInstance.State.NOT_READY;
     } else if (status.chosen().contains(instance.id())) {
       state = RolloutInstance.State.PENDING;
+    } else if (!instance.isEligible() || instance.stopping()) {
+      state = RolloutInstance.State.INELIGIBLE;
+    } else if (instance.starting()
+        && !status.rollout().isActive()
+        && status.rollout().run().options().restart()) {
+      state = RolloutInstance.State.PENDING;
     } else {
-      state =
-          instance.isEligible() && !instance.stopping()
-              ? RolloutInstance.State.WAITING
-              : RolloutInstance.State.INELIGIBLE;
+      state = RolloutInstance.State.WAITING;
     }
     return RolloutInstance.newBuilder()
         .setId(instance.id())

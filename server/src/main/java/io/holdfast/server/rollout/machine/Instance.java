@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param id empty if it cannot take part in rollouts
  * @param labels each as {@code name=value}
  * @param prefixes the layers that it reads
- * @param starting whether it has joined a rollout at its start, and has not been ready yet
+ * @param starting whether it is starting; one that has joined a rollout does until it is ready
  * @param stopping whether it is shutting down in an orderly way
  * @param trials by the ID of the run
  */
@@ -50,6 +50,10 @@ public record Instance(
    * @param omitted how many did not fit into the report, for each state that has some
    */
   public record Changed(Map<String, Evidence> listed, Map<Evidence.State, Integer> omitted) {}
+
+  public static int countStaying(List<Instance> instances) {
+    return (int) instances.stream().filter(one -> !one.stopping()).count();
+  }
 
   public boolean isEligible() {
     return !id.isEmpty();

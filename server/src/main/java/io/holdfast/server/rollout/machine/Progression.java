@@ -27,9 +27,11 @@ public final class Progression {
    *
    * @param unchangedMillis for how long it has seen the run unchanged
    * @param assignedMillis for how long it has seen an assignment, by the instance's ID
+   * @param absentMillis for how long it has seen fewer instances than the run began with
    */
-  public record Elapsed(long unchangedMillis, ToLongFunction<String> assignedMillis) {
-    public static final Elapsed NONE = new Elapsed(0, id -> 0);
+  public record Elapsed(
+      long unchangedMillis, ToLongFunction<String> assignedMillis, long absentMillis) {
+    public static final Elapsed NONE = new Elapsed(0, id -> 0, 0);
   }
 
   private final Run run;
@@ -205,9 +207,17 @@ public final class Progression {
   }
 
   private Step awaitStarts() {
-    return startsMissing() > 0 || chosen.stream().anyMatch(this::isStarting)
+    return startsMissing() > 0 || awaitsReplacement() || chosen.stream().anyMatch(this::isStarting)
         ? new Step.Wait()
         : endDelivery();
+  }
+
+  /** Until its replacement reports, a restarted instance looks like a scale-down. */
+  private boolean awaitsReplacement() {
+    Run.Places places = run.places();
+    return run.absent(staying) > 0
+        && chosen.size() < Math.min(places.limit(), run.current().limit(places.instancesAtStart()))
+        && elapsed.absentMillis() < run.options().startTimeoutMillis();
   }
 
   /** Follows the instances that run now, so that a stage also ends after a scale-down. */
@@ -382,6 +392,8 @@ public final class Progression {
               + (run.places().freed() == 0
                   ? ""
                   : "; " + instances(run.places().freed()) + " stopped or overrode the change"));
+    } else if (starting.isEmpty() && awaitsReplacement()) {
+      parts.add("the replacement of " + instances(run.absent(staying)) + ", or the start timeout");
     }
     return String.join(", and for ", parts);
   }

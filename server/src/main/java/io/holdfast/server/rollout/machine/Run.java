@@ -78,6 +78,11 @@ public record Run(
     return entering(0, instances, instances);
   }
 
+  /** How many fewer instances run than at the start. */
+  public int absent(List<Instance> eligible) {
+    return Math.max(0, places.instancesAtStart - Instance.countStaying(eligible));
+  }
+
   public Stage current() {
     return stages.get(stage);
   }

@@ -110,7 +110,7 @@ record Controls(StepRunner steps) {
   private Rollout withFirstInstances(
       RolloutReader reader, Rollout started, Transaction transaction) {
     List<Instance> eligible = eligibleInstances(reader, started);
-    Run begun = started.run().begun(eligible.size());
+    Run begun = started.run().begun(Instance.countStaying(eligible));
     if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
         instanceof Step.Proceed first) {
       Rollout delivering = started.at(first.run(), started.updatedMillis());

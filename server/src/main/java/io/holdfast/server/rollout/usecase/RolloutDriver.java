@@ -92,6 +92,9 @@ final class RolloutDriver {
     /** When a look first found each assignment, by the instance's ID. Replaced as a whole. */
     Map<String, Long> assignedNanos = Map.of();
 
+    /** Since when fewer instances run than at the start. */
+    Optional<Long> absentNanos = Optional.empty();
+
     Tracked(ApplicationKeys target, long nowNanos) {
       reports =
           new ChangeNotifier.Counter(
@@ -106,7 +109,8 @@ final class RolloutDriver {
       Map<String, Long> since = assignedNanos;
       return new Progression.Elapsed(
           TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos),
-          id -> TimeUnit.NANOSECONDS.toMillis(nowNanos - since.getOrDefault(id, nowNanos)));
+          id -> TimeUnit.NANOSECONDS.toMillis(nowNanos - since.getOrDefault(id, nowNanos)),
+          TimeUnit.NANOSECONDS.toMillis(nowNanos - absentNanos.orElse(nowNanos)));
     }
   }
 
@@ -269,6 +273,10 @@ final class RolloutDriver {
         long now = member.nanoTime();
         one.assignedNanos =
             Maps.toMap(inputs.assigned().keySet(), id -> one.assignedNanos.getOrDefault(id, now));
+        one.absentNanos =
+            stored.rollout().run().absent(inputs.eligible()) > 0
+                ? Optional.of(one.absentNanos.orElse(now))
+                : Optional.empty();
       }
       one.inputs = Optional.of(inputs).filter(known -> one.stored.equals(stored));
     }

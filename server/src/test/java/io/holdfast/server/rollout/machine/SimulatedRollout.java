@@ -169,6 +169,7 @@ final class SimulatedRollout {
   private long version;
   private long leaderSeesSince;
   private long leaderSeesVersion;
+  private long leaderSawAllAt;
   private long leaderlessUntil;
   private long unpausedMillisWithAllApplied;
   private long allowed;
@@ -305,6 +306,7 @@ final class SimulatedRollout {
     if (random.nextInt(200) == 0) {
       leaderlessUntil = now + random.nextInt(5_000);
       leaderSeesVersion = -1;
+      leaderSawAllAt = leaderlessUntil;
       leaderSeesAssignedSince.clear();
     }
     if (random.nextInt(run.paused() ? 20 : 400) == 0) {
@@ -327,10 +329,14 @@ final class SimulatedRollout {
       leaderSeesSince = now;
     }
     List<Instance> reports = reports();
+    if (run.absent(reports) == 0) {
+      leaderSawAllAt = now;
+    }
     Progression.Elapsed elapsed =
         new Progression.Elapsed(
             now - leaderSeesSince,
-            id -> now - leaderSeesAssignedSince.computeIfAbsent(id, any -> now));
+            id -> now - leaderSeesAssignedSince.computeIfAbsent(id, any -> now),
+            now - leaderSawAllAt);
     Step step = Progression.next(run, reports, Maps.asMap(assignments.keySet(), id -> id), elapsed);
     if (!(step instanceof Step.Wait)) {
       propose(() -> commit(step, reports), () -> {});
