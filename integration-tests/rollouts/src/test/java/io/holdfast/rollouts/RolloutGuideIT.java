@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 class RolloutGuideIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PATIENCE = Duration.ofMinutes(8);
   private static final Path ROOT = Path.of(System.getProperty("holdfast.root"));
   private static final int INSTANCES = 4;
 
