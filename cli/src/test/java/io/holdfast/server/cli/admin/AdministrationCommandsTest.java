@@ -359,7 +359,7 @@ class AdministrationCommandsTest {
       String example = "(?s).*\n  " + name + "[ \n].*";
       assertTrue(command.getUsageMessage().replace("\r\n", "\n").matches(example), name);
     }
-    assertEquals(20 + 80, commands.size());
+    assertEquals(21 + 81, commands.size());
   }
 
   private void shows(String line, String expected) {
