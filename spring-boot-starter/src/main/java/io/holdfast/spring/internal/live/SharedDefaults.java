@@ -17,7 +17,7 @@ import org.springframework.util.ReflectionUtils;
  * constant that all objects share, binding a new object would change the bean and lose the default.
  */
 final class SharedDefaults {
-  private final Map<Object, Object> originals = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Object> originals = new IdentityHashMap<>();
 
   /** Remembers the contents of a bean that is not bound yet. */
   SharedDefaults(Object bean) {
