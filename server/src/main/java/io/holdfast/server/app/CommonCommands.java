@@ -18,7 +18,6 @@ public final class CommonCommands {
           "get trial/key --dial-timeout 15s",
           "get --prefix trial/ -w json",
           "get trial/key --limit 1",
-          "del trial/key",
           "put trial/trial/pool/size 0",
           "plan DIR --prefix trial/",
           "config show trial --prefix trial/",

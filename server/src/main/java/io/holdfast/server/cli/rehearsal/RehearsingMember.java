@@ -63,11 +63,17 @@ final class RehearsingMember {
   void end() throws InterruptedException {
     process.destroy();
     if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
-      process.destroyForcibly();
+      endAtOnce();
+      throw new StartupException(
+          "a member of the AOT training run did not exit within "
+              + END_SECONDS_MAX
+              + " seconds; try again when the machine is less busy");
     }
   }
 
   void endAtOnce() {
+    // A JVM writes its AOT cache in a child process.
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
   }
 }
