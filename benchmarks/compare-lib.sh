@@ -24,9 +24,9 @@ require() {
 
 # describe_machine: also builds Holdfast and its class cache, before anything is timed
 describe_machine() {
-  "$root/holdfast" server --help >/dev/null
+  "$root/holdfast" prepare
   export HOLDFAST_BUILD=never
-  [ -z "${before:-}" ] || "$before/holdfast" server --help >/dev/null
+  [ -z "${before:-}" ] || "$before/holdfast" prepare
   echo "Machine: $(nproc) cores, $(uname -sr), $("$etcd" --version | head -1), $("$root/holdfast" --version | head -1); $(date -u +%F)"
 }
 

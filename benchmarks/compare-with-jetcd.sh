@@ -33,6 +33,7 @@ classes=benchmarks/target/classes
 jetcd=benchmarks/target/jetcd
 driver=$(ls driver/target/holdfast-driver-*-all.jar)
 
+[ "$store" != holdfast ] || ./holdfast prepare
 client=27921
 start_member "$store" 1 "$client" 0
 await_health "$client" "$log"

@@ -62,6 +62,7 @@ for part in "${parts[@]}"; do
       port=$(free_port)
       peer=http://127.0.0.1:$(free_port)
       work=$(mktemp -d)
+      ./holdfast prepare
       ./holdfast server --data-dir "$work/store" --listen-client-urls "http://127.0.0.1:$port" \
         --advertise-client-urls "http://127.0.0.1:$port" --listen-peer-urls "$peer" \
         --initial-advertise-peer-urls "$peer" --name one --initial-cluster "one=$peer" >"$work/log" 2>&1 &

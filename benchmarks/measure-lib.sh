@@ -14,6 +14,7 @@ trap cleanup EXIT
 # Starts a cluster, and sets $members and $endpoints. With https, the CA is $work/certs/ca.pem. $SERVER is another launcher.
 start_members() { # start_members COUNT FIRST_PORT http|https
   local size=$1 port=$2 scheme=$3 peers="" client peer i tls=() trust=()
+  "${SERVER:-./holdfast}" prepare
   if [ "$scheme" = https ]; then
     ./holdfast cert --directory "$work/certs" >/dev/null
     tls=(--cert-file "$work/certs/member.pem" --key-file "$work/certs/member.key") trust=(--cacert "$work/certs/ca.pem")

@@ -12,6 +12,7 @@ schema=$(<"$1") count=${2:-1000}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-many-schemas.XXXXXX")
 members=()
 trap 'kill "${members[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
+"$root/holdfast" prepare
 
 # start PORT: sets url
 start() {

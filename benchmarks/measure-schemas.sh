@@ -19,6 +19,7 @@ cleanup() {
   rm -rf "$work"
 }
 trap cleanup EXIT
+"$root/holdfast" prepare
 
 # start_cluster FIRST_PORT: sets endpoints
 start_cluster() {

@@ -22,6 +22,7 @@ cleanup() {
   rm -rf "$work"
 }
 trap cleanup EXIT
+"$root/holdfast" prepare
 
 # start_cluster STORE SCHEME FIRST_PORT FLAGS...
 start_cluster() {

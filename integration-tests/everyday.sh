@@ -9,7 +9,7 @@
 #   --processes    only rows that start programs, none that run a module's tests
 #   --group NAME   only those of one file in everyday/
 #
-# Needs a built tree (./mvnw -B verify, or ./holdfast server --help once), and etcdctl, curl, openssl, python3, promtool.
+# Needs a built tree (./mvnw -B verify, or ./holdfast prepare), and etcdctl, curl, openssl, python3, promtool.
 # Everything runs on loopback, in a temporary folder that is removed at the end. The situations lie in everyday/, a file
 # for each group; everyday/lib.sh says what they are written with.
 set -euo pipefail

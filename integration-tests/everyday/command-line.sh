@@ -300,7 +300,9 @@ launcher_finds_the_command() {
   expect 'the demo needs the source tree' "$(started -w json demo)"
   # A trial run that had the member's variables would open its files, and join its cluster.
   printf '#!/bin/sh\necho "trial ${ETCD_WAL_DIR:-}${NOTIFY_SOCKET:-}."\n' >java/bin/java
-  ETCD_WAL_DIR=wal NOTIFY_SOCKET=notify JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE='' package/holdfast server >member
+  for name in prepare server; do
+    ETCD_WAL_DIR=wal NOTIFY_SOCKET=notify JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE='' package/holdfast "$name" >member
+  done
   expect '^trial \.$' "$(cat package/prepared/holdfast-trial.log)"
   expect '^trial walnotify\.$' "$(cat member)"
 }

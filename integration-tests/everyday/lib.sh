@@ -177,6 +177,8 @@ await() {
 launch() {
   local name=$1 client peer
   shift
+  # Once, so that members start quickly and none begins a training run.
+  if mkdir "$work/prepared" 2>/dev/null; then hold prepare; fi
   client=${same_port:-$(free_port)} peer=$(free_port)
   H=http://127.0.0.1:$client log=$PWD/$name.log
   # Not by a function: its shell would be what is ended, not the member.

@@ -3,6 +3,7 @@
 # runs_from FOLDER: a member and a command from an unpacked program, told to a listener as systemd has one
 runs_from() {
   root=$1
+  hold prepare
   python3 -c '
 import os, socket, sys
 told = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

@@ -154,6 +154,7 @@ only_new_code() {
     expect 'app/new.jar:.*boot/new.jar:.*main/new.jar ' "$said"
     [[ $said != */old.jar* && $said != *AOTCache=* ]]
   done
+  there installed/holdfast prepare
   expect 'AOTCache=' "$(there installed/holdfast server)"
   expect 'AOTCache=.*/client[.0-9]*jar ' "$(there installed/holdfast get)"
   [ -z "$(ls "${old[@]}" 2>/dev/null)" ]
@@ -169,8 +170,10 @@ aot_cache() {
   # A failed training run is retried after an hour.
   touch -d '50 minutes ago' checkout/server/target/server-99.aot
   ends 0 there checkout/holdfast server
-  [[ $said != *AOTCache=* ]]
+  [[ $said != *AOTCache=* && $said != *training-launcher* ]]
   touch -d '70 minutes ago' checkout/server/target/server-99.aot
+  expect training-launcher "$(there checkout/holdfast server)"
+  there checkout/holdfast prepare
   expect '-XX:-AOTAdapterCaching .*AOTCache=' "$(there checkout/holdfast server)"
   expect ' -- .*-XX:-AOTAdapterCaching' "$(cat checkout/server/target/server-99.aot)"
   expect '-XX:-AOTAdapterCaching' "$(cat checkout/server/target/client-99.aot)"
@@ -191,7 +194,9 @@ rejected_cache() {
   mkdir package
   cp -R "$root/server/target/quarkus-app" package/app
   package
-  there package/holdfast prepare
+  ends 0 there package/holdfast prepare
+  # A background run would discard its cache after a failed step.
+  [[ $said != *log:* ]] || { cat package/prepared/*.log; return 1; }
   ends 0 there package/holdfast prepare
   [ -z "$said" ]
   expect 'Usage: holdfast demo' "$(there package/holdfast demo --help)"
@@ -210,3 +215,156 @@ rejected_cache() {
   expect 'creating the class cache' "$said"
 }
 row 'the member and the doctor report a rejected class cache, and prepare recreates it' rejected_cache
+
+# training_machine SHELL: a package without a cache, whose launcher reads its limits from ./proc and ./sys. Its training run
+# lasts until the file "finish" gives its exit code. The priority tools only record their options, so that nothing is starved.
+training_machine() {
+  local tool
+  other_machine
+  recording_jdk
+  mv jdk/bin/java jdk/bin/recording
+  executable jdk/bin/java 'case $* in' '*training-launcher*) exec "$REAL_JAVA" "$@" ;;' '*" rehearse "*)' \
+    '  "$JAVA_HOME/bin/recording" "$@"; sleep 600 &' '  echo $$ $! >>"$HOME/runs"' \
+    '  while [ -d "$HOME" ] && [ ! -s "$HOME/finish" ]; do sleep 1; done; exit "$(cat "$HOME/finish")" ;;' \
+    'esac' 'exec "$JAVA_HOME/bin/recording" "$@"'
+  for tool in nice chrt ionice; do
+    executable "tools/$tool" '[ "$5" = : ] || echo "${0##*/} $1 $2" >>"$HOME/priority"' 'shift 2' 'exec "$@"'
+  done
+  ln -s "$(command -v "$1")" tools/sh
+  # With bash, the machine is like a Mac.
+  [ "$1" = bash ] || ln -s "$(command -v setsid)" "$(command -v flock)" tools
+  # As in BusyBox, which has no "ps -p".
+  rm tools/ps
+  unpack old
+  sed -i -E 's#/(proc/(self|meminfo)|sys/fs)#.&#g; s/^(START_DELAY_SECONDS)=.*/\1=0/' installed/launcher/background-training.sh
+  mkdir -p proc/self sys/fs/cgroup
+  touch runs proc/self/{autogroup,oom_score_adj}
+}
+
+# Calls the launcher as a member does. Sets $member, which holds the pipe, and $training.
+pretend_member() {
+  rm -f pipe && mkfifo pipe
+  "${machine[@]}" sh installed/holdfast prepare --for-member <pipe >>training.log 2>>errors.log &
+  training=$!
+  { sleep 600 2>&- & } >pipe
+  member=$!
+  echo "$member" >>"$work/pids"
+}
+
+has_runs() { [ "$(wc -l <runs)" = "$1" ]; }
+have_exited() { ! ps -o stat= -p "$*" | grep -qv Z; }
+
+nothing_is_left() {
+  await 120 have_exited "$training" $(cat runs)
+  [ -z "$(ls tmp; ls installed/prepared | grep -E '[.](next|pid|path|waiting)$')" ]
+  ! grep -s . "$refused"
+}
+
+one_training_run() {
+  local first
+  training_machine "$1"
+  pretend_member
+  first=$member
+  await 120 has_runs 1
+  [ "$(cat priority proc/self/oom_score_adj | xargs)" = 'nice -n 19 chrt -i 0 ionice -c 3 1000' ]
+  [ "$1" = bash ] || [ "$(cat proc/self/autogroup)" = 19 ]
+  # A member that stops while another one trains.
+  pretend_member
+  kill -9 "$member"
+  await 120 have_exited "$training"
+  has_runs 1
+  pretend_member
+  kill -9 "$first"
+  await 120 has_runs 2
+  kill -9 "$member"
+  nothing_is_left
+  [ -z "$(find installed -name '*.aot')" ]
+
+  echo 0 >finish
+  pretend_member
+  await 120 grep -q 'created the class cache' training.log
+  nothing_is_left
+  expect AOTCache= "$(there installed/holdfast server)"
+}
+training_on_linux() { one_training_run sh; }
+training_on_mac() { one_training_run bash; }
+row 'members share one background training run, which stops with them' training_on_linux
+row 'a background training run needs neither setsid nor flock' training_on_mac
+
+interrupted_training() {
+  local change runs=0
+  training_machine sh
+  for change in 'touch installed/app/quarkus-run.jar' 'echo "MemAvailable: 1000 kB" >proc/meminfo' \
+      'sed -i s/^build_id=.*/build_id=1234567/ installed/launcher/package.sh' 'echo 1 >finish'; do
+    [ -z "$(find installed -name '*.aot')" ]
+    pretend_member
+    await 120 has_runs $((runs += 1))
+    eval "$change"
+    nothing_is_left
+    rm -f proc/meminfo
+  done
+  [ -z "$(find installed -name '*.aot' -size +0)" ]
+  expect 'rebuilt.*256 MiB.*upgraded.*could not create' "$(tr -d '\n' <training.log)"
+}
+row 'a rebuild, an upgrade, low memory or a failed step ends a training run without a cache' interrupted_training
+
+prepare_takes_over() {
+  training_machine sh
+  # As after a power failure.
+  mkdir tmp/holdfast-trial.1
+  echo "$PWD/tmp/holdfast-trial.1" >installed/prepared/holdfast-trial.path
+  pretend_member
+  await 120 has_runs 1
+  mv jdk/bin/recording jdk/bin/java
+  timeout 120 "${machine[@]}" installed/holdfast prepare
+  nothing_is_left
+  expect AOTCache= "$(there installed/holdfast server)"
+}
+row 'prepare does not wait for a background training run' prepare_takes_over
+
+limited_training() {
+  local limit
+  training_machine sh
+  printf '%s\n' 4:memory:/slice/unit 0::/slice/unit >proc/self/cgroup
+  mkdir -p sys/fs/cgroup/{memory,slice/unit}
+  echo "anon $((3 << 30))" >sys/fs/cgroup/slice/memory.stat
+  for limit in slice/memory.max=$((4 << 30)) memory/memory.limit_in_bytes=$((1 << 30)) slice/unit/pids.max=256 'cpu.max=50000 100000'; do
+    echo "${limit#*=}" >"sys/fs/cgroup/${limit%=*}"
+    pretend_member
+    nothing_is_left
+    echo max >"sys/fs/cgroup/${limit%=*}"
+  done
+  [ "$(grep -c 'because the cgroup.*holdfast prepare' training.log)" = 4 ]
+  pretend_member
+  await 120 has_runs 1
+  kill "$member"
+  nothing_is_left
+}
+row 'a training run is skipped in a cgroup that has no room for it' limited_training
+
+member_serves_first() {
+  local signal runs=0 client=http://127.0.0.1:$(free_port)
+  training_machine sh
+  rm -r installed/app installed/launcher/package.sh
+  ln -s "$root/server/target/quarkus-app" installed/app
+  machine+=("REAL_JAVA=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java[.]home = //p')/bin/java"
+    "HOLDFAST_OPTS=-XX:+IgnoreUnrecognizedVMOptions $HOLDFAST_OPTS")
+  # Older JVMs reject this option even so.
+  sed -i '/-Xlog:aot/d' installed/launcher/jvm-options.sh
+  ends 2 timeout 120 "${machine[@]}" installed/holdfast server --no-such-flag
+  for signal in TERM KILL; do
+    setsid "${machine[@]}" installed/holdfast server --data-dir data --listen-client-urls "$client" --advertise-client-urls "$client" \
+      --listen-peer-urls http://127.0.0.1:0 >member.log 2>&1 &
+    member=$! pid=$! H=$client log=member.log
+    echo "$member" >>"$work/pids"
+    await 180 serves_or_ended && serves || { cat member.log; return 1; }
+    await 120 has_runs $((runs += 1))
+    await 120 grep -q '"msg":"creating the class cache in the background' member.log
+    ctl --dial-timeout 60s --command-timeout 60s put greeting hello
+    training=$(pgrep -P "$(pgrep -P "$member")")
+    kill "-$signal" -- "-$member"
+    wait "$member" || [ "$signal" = KILL ]
+    nothing_is_left
+  done
+}
+row 'a member serves during its training run, and a signal to its process group leaves nothing' member_serves_first

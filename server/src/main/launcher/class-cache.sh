@@ -3,6 +3,11 @@
 # They come from a training run, once per build and Java version; without them Holdfast only starts more slowly.
 # Sourced after jvm-options.sh, by the launcher and by the image's build.
 
+trial=''
+archive_lock=$target/holdfast-archive.lock
+# Holds the process ID of a "holdfast prepare" that waits for the lock. A background run, which may be starved, yields to it.
+waiting_file=$target/holdfast-archive.waiting
+
 if_learns() { if [ "$java_major" -ge 25 ]; then echo "$1"; else echo "$2"; fi; }
 recording_to() { echo "$(if_learns -XX:AOTCacheOutput -XX:ArchiveClassesAtExit)=$1"; }
 
@@ -18,28 +23,22 @@ archives_are_fresh() {
 }
 
 prepare_archives() {
-  [ "${HOLDFAST_ARCHIVE:-}" != never ] && [ -w "$target" ] || return 0
-  archives_are_fresh || with_lock "$target/holdfast-archive.lock" refresh_archives
+  [ "${HOLDFAST_ARCHIVE:-}" != never ] || return 0
+  echo $$ >"$waiting_file"
+  with_lock "$archive_lock" refresh_archives
 }
 
 refresh_archives() {
-  # Several first starts at once: the others wait, then find the archives.
-  ! archives_are_fresh || return 0
-  # What other releases have left.
-  for cache in "$target"/client*.jar "$target"/*.jsa "$target"/*.aot; do
-    case $cache in *"$build_suffix".???) ;; *) rm -f "$cache" ;; esac
-  done
+  rm -f "$waiting_file"
+  if archives_are_fresh && client_jar_is_current && jvm_accepts "$archive"; then return 0; fi
+  rm -f "$archive"
   make_archives
 }
 
-# Only the JVM knows whether it accepts a cache, for example after the installation was moved or the JDK was patched.
-discard_unusable_archives() {
-  [ "${HOLDFAST_ARCHIVE:-}" != never ] || return 0
-  archive=$target/server-$archive_ending
-  if [ ! -s "$archive" ] || ! client_jar_is_current \
-      || ! (trial_java "$(if_learns -XX:AOTMode=on -Xshare:on)" "$archive_option=$archive" -version) >/dev/null 2>&1; then
-    rm -f "$archive"
-  fi
+# Only the JVM knows whether it accepts a server's cache, for example after the installation was moved or the JDK was patched.
+jvm_accepts() {
+  # shellcheck disable=SC2046
+  [ -s "$1" ] && (trial_java $(if_learns "$server_options -XX:AOTMode=on" -Xshare:on) "$archive_option=$1" -version) >/dev/null 2>&1
 }
 
 without_profiles="-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining"
@@ -61,27 +60,70 @@ trial_java() {
   unset NOTIFY_SOCKET $(env | LC_ALL=C sed -n 's/^\([A-Z0-9_]*\)=.*/\1/p' | grep -E '^(ETCD|ETCDCTL|HOLDFAST)_')
   export HOLDFAST_DIAL_TIMEOUT=20s HOLDFAST_COMMAND_TIMEOUT=20s
   # shellcheck disable=SC2086
-  exec "$java_home/bin/java" $common_options -cp "$class_path" "$@"
+  exec "$java_home/bin/java" $common_options ${trial:+"-Djava.io.tmpdir=$trial"} -cp "$class_path" "$@"
 }
 
 make_client_jar() {
   (trial_java $briefly io.holdfast.server.app.ClientJar "$client_jar.next") && chmod a+r "$client_jar.next" \
-    && touch -r "$app/quarkus-run.jar" "$client_jar.next" && mv -f "$client_jar.next" "$client_jar"
+    && touch -r "$trial/build" "$client_jar.next" && mv -f "$client_jar.next" "$client_jar"
+}
+
+# Creates the training run's temporary directory, $trial. The caller holds the lock.
+begin_trial() {
+  # What a killed run and other releases have left.
+  remove_trial
+  for cache in "$target"/client*.jar "$target"/*.jsa "$target"/*.aot; do
+    case $cache in *"$build_suffix".???) ;; *) rm -f "$cache" ;; esac
+  done
+  trial=${TMPDIR:-/tmp}/holdfast-trial.$$.$(od -A n -N 6 -t x1 /dev/urandom | tr -d ' \n')
+  printf '%s\n' "$trial" >"$target/holdfast-trial.path"
+  if mkdir -m 700 "$trial" && touch -r "$app/quarkus-run.jar" "$trial/build"; then return 0; fi
+  say "could not create the class cache: cannot write to $trial; set TMPDIR to a writable directory"
+  remove_trial
+  return 1
+}
+
+remove_trial() {
+  [ -f "$target/holdfast-trial.path" ] && read -r leftover <"$target/holdfast-trial.path" || leftover=$trial
+  case ${leftover##*/} in holdfast-trial.*) rm -rf "$leftover" || return ;; esac
+  rm -f "$target"/*.archive.next "$target"/client*.jar.next "$target/holdfast-trial.path"
+}
+
+same_release() {
+  [ -f "$app/quarkus-run.jar" ] && { [ -z "$build_id" ] || grep -qsF "$build_id" "$launcher/package.sh"; }
+}
+
+# Whether Holdfast has been neither rebuilt nor upgraded since the training run began.
+same_build() {
+  same_release && [ ! "$app/quarkus-run.jar" -nt "$trial/build" ] && [ ! "$app/quarkus-run.jar" -ot "$trial/build" ]
 }
 
 make_archives() {
   say "creating the class cache for faster startup on Java $java_version, once $(if_learns '(about a minute)' '(a few seconds)')"
-  trial=${TMPDIR:-/tmp}/holdfast-trial.$$.$(od -A n -N 6 -t x1 /dev/urandom | tr -d ' \n')
-  mkdir -m 700 "$trial" || return 0
-  : > "$trial/log"
+  begin_trial || return 0
   trial_pid=
-  trap 'kill "$trial_pid" 2>/dev/null; rm -rf "$trial"; exit 130' INT TERM
+  trap 'kill "$trial_pid" 2>/dev/null && wait "$trial_pid" || true; remove_trial; exit 130' HUP INT TERM
+  record_archives
+  if ! install_archives; then
+    report_failed_trial
+  elif [ -z "$complete" ]; then
+    cat "$trial"/*log > "$target/holdfast-trial.log"
+    say "a step of the training run failed, so the class cache saves less time (log: $target/holdfast-trial.log)"
+  fi
+  remove_trial
+  trap - HUP INT TERM
+}
+
+# Records the caches in $trial. Clears $complete if a step fails, for example by a timeout.
+record_archives() {
+  complete=yes
+  : > "$trial/log"
   # shellcheck disable=SC2086
   if [ "$java_major" -ge 25 ]; then
     trial_java $briefly "$main" rehearse --directory="$trial" --record="$(recording_to "$trial/server")" \
-      -- $common_options $server_options $counting_calls >"$trial/rehearsal.log" 2>&1 &
+      -- $common_options $server_options $counting_calls "-Djava.io.tmpdir=$trial" >"$trial/rehearsal.log" 2>&1 &
     trial_pid=$!
-    wait "$trial_pid" 2>/dev/null || true
+    wait "$trial_pid" 2>/dev/null || complete=''
     # For the first seconds of a member; see EagerCompilation.
     echo '{match: "*.*", c1: {BackgroundCompilation: false}, c2: {BackgroundCompilation: true}}' >"$target/compiler-directives.json"
     chmod a+r "$target/compiler-directives.json"
@@ -111,22 +153,33 @@ make_archives() {
     # shellcheck disable=SC2046,SC2086
     (class_path=$client_jar; trial_java $client_options $client_jar_options $(if_learns "$without_profiles" '') \
       "$(recording_to "$trial/client")" io.holdfast.server.app.CommonCommands \
-      "${endpoint%%,*}" "${endpoint##*[, ]}" "$certs") >/dev/null 2>&1 || true
+      "${endpoint%%,*}" "${endpoint##*[, ]}" "$certs") >"$trial/commands.log" 2>&1 || complete=''
+  else
+    complete=''
   fi
   kill "$trial_pid" 2>/dev/null || true
   wait "$trial_pid" 2>/dev/null || true
-  if [ ! -s "$trial/server" ]; then
+}
+
+install_archives() {
+  install_archive client && jvm_accepts "$trial/server" && install_archive server
+}
+
+# install_archive client|server: the copy is renamed, so that nobody sees half of it.
+install_archive() {
+  [ -e "$trial/$1" ] || : > "$trial/$1"
+  cp "$trial/$1" "$target/$1.archive.next" && chmod a+r "$target/$1.archive.next" \
+    && same_build && mv -f "$target/$1.archive.next" "$target/$1-$archive_ending"
+}
+
+report_failed_trial() {
+  if same_build; then
     cat "$trial"/*log > "$target/holdfast-trial.log"
-    say "could not create the class cache; members start about a second more slowly (log: $target/holdfast-trial.log)"
+    # A running member may have mapped an older cache, which therefore must not be truncated.
+    rm -f "$target/server-$archive_ending"
+    : > "$target/server-$archive_ending"
+    say "could not create the class cache, so startup is slower; \"holdfast prepare\" tries again (log: $target/holdfast-trial.log)"
+  else
+    say "did not create the class cache, because Holdfast was rebuilt or upgraded meanwhile; the next start creates it"
   fi
-  # The server's comes last: it is the one whose time counts.
-  for kind in client server; do
-    [ -e "$trial/$kind" ] || : > "$trial/$kind"
-    # Beside its place first: another disk than the trial's must not show a half of it.
-    cp "$trial/$kind" "$target/$kind.archive.next"
-    chmod a+r "$target/$kind.archive.next"
-    mv -f "$target/$kind.archive.next" "$target/$kind-$archive_ending"
-  done
-  rm -rf "$trial"
-  trap - INT TERM
 }

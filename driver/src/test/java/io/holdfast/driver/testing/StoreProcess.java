@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Assumptions;
  * without that either, tests that need a server are skipped, and say so.
  */
 public final class StoreProcess implements AutoCloseable {
-  /** The first start of a new build may rehearse before it serves. */
+  /** Allows for a start without a class cache on a busy machine. */
   private static final long READY_SECONDS = 180;
 
   /** What a member writes, whether etcd or Holdfast, once its client port is its own. */

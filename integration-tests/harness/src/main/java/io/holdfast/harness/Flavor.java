@@ -24,8 +24,7 @@ public enum Flavor {
     synchronized void prepare() {
       if (!prepared) {
         Programs.Outcome outcome =
-            Programs.run(
-                List.of(launcher().toString(), "server", "--help"), environment(), PREPARED_WITHIN);
+            Programs.run(List.of(launcher().toString(), "prepare"), environment(), PREPARED_WITHIN);
         if (outcome.exitCode() != 0) {
           throw new IllegalStateException("the launcher does not work: " + outcome.err());
         }
@@ -79,10 +78,7 @@ public enum Flavor {
   /** Variables that the program is started with. */
   public abstract Map<String, String> environment();
 
-  /**
-   * Does once what the first start would do besides starting: the launcher prepares its class
-   * archive, undisturbed by what a test does to its members.
-   */
+  /** Creates the class cache once, so that members start quickly and none begins a training run. */
   abstract void prepare();
 
   /** The launcher that users have, which becomes the server's process; it must be built already. */

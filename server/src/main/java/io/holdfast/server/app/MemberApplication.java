@@ -80,6 +80,7 @@ public class MemberApplication implements QuarkusApplication {
             () -> {
               LOG.log(Level.INFO, "ready to serve client requests on " + clients.addresses());
               ServiceManager.tellReady(System.getenv());
+              BackgroundTraining.start();
             });
     Quarkus.waitForExit();
     return 0;

@@ -54,12 +54,11 @@ final class PackagedServer implements AutoCloseable {
         builder(folder).command(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
   }
 
-  /** Creates the class cache before a test class runs, so that no test's timeout includes that. */
+  /** Creates the class cache before a test class runs, so that no member begins a training run. */
   static final class ClassCache implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
-      Process launcher =
-          builder(Path.of("."), "server", "--help").redirectErrorStream(true).start();
+      Process launcher = builder(Path.of("."), "prepare").redirectErrorStream(true).start();
       String output = new String(launcher.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertEquals(0, launcher.waitFor(), output);
     }

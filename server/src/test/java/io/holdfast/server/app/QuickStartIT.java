@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -20,15 +21,18 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 @Timeout(600)
+@ExtendWith(PackagedServer.ClassCache.class)
 class QuickStartIT {
   @TempDir private Path folder;
 
   @Test
-  void isPreparedByTheFirstStartAlone() throws Exception {
-    run("first");
+  void membersAndCommandsUseThePreparedCache() throws Exception {
     assertTrue(hasArchive(), "the launcher has left no archive");
-    String second = run("second");
-    assertFalse(second.contains("creating the class cache"), second);
+    String log = run("member");
+    assertFalse(log.contains("class cache"), log);
+    assertTrue(
+        log.contains(" io.holdfast.server.app.Main source: shared objects file"),
+        "the member has no class cache");
 
     Path classes = folder.resolve("classes.log");
     ProcessBuilder help = new ProcessBuilder("../holdfast", "user", "--help");
@@ -58,6 +62,7 @@ class QuickStartIT {
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     launcher.environment().put("HOLDFAST_BUILD", "never");
+    launcher.environment().put("HOLDFAST_OPTS", "-Xlog:class+load");
     Process member = launcher.start();
     try {
       while (!Files.readString(log).contains("ready to serve client requests")) {
