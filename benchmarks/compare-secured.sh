@@ -4,9 +4,10 @@
 # which is holdfast, etcd or before:
 #
 #   secured light load, STORE     secured read of 40 MB, STORE     secured saturation, STORE
-#   secured change, STORE         secured start, STORE
+#   secured change, STORE         secured start, STORE             secured light load from Python, STORE
 
 certificates=$work/certificates
+venv=$root/benchmarks/target/venv
 member_tls=(--cert-file "$certificates/member.pem" --key-file "$certificates/member.key"
   --trusted-ca-file "$certificates/ca.pem" --client-cert-auth
   --peer-cert-file "$certificates/member.pem" --peer-key-file "$certificates/member.key"
@@ -116,6 +117,14 @@ check_rows() {
   ! grep -q '"discarded":[1-9]' "$work/rows.json" || echo "warning: other processes used a tenth of a core beside $1" >&2
 }
 
+# record_latencies STORE TITLE: of the puts and gets in $work/rows.json
+record_latencies() {
+  record "$1" "$2: put p50, ms" "$(field p50Millis)"
+  record "$1" "$2: put p99, ms" "$(field p99Millis)"
+  record "$1" "$2: get p50, ms" "$(field p50Millis 2)"
+  record "$1" "$2: get p99, ms" "$(field p99Millis 2)"
+}
+
 # 20 puts and 200 gets a second, from 20 s after the first write. Meanwhile the client warms up on another etcd.
 secured_light_load() {
   local store client_store
@@ -132,13 +141,36 @@ secured_light_load() {
     warm_bench "${load[@]}" --endpoints "$endpoints" --pids "$pids" --seconds "$light_seconds" >"$work/rows.json"
     stop_client
     check_rows "$store"
-    record "$store" "light load: put p50, ms" "$(field p50Millis)"
-    record "$store" "light load: put p99, ms" "$(field p99Millis)"
-    record "$store" "light load: get p50, ms" "$(field p50Millis 2)"
-    record "$store" "light load: get p99, ms" "$(field p99Millis 2)"
+    record_latencies "$store" "light load"
     record "$store" "light load: CPU of three members, % of a core" "$(light_cpu)"
     sleep "$idle"
     record "$store" "RSS of a member $idle s after the light load, MB" "$(resident "$pids" | median)"
+    discard_members
+  done
+}
+
+# install_python_client: the virtual environment is kept for later runs
+install_python_client() {
+  require python3
+  [ -x "$venv/bin/pip" ] || python3 -m venv "$venv"
+  "$venv/bin/pip" install --quiet --disable-pip-version-check -r "$root/benchmarks/python/requirements.txt" >&2
+  mkdir "$work/stubs"
+  "$venv/bin/python" -m grpc_tools.protoc -I "$root/api/src/main/proto" --python_out="$work/stubs" --grpc_python_out="$work/stubs" \
+    etcdserverpb/kv.proto etcdserverpb/header.proto mvccpb/kv.proto
+}
+
+# The same rates, one request at a time, with the keys of an application, for which Holdfast keeps a history. The members are new,
+# so that the other client has not warmed them.
+secured_python_load() {
+  local store
+  install_python_client
+  for store in "${stores[@]}"; do
+    start_secured "$store" 3 24500
+    administer role grant-permission writer readwrite config/shop/ --prefix
+    sleep_until $((first_write + 20000))
+    PYTHONPATH=$work/stubs "$venv/bin/python" "$root/benchmarks/python/light_load.py" --endpoints "$endpoints" --seconds "$light_seconds" \
+      --cacert "$certificates/ca.pem" --cert "$certificates/writer.pem" --key "$certificates/writer.key" >"$work/rows.json"
+    record_latencies "$store" "light load from Python"
     discard_members
   done
 }
@@ -261,6 +293,7 @@ build_instances() {
 
 secured_rows() {
   secured_row "light load" secured_light_load
+  secured_row "light load from Python" secured_python_load
   secured_row "read of 40 MB" secured_read
   secured_row saturation secured_saturation
   secured_row change secured_change

@@ -22,6 +22,7 @@
 #
 # HOLDFAST_OPTS applies to the members of both builds, and not to the load generator.
 #
+# The Python row needs python3, and installs grpcio under benchmarks/target.
 # Needs etcdctl, and an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder
 # on the disk of $TMPDIR (never a tmpfs), and is removed at the end. The quota is above what a long
 # run writes: nothing is compacted meanwhile.
