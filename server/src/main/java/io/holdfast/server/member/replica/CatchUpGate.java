@@ -28,6 +28,7 @@ public final class CatchUpGate {
   public static final Duration STATE_AGE_MAX = Duration.ofSeconds(2);
 
   private static final long AGE_NANOS_MAX = STATE_AGE_MAX.toNanos();
+  private static final long REFRESH_NANOS = AGE_NANOS_MAX / 4;
 
   private final MemberContext member;
   private final TimeoutCauses causes;
@@ -97,10 +98,25 @@ public final class CatchUpGate {
         .readIndex()
         .thenRun(
             () -> {
-              confirmedNanos.updateAndGet(last -> askedNanos - last > 0 ? askedNanos : last);
+              caughtUpTo(askedNanos);
               confirmedChanges = changes;
               joined.complete(null);
             });
+  }
+
+  /**
+   * Counts an applied command as a confirmation: its entry follows all that were committed when it
+   * was proposed. Frequent writes then need no read index.
+   */
+  void applied(long proposedNanos) {
+    if (proposedNanos - confirmedNanos.get() >= REFRESH_NANOS / 2) {
+      // Not at once: the listeners that keep rules and quotas current have yet to see this batch.
+      member.node().execute(() -> caughtUpTo(proposedNanos));
+    }
+  }
+
+  private void caughtUpTo(long nanos) {
+    confirmedNanos.updateAndGet(last -> nanos - last > 0 ? nanos : last);
   }
 
   /** Starts a write, at once if this member has recently caught up with its current leader. */
@@ -137,7 +153,7 @@ public final class CatchUpGate {
     if (confirmedChanges != leaderChanges.get() || ageNanos >= AGE_NANOS_MAX) {
       return false;
     }
-    if (ageNanos >= AGE_NANOS_MAX / 4 && refreshing.compareAndSet(false, true)) {
+    if (ageNanos >= REFRESH_NANOS && refreshing.compareAndSet(false, true)) {
       // After a failure the state grows too old, and the next write gets the error.
       confirm().whenComplete((done, failure) -> refreshing.set(false));
     }

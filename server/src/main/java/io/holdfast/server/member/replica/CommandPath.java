@@ -189,6 +189,7 @@ public final class CommandPath {
               member.config().timings().request(type, failure == null, member.nanoTime() - start);
               if (failure == null) {
                 answer.complete(new Response<>(member.header(result.revision()), result));
+                gate.applied(start);
               } else {
                 answer.completeExceptionally(own ? failure : explain(failure, start));
               }
