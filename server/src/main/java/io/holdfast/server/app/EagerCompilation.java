@@ -1,6 +1,13 @@
 package io.holdfast.server.app;
 
+import com.google.common.reflect.Reflection;
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.codec.log.LogAnnotation;
+import io.holdfast.server.undo.Undo;
+import io.holdfast.server.undo.UndoEntry;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
@@ -8,6 +15,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -46,8 +54,26 @@ final class EagerCompilation {
   /** Removes the directive a little later, so that requests do not wait for the compiler. */
   void started() {
     if (paced) {
+      initializeWriteClasses();
       CompletableFuture.delayedExecutor(SECONDS_AFTER_START, TimeUnit.SECONDS, Runnable::run)
           .execute(() -> run("Compiler.directives_remove"));
+    }
+  }
+
+  /**
+   * The JVM compiles a noted method only when all classes that it names are initialized. The write
+   * path names every kind of command, and would stay interpreted until each has occurred.
+   */
+  private static void initializeWriteClasses() {
+    for (Class<?> type :
+        List.of(
+            Command.class,
+            CommandResult.class,
+            Operation.class,
+            LogAnnotation.class,
+            Undo.class,
+            UndoEntry.class)) {
+      Reflection.initialize(type.getNestMembers());
     }
   }
 

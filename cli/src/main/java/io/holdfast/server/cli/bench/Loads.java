@@ -80,6 +80,19 @@ final class Loads {
             PutRequest.newBuilder().setKey(keys[random % keys.length]).setValue(value).build());
   }
 
+  /** Puts that each write a new number. */
+  Workload change() {
+    return new UnaryWorkload<>(
+        KVGrpc.getPutMethod(),
+        clients,
+        target -> {},
+        random ->
+            PutRequest.newBuilder()
+                .setKey(keys[random % keys.length])
+                .setValue(ByteString.copyFromUtf8(Integer.toString(random)))
+                .build());
+  }
+
   Workload get(boolean serializable) {
     return new UnaryWorkload<>(
         KVGrpc.getRangeMethod(),

@@ -42,6 +42,7 @@ public final class Rehearsal {
   private static final String TOKEN_USER = "person";
   private static final String PREFIX = "rehearsal/";
   private static final String APPLICATION = "config/rehearsal/";
+  private static final String UNCHECKED_APPLICATION = "config/unchecked/";
   private static final int KEYS = 200;
   private static final int KEY_BYTES = 18;
   private static final int VALUE_BYTES = 256;
@@ -50,6 +51,9 @@ public final class Rehearsal {
 
   /** In each of two rounds: together more than the 256 calls after which a method is noted. */
   private static final int REQUESTS_TO_FIRST = 150;
+
+  /** In each round, because a leader and a follower run different code. */
+  private static final int CHANGES = 300;
 
   private static final int CONNECTIONS = 6;
   private static final double LIGHT_RATE = 400;
@@ -128,7 +132,7 @@ public final class Rehearsal {
     store.roles().add(ROOT);
     store.users().grantRole(ROOT, ROOT);
     store.roles().add(USER);
-    for (String prefix : List.of(PREFIX, APPLICATION)) {
+    for (String prefix : List.of(PREFIX, APPLICATION, UNCHECKED_APPLICATION)) {
       store.roles().grantPermission(USER, Permission.readWrite(KeyRange.prefix(prefix)));
     }
     store.users().addWithoutPassword(USER);
@@ -167,6 +171,8 @@ public final class Rehearsal {
       Loads checked = property("42");
       load(first, checked.put(), REQUESTS_TO_FIRST);
       load(first, checked.get(false), REQUESTS_TO_FIRST);
+      // The history records a changed value with other code than one that is written again.
+      load(first, new Loads(UNCHECKED_APPLICATION, 10, 0, 0, 1).change(), CHANGES);
     }
     new MemberHttpClient(user, new Action("check", "the member's health", "")).text("/health");
   }
