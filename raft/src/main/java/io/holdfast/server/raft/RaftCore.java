@@ -483,12 +483,13 @@ public final class RaftCore {
       return Optional.empty();
     }
     long commit = Math.min(member.log.commitIndex(), member.log.persistedIndex());
-    HardState now = new HardState(member.term, member.vote, commit);
-    if (now.equals(emitted)) {
+    if (commit == emitted.commit()
+        && member.term == emitted.term()
+        && member.vote == emitted.vote()) {
       return Optional.empty();
     }
-    emitted = now;
-    return Optional.of(now);
+    emitted = new HardState(member.term, member.vote, commit);
+    return Optional.of(emitted);
   }
 
   /**

@@ -147,8 +147,15 @@ public final class AuthGate implements ServerInterceptor {
 
   /** A gateway calls with a certificate of its own, which does not say for whom it calls. */
   private static Optional<String> certifiedName(ServerCall<?, ?> call, Metadata headers) {
-    return CertifiedName.of(call, headers)
-        .filter(name -> headers.keys().stream().noneMatch(key -> key.startsWith(OF_GATEWAY)));
+    Optional<String> name = CertifiedName.of(call, headers);
+    if (name.isPresent()) {
+      for (String key : headers.keys()) {
+        if (key.startsWith(OF_GATEWAY)) {
+          return Optional.empty();
+        }
+      }
+    }
+    return name;
   }
 
   private static Optional<String> token(Metadata headers) {

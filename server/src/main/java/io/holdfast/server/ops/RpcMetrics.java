@@ -24,7 +24,20 @@ public final class RpcMetrics {
   private record Outcome(Method method, String code) {}
 
   /** What a client says of its API, and whether it called once or holds a stream. */
-  record Client(String apiVersion, String type) {}
+  record Client(String apiVersion, String type) {
+    // The generated methods are slow until C2 has compiled them (ADR 88).
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Client that
+          && apiVersion.equals(that.apiVersion)
+          && type.equals(that.type);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * apiVersion.hashCode() + type.hashCode();
+    }
+  }
 
   private static final int CLIENTS_MAX = 64;
   private static final int API_VERSION_LENGTH_MAX = 32;

@@ -19,7 +19,20 @@ public final class WorkTimings implements MemberTimings {
    * @param operation etcd's name of a command
    * @param accepted false when it was refused
    */
-  record Execution(String operation, boolean accepted) {}
+  record Execution(String operation, boolean accepted) {
+    // The generated methods are slow until C2 has compiled them (ADR 88).
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Execution that
+          && accepted == that.accepted
+          && operation.equals(that.operation);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * operation.hashCode() + Boolean.hashCode(accepted);
+    }
+  }
 
   private final DurationHistogram walWrite = DurationHistogram.ofMillis(1, 14);
   private final DurationHistogram walSync = DurationHistogram.ofMillis(1, 14);

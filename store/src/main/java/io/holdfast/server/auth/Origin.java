@@ -11,4 +11,9 @@ package io.holdfast.server.auth;
 public record Origin(String address, String call, long timeMillis) {
   /** What is not audited. */
   public static final Origin UNKNOWN = new Origin("", "", 0);
+
+  /** Whether this differs from {@link #UNKNOWN}. */
+  public boolean isKnown() {
+    return timeMillis != 0 || !address.isEmpty() || !call.isEmpty();
+  }
 }

@@ -6,6 +6,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.index.KeyTree;
 import io.holdfast.server.mvcc.index.KeyVersion;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class WriteTxn {
   private long keysAdded;
   private List<Event> events = List.of();
   private long eventBytes;
+
+  /** What the last put replaced, if that was cached and older than this transaction; else null. */
+  private KeyValue replaced;
 
   WriteTxn(
       MvccStore store,
@@ -90,6 +94,9 @@ public final class WriteTxn {
   /** The key as it was before this transaction. */
   public Optional<KeyValue> getBefore(Key key) {
     requireOpen();
+    if (replaced != null && Arrays.equals(replaced.key(), key.bytes())) {
+      return Optional.of(replaced);
+    }
     try {
       return Optional.ofNullable(reader.get(key.bytes(), beginRevision));
     } catch (StoreReader.Overtaken e) {
@@ -196,6 +203,7 @@ public final class WriteTxn {
   public long end() {
     requireOpen();
     open = false;
+    replaced = null;
     store.totals().countTxn(ranges, puts, bytesPut, deletes);
     if (changes == 0) {
       return beginRevision;
@@ -225,6 +233,10 @@ public final class WriteTxn {
       store.indexSize().added(key);
     }
     byte[] valueBefore = before == null ? null : cache.release(before);
+    replaced =
+        alive && valueBefore != null && before.modRevision < main
+            ? KeyValue.of(before, valueBefore)
+            : null;
     if (!alive) {
       keysAdded++;
     }

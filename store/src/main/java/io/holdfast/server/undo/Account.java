@@ -26,11 +26,12 @@ final class Account {
     static final Name DELETED = new Name(Kind.DELETED, UndoTable.NO_NAME);
   }
 
-  private static final Comparator<Account> BY_NAME =
-      Comparator.comparing((Account one) -> one.name.kind())
-          .thenComparing(one -> one.name.prefix());
+  private static final Comparator<Account> BY_NAME = Account::compareNames;
   private static final Comparator<Account> BY_BYTES =
-      Comparator.comparingLong((Account one) -> one.bytes).thenComparing(BY_NAME);
+      (one, other) ->
+          one.bytes == other.bytes
+              ? compareNames(one, other)
+              : Long.compare(one.bytes, other.bytes);
   private static final Comparator<Account> BY_LAYERS =
       Comparator.comparingInt((Account one) -> one.layers).thenComparing(BY_NAME);
   private static final Comparator<Account> OLDEST_DELETION_LAST =
@@ -61,6 +62,12 @@ final class Account {
   Account(Name name) {
     this.name = name;
     this.byLayers = new TreeSet<>(name.kind() == Kind.DELETED ? OLDEST_DELETION_LAST : BY_LAYERS);
+  }
+
+  private static int compareNames(Account one, Account other) {
+    return one.name.kind() == other.name.kind()
+        ? one.name.prefix().compareTo(other.name.prefix())
+        : one.name.kind().compareTo(other.name.kind());
   }
 
   /** Finds or creates a child, which must then be charged with a layer. */

@@ -21,6 +21,11 @@ public record Annotation(long timeMillis, String message, String origin, boolean
     return message.isEmpty() ? NONE : new Annotation(0, message, "");
   }
 
+  /** Whether this equals {@link #NONE}. */
+  public boolean isEmpty() {
+    return timeMillis == 0 && message.isEmpty() && origin.isEmpty() && !reserve;
+  }
+
   public Annotation at(long millis) {
     return new Annotation(millis, message, origin, reserve);
   }

@@ -5,11 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.function.ToLongFunction;
 
-/** The figures of one layer. Changed by the loop thread, through {@link Ledgers#update}. */
+/** The figures of one layer. Changed by the loop thread, through {@link Ledgers}. */
 final class Ledger {
   private static final int BYTES = 7 * Long.BYTES + 1;
 
-  static final Comparator<Ledger> BY_SIZE = orderedBy(ledger -> ledger.bytes);
+  static final Comparator<Ledger> BY_SIZE =
+      (one, other) ->
+          one.bytes == other.bytes
+              ? one.layer.compareTo(other.layer)
+              : Long.compare(one.bytes, other.bytes);
   static final Comparator<Ledger> BY_CREATION = orderedBy(ledger -> ledger.created);
   static final Comparator<Ledger> BY_LAST_ENTRY = orderedBy(ledger -> ledger.newestLast);
 

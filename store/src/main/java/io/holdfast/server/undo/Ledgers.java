@@ -4,15 +4,11 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -26,8 +22,7 @@ final class Ledgers {
   private final Runnable progress;
   private final NavigableMap<Key, Ledger> byLayer = new TreeMap<>();
   private final Accounts accounts;
-  private final NavigableSet<Ledger> unsaved =
-      new TreeSet<>(Comparator.comparing(ledger -> ledger.layer));
+  private final NavigableMap<Key, Ledger> unsaved = new TreeMap<>();
   private final AtomicLong totalBytes = new AtomicLong();
 
   Ledgers(
@@ -67,7 +62,7 @@ final class Ledgers {
     table.putRevision(UndoTable.APPLICATION, application, floor);
     ledger = new Ledger(layer, revision, floor);
     add(ledger);
-    unsaved.add(ledger);
+    markUnsaved(ledger);
     return ledger;
   }
 
@@ -78,7 +73,9 @@ final class Ledgers {
       if (!hasKeys(txn, oldest.layer)) {
         return oldest;
       }
-      update(oldest, ledger -> ledger.mayBeEmpty = false);
+      account.possiblyEmpty.remove(oldest);
+      oldest.mayBeEmpty = false;
+      markUnsaved(oldest);
     }
     return account.byCreation.last();
   }
@@ -100,7 +97,7 @@ final class Ledgers {
     unindex(ledger);
     accounts.remove(ledger);
     byLayer.remove(ledger.layer);
-    unsaved.remove(ledger);
+    unsaved.remove(ledger.layer);
     if (hasLayers(application)) {
       return;
     }
@@ -179,28 +176,49 @@ final class Ledgers {
     ledger.floor = oldest.lastRevision();
     table.put(ledger);
     long bytes = table.removeEntry(ledger.layer, oldest.firstRevision());
-    update(
-        ledger,
-        one -> {
-          one.entries--;
-          one.bytes -= bytes;
-        });
+    resize(ledger, -1, -bytes);
     progress.run();
   }
 
-  void update(Ledger ledger, Consumer<Ledger> change) {
-    long before = ledger.bytes;
-    unindex(ledger);
-    change.accept(ledger);
-    index(ledger);
-    charge(ledger, ledger.bytes - before);
-    unsaved.add(ledger);
+  /** Notes a revision that does more than write the same values again. */
+  void changed(Ledger ledger, long revision, boolean deletes) {
+    ledger.lastChange = revision;
+    if (deletes) {
+      ledger.mayBeEmpty = true;
+      ledger.account.possiblyEmpty.add(ledger);
+    }
+    markUnsaved(ledger);
+  }
+
+  /** Sets the revisions of the newest entry. */
+  void setNewest(Ledger ledger, long first, long last) {
+    boolean indexed = ledger.mayBeEmpty && ledger.account.possiblyEmpty.remove(ledger);
+    ledger.newestFirst = first;
+    ledger.newestLast = last;
+    if (indexed) {
+      ledger.account.possiblyEmpty.add(ledger);
+    }
+    markUnsaved(ledger);
+  }
+
+  void resize(Ledger ledger, int moreEntries, long moreBytes) {
+    ledger.account.bySize.remove(ledger);
+    ledger.entries += moreEntries;
+    ledger.bytes += moreBytes;
+    ledger.account.bySize.add(ledger);
+    charge(ledger, moreBytes);
+    markUnsaved(ledger);
+  }
+
+  private void markUnsaved(Ledger ledger) {
+    unsaved.put(ledger.layer, ledger);
   }
 
   /** To be called before the revision is published. */
   void save() {
-    unsaved.forEach(table::put);
-    unsaved.clear();
+    while (!unsaved.isEmpty()) {
+      table.put(unsaved.pollFirstEntry().getValue());
+    }
   }
 
   private void add(Ledger ledger) {

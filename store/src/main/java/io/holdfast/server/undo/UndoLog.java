@@ -12,9 +12,9 @@ import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -37,7 +37,7 @@ public final class UndoLog {
   private final SortedMap<Key, SortedMap<Key, Undo>> rewritten = new TreeMap<>();
 
   /** The layers in which the transaction has deleted keys. */
-  private final SortedSet<Key> shrunk = new TreeSet<>();
+  private final NavigableSet<Key> shrunk = new TreeSet<>();
 
   private volatile Ledgers ledgers;
   private volatile RecordedLayers layers;
@@ -141,17 +141,13 @@ public final class UndoLog {
     if (isLost(ledger)) {
       return;
     }
-    Undo undo = txn.getBefore(key).map(before -> undoOf(before, value)).orElse(Undo.ABSENT);
+    Optional<KeyValue> before = txn.getBefore(key);
+    Undo undo = before.isPresent() ? undoOf(before.get(), value) : Undo.ABSENT;
     if (undo.isRewrite()) {
       rewritten.computeIfAbsent(layer, first -> new TreeMap<>()).put(key, undo);
       return;
     }
-    ledgers.update(
-        ledger,
-        one -> {
-          one.lastChange = entry.lastRevision();
-          one.mayBeEmpty |= value == null;
-        });
+    ledgers.changed(ledger, entry.lastRevision(), value == null);
     if (ledger.newestLast != entry.lastRevision()) {
       startEntry(ledger);
     }
@@ -162,7 +158,7 @@ public final class UndoLog {
     return new Undo(
         before.modRevision(),
         Undo.isLease(before.leaseId()),
-        Optional.of(before.value()).filter(old -> !Arrays.equals(old, value)));
+        Arrays.equals(before.value(), value) ? Optional.empty() : Optional.of(before.value()));
   }
 
   private Ledger ledgerOf(WriteTxn txn, Key layer) {
@@ -175,21 +171,14 @@ public final class UndoLog {
   }
 
   private void startEntry(Ledger ledger) {
-    long bytes = table.put(ledger.layer, entry);
-    ledgers.update(
-        ledger,
-        one -> {
-          one.newestFirst = entry.firstRevision();
-          one.newestLast = entry.lastRevision();
-          one.entries++;
-          one.bytes += bytes;
-        });
+    ledgers.resize(ledger, 1, table.put(ledger.layer, entry));
+    ledgers.setNewest(ledger, entry.firstRevision(), entry.lastRevision());
   }
 
   private void add(WriteTxn txn, Ledger ledger, Key key, Undo undo) {
     if (!isLost(ledger)) {
       long bytes = table.add(ledger.layer, ledger.newestFirst, key, undo);
-      ledgers.update(ledger, one -> one.bytes += bytes);
+      ledgers.resize(ledger, 0, bytes);
       ledgers.trim(ledger, txn);
     }
   }
@@ -199,19 +188,18 @@ public final class UndoLog {
     if (entry == null) {
       return;
     }
-    rewritten.forEach(
-        (layer, keys) -> {
-          Ledger ledger = ledgerOf(txn, layer);
-          if (!isLost(ledger) && ledger.newestLast != entry.lastRevision() && !extend(ledger)) {
-            startEntry(ledger);
-          }
-          keys.forEach((key, undo) -> add(txn, ledger, key, undo));
-        });
-    rewritten.clear();
-    for (Key layer : shrunk) {
-      ledgers.accounts().markUnchecked(RecordedLayers.applicationOf(layer), entry.lastRevision());
+    while (!rewritten.isEmpty()) {
+      Key layer = rewritten.firstKey();
+      Ledger ledger = ledgerOf(txn, layer);
+      if (!isLost(ledger) && ledger.newestLast != entry.lastRevision() && !extend(ledger)) {
+        startEntry(ledger);
+      }
+      rewritten.remove(layer).forEach((key, undo) -> add(txn, ledger, key, undo));
     }
-    shrunk.clear();
+    while (!shrunk.isEmpty()) {
+      Key application = RecordedLayers.applicationOf(shrunk.pollFirst());
+      ledgers.accounts().markUnchecked(application, entry.lastRevision());
+    }
     ledgers.save();
     entry = null;
   }
@@ -230,7 +218,7 @@ public final class UndoLog {
     table.put(
         ledger.layer,
         new UndoEntry(ledger.newestFirst, entry.lastRevision(), entry.user(), entry.annotation()));
-    ledgers.update(ledger, one -> one.newestLast = entry.lastRevision());
+    ledgers.setNewest(ledger, ledger.newestFirst, entry.lastRevision());
     return true;
   }
 

@@ -223,13 +223,16 @@ public final class UndoTable {
   /** Returns what it counts toward the bounds. */
   long put(Key layer, UndoEntry entry) {
     Annotation annotation = entry.annotation();
-    List<byte[]> texts =
-        List.of(utf8(entry.user()), utf8(annotation.message()), utf8(annotation.origin()));
-    ByteBuffer out =
-        ByteBuffer.allocate(
-            2 * Long.BYTES + texts.stream().mapToInt(text -> Integer.BYTES + text.length).sum());
+    byte[][] texts = {utf8(entry.user()), utf8(annotation.message()), utf8(annotation.origin())};
+    int bytes = 2 * Long.BYTES;
+    for (byte[] text : texts) {
+      bytes += Integer.BYTES + text.length;
+    }
+    ByteBuffer out = ByteBuffer.allocate(bytes);
     out.putLong(entry.lastRevision()).putLong(annotation.timeMillis());
-    texts.forEach(text -> out.putInt(text.length).put(text));
+    for (byte[] text : texts) {
+      out.putInt(text.length).put(text);
+    }
     return write(key(ENTRY, layer, entry.firstRevision()), true, out.array());
   }
 
@@ -245,10 +248,9 @@ public final class UndoTable {
     if (bucket.get(key).isPresent()) {
       return 0;
     }
-    ByteBuffer out =
-        ByteBuffer.allocate(Long.BYTES + 1 + undo.value().map(value -> value.length).orElse(0));
-    out.putLong(undo.modRevision()).put((byte) (undo.leased() ? 1 : 0));
-    undo.value().ifPresent(out::put);
+    byte[] value = undo.value().orElse(new byte[0]);
+    ByteBuffer out = ByteBuffer.allocate(Long.BYTES + 1 + value.length);
+    out.putLong(undo.modRevision()).put((byte) (undo.leased() ? 1 : 0)).put(value);
     return write(key, undo.value().isPresent(), out.array());
   }
 

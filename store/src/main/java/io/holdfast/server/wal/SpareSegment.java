@@ -25,6 +25,12 @@ final class SpareSegment {
   static final String NAME = "spare.tmp";
 
   /**
+   * Linux caches a file in folios as large as its writes, and every later sync visits all blocks of
+   * a changed folio.
+   */
+  private static final int WRITE_BYTES_MAX = 64 << 10;
+
+  /**
    * A file that holds zeros only, all synced, still under its spare name.
    *
    * @param sizeBytes its length
@@ -191,7 +197,7 @@ final class SpareSegment {
       disk.syncDirectory(directory);
       file = disk.open(path(), Disk.Mode.WRITE);
     }
-    ByteBuffer zeros = ByteBuffer.allocateDirect(stepBytes);
+    ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(stepBytes, WRITE_BYTES_MAX));
     long filled = fillSteps(file, targetBytes, zeros);
     if (file.size() > filled) {
       file.truncate(filled);
@@ -223,7 +229,7 @@ final class SpareSegment {
   }
 
   private Prepared extend(Prepared taken, long minBytes) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(stepBytes);
+    ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(stepBytes, WRITE_BYTES_MAX));
     long filled = taken.sizeBytes();
     while (filled < minBytes) {
       filled = writeZeros(taken.file(), filled, minBytes, zeros);
@@ -231,11 +237,12 @@ final class SpareSegment {
     return new Prepared(taken.file(), filled);
   }
 
-  private static long writeZeros(DiskFile file, long filled, long targetBytes, ByteBuffer zeros)
+  private long writeZeros(DiskFile file, long filled, long targetBytes, ByteBuffer zeros)
       throws IOException {
-    zeros.clear().limit((int) Math.min(zeros.capacity(), targetBytes - filled));
-    long next = filled + zeros.remaining();
-    file.write(zeros, filled);
+    long next = Math.min(filled + stepBytes, targetBytes);
+    for (long at = filled; at < next; at += zeros.capacity()) {
+      file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), next - at)), at);
+    }
     file.sync();
     return next;
   }

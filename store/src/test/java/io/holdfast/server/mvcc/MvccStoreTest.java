@@ -69,6 +69,24 @@ class MvccStoreTest {
   }
 
   @Test
+  void theVersionBeforeATransactionIgnoresItsOwnWrites() {
+    Key key = Key.of("a");
+    long revision = put("a", "old", 7);
+    WriteTxn txn = store.beginWrite();
+    for (String value : List.of("first", "second")) {
+      txn.put(key, bytes(value), 0);
+      KeyValue before = txn.getBefore(key).orElseThrow();
+      assertArrayEquals(bytes("old"), before.value());
+      assertEquals(revision, before.modRevision());
+      assertEquals(7, before.leaseId());
+      assertEquals(Optional.empty(), txn.getBefore(Key.of("b")));
+    }
+    txn.end();
+    put("a", "third");
+    assertArrayEquals(bytes("third"), store.beginWrite().getBefore(key).orElseThrow().value());
+  }
+
+  @Test
   void countsUseAsEtcdDoes() {
     WriteTxn txn = store.beginWrite();
     txn.put(Key.of("a"), bytes("123"), 0);

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +44,20 @@ class SpareSegmentTest {
     assertArrayEquals(new byte[3000], disk.content(spare.path()));
     assertArrayEquals(new byte[3000], disk.powerCut(new java.util.Random(1)).content(spare.path()));
     assertFalse(disk.exists(OLD));
+  }
+
+  @Test
+  void aLargeStepIsFilledWithSmallWrites() throws IOException {
+    byte[] old = new byte[300_000];
+    Arrays.fill(old, (byte) 1);
+    disk.open(OLD, Disk.Mode.WRITE).write(ByteBuffer.wrap(old), 0);
+    int[] writesLeft = {5};
+    SpareSegment large = new SpareSegment(fullAfter(writesLeft), DIRECTORY, 1 << 20, tasks::add);
+    large.recycle(OLD, old.length);
+    run();
+    assertEquals(0, writesLeft[0]);
+    assertArrayEquals(
+        new byte[old.length], disk.powerCut(new java.util.Random(1)).content(large.path()));
   }
 
   @Test

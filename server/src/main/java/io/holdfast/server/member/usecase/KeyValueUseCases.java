@@ -52,10 +52,8 @@ record KeyValueUseCases(
 
   @Override
   public KeyValueService as(Caller other) {
-    return other.equals(caller)
-        ? this
-        : new KeyValueUseCases(
-            replica, readChecks, hidden, other, memory, exemptions, message, notes);
+    return new KeyValueUseCases(
+        replica, readChecks, hidden, other, memory, exemptions, message, notes);
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.CommittedRevision;
+import io.holdfast.server.mvcc.Event;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
@@ -365,12 +366,20 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   @Override
   public void batchApplied(List<CommittedRevision> committed) {
     for (CommittedRevision revision : committed) {
-      if (revision.isLarge()
-          || revision.events().stream().anyMatch(one -> RULES.contains(one.keyValue().key()))) {
+      if (revision.isLarge() || changesRules(revision.events())) {
         stateReplaced(member.store());
         return;
       }
     }
+  }
+
+  private static boolean changesRules(List<Event> events) {
+    for (Event event : events) {
+      if (RULES.contains(event.keyValue().key())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -1,12 +1,10 @@
 package io.holdfast.server.transport.direct;
 
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.internal.PlatformDependent;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -42,8 +40,9 @@ final class FrameSocket implements AutoCloseable {
     this.tls = tls;
   }
 
+  /** On the heap, because the JDK's ciphers work on arrays. */
   private static ByteBuffer emptyBuffer() {
-    return ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
+    return ByteBuffer.allocate(BUFFER_BYTES).flip();
   }
 
   /** Performs the TLS handshake, if any, in blocking mode. */
@@ -200,11 +199,10 @@ final class FrameSocket implements AutoCloseable {
     return progress;
   }
 
-  /** Frees the socket and all native memory; no other thread may use this any more. */
+  /** Frees the socket and the TLS engine; no other thread may use this any more. */
   @Override
   public void close() {
     DirectPort.close(channel);
     tls.ifPresent(ReferenceCountUtil::release);
-    List.of(plainOut, wireOut, plainIn, wireIn).forEach(PlatformDependent::freeDirectBuffer);
   }
 }

@@ -87,10 +87,10 @@ public final class CommandCodec implements CommandFormat {
       header.setByCluster(true);
     }
     Origin origin = caller.origin();
-    if (!origin.equals(Origin.UNKNOWN)) {
+    if (origin.isKnown()) {
       header.setAddress(origin.address()).setCall(origin.call()).setTimeMillis(origin.timeMillis());
     }
-    if (!annotation.equals(Annotation.NONE)) {
+    if (!annotation.isEmpty()) {
       header.setAnnotation(annotation(requestId, annotation));
     }
     return header.build();
