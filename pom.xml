@@ -571,6 +571,9 @@
     <!-- "mvnw verify" without the executions that "mvnw test" runs; .ci/run calls one after the other. -->
     <profile>
       <id>long-suites</id>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
       <build>
         <pluginManagement>
           <plugins>
@@ -592,6 +595,9 @@
     <!-- Looks for mistakes in the files that lint.files names; see .ci/lint. -->
     <profile>
       <id>lint</id>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
       <properties>
         <!-- A regular expression for names, each with its last folder. -->
         <lint.files>.*</lint.files>

@@ -42,9 +42,9 @@ report() {
   heading "| secured; lower is better | Holdfast | etcd | times etcd |${before:+ the build before | times etcd | Holdfast, times the build before |}"
   for measure in "${measures[@]}"; do
     medians=()
-    for store in holdfast etcd before; do medians+=("$(median <<<"${samples[$store $measure]:-0}")"); done
+    for store in holdfast etcd before; do medians+=("${samples[$store $measure]:+$(median <<<"${samples[$store $measure]}")}"); done
     awk -v measure="$measure" -v ours="${medians[0]}" -v etcd="${medians[1]}" -v former="${medians[2]}" -v before="${before:+yes}" '
-      function figure(x) { return x ? sprintf(x < 30 ? "%.2f" : "%.0f", x) : "-" }
+      function figure(x) { return x != "" ? sprintf(x < 30 ? "%.2f" : "%.0f", x) : "-" }
       function ratio(x, y) { return x && y ? sprintf("%.2f", x / y) : "-" }
       BEGIN {
         printf "| %s | %s | %s | **%s** |", measure, figure(ours), figure(etcd), ratio(ours, etcd)

@@ -6,17 +6,11 @@
 #
 # CONFIG SOURCES of the instances (default: 50) are real ones. The others make the same calls, and need less CPU time of their own.
 # Fails if the idle members together use a tenth of a core or more, or if a stage takes a second or more at the 99th percentile.
-# HOLDFAST_BUILD=never uses what is built. BASELINE is the launcher of an earlier build, whose members are measured first,
-# with generated instances that neither join nor report evidence.
+# HOLDFAST_BUILD=never uses what is built.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 instances=${1:-1000} size=${2:-3} warm_up=${3:-60} real=${4:-50}
-if [ -n "${BASELINE:-}" ]; then
-  echo "$BASELINE:"
-  SERVER=$(realpath "$BASELINE") EARLIER_INSTANCES=true BASELINE='' "${BASH_SOURCE[0]}" "$@" || echo "the baseline has failed or missed a target"
-  echo "this build:"
-fi
 cd "$root"
 # shellcheck source=benchmarks/measure-lib.sh
 source benchmarks/measure-lib.sh

@@ -1,5 +1,7 @@
 package io.holdfast.benchmarks;
 
+import io.holdfast.benchmarks.fleet.GeneratedInstance;
+import io.holdfast.benchmarks.fleet.SharedTransport;
 import io.holdfast.config.HoldfastConfigSourceProvider;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
@@ -16,8 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,7 +27,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * What reporting instances cost an idle store, and how long a stage takes to reach them. Each has a
- * connection and a lease of its own, and is a ConfigSource or a {@link ProtocolInstance}. Needs a
+ * connection and a lease of its own, and is a ConfigSource or a {@link GeneratedInstance}. Needs a
  * class path without CDI.
  */
 public final class RolloutMeasurement {
@@ -84,11 +85,13 @@ public final class RolloutMeasurement {
 
   private void startInstances(int count, int real) throws InterruptedException {
     connection.put(KEY, "stored");
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    List<String> endpoints = connection.endpoints();
+    SharedTransport transport = new SharedTransport();
+    String url = System.getProperty("holdfast.config.url");
     while (sources.size() < count - real) {
-      sources.add(
-          new ProtocolInstance(endpoints.get(sources.size() % endpoints.size()), timer)::value);
+      GeneratedInstance instance =
+          new GeneratedInstance(transport, url, Map.of(), "shop", List.of(), (same, key) -> {});
+      instance.started().join();
+      sources.add(instance::triedValue);
     }
     while (sources.size() < count) {
       ClassLoader loader = new URLClassLoader(new URL[0], getClass().getClassLoader());

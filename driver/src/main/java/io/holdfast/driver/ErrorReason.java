@@ -36,5 +36,7 @@ public enum ErrorReason {
   /** Authentication cannot be enabled without a user {@code root} that has the root role. */
   ROOT_USER_REQUIRED,
   /** A member or the credentials provider did not respond in time; it may only be slow. */
-  SLOW_RESPONSE
+  SLOW_RESPONSE,
+  /** A member has refused the connection, because its heap has no room for more. */
+  TOO_MANY_CONNECTIONS
 }

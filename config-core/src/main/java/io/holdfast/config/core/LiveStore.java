@@ -588,6 +588,11 @@ public abstract class LiveStore implements AutoCloseable {
     }
 
     @Override
+    public void onReportSpread(long millis) {
+      report.ifPresent(instance -> instance.delay().spreadOver(millis));
+    }
+
+    @Override
     public ConfigSnapshot stored() {
       return loaded.getCount() == 0
           ? ofKeys()
@@ -662,11 +667,10 @@ public abstract class LiveStore implements AutoCloseable {
       }
     }
 
-    /** Refused credentials say more than a timeout before or after them. */
+    /** A refusal says more than a timeout before or after it. */
     @Override
     public void onRetryFailed(HoldfastException cause) {
-      if (StatusTracker.refusesCredentials(cause)
-          && lastFailure.filter(StatusTracker::refusesCredentials).isEmpty()) {
+      if (StatusTracker.isNewRefusal(cause, lastFailure)) {
         onDisconnected(cause);
       }
     }

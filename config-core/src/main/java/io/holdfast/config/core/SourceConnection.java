@@ -8,10 +8,11 @@ import io.holdfast.driver.InvalidUrlException;
 import java.util.Properties;
 
 /** Opens the connection of a source, with defaults that suit many applications of one store. */
-final class SourceConnection {
+public final class SourceConnection {
   private SourceConnection() {}
 
-  static Connection open(SourceSettings settings) {
+  /** The driver properties that apply unless the application sets them. */
+  public static Properties defaults(boolean reports) {
     Properties properties = new Properties();
     // Short, so that a start without a store can soon say why there is none; the URL may differ.
     properties.setProperty("requestTimeout", "2s");
@@ -21,7 +22,7 @@ final class SourceConnection {
     properties.setProperty("watchReturn", "3s");
     properties.setProperty("backoffMin", "1s");
     properties.setProperty("backoffMax", "10s");
-    if (settings.report().isPresent()) {
+    if (reports) {
       // Each instance renews a lease, and there may be thousands.
       properties.setProperty("batchRenewals", "true");
       properties.setProperty("stickyHost", "true");
@@ -30,6 +31,11 @@ final class SourceConnection {
       properties.setProperty("keepAliveTime", "10s");
       properties.setProperty("keepAliveTimeout", "5s");
     }
+    return properties;
+  }
+
+  static Connection open(SourceSettings settings) {
+    Properties properties = defaults(settings.report().isPresent());
     settings.driverProperties().forEach(properties::setProperty);
     try {
       return Drivers.connect(settings.url(), properties);

@@ -117,6 +117,9 @@ final class StatusTracker {
     if (failure.filter(StatusTracker::refusesCredentials).isPresent()) {
       return "refuses the credentials";
     }
+    if (failure.filter(StatusTracker::isFull).isPresent()) {
+      return "refuses further connections";
+    }
     return failure.filter(one -> is(one, ErrorState.PERMISSION_DENIED)).isPresent()
         ? "denies access"
         : "is unreachable";
@@ -142,6 +145,17 @@ final class StatusTracker {
   /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
   static boolean isTimeout(HoldfastException failure) {
     return failure.reason() == ErrorReason.SLOW_RESPONSE;
+  }
+
+  static boolean isNewRefusal(Throwable failure, Optional<Throwable> last) {
+    return last.filter(StatusTracker::refusesCredentials).isEmpty()
+        && (refusesCredentials(failure)
+            || (isFull(failure) && last.filter(StatusTracker::isFull).isEmpty()));
+  }
+
+  private static boolean isFull(Throwable failure) {
+    return failure instanceof HoldfastException known
+        && known.reason() == ErrorReason.TOO_MANY_CONNECTIONS;
   }
 
   static boolean refusesCredentials(Throwable failure) {

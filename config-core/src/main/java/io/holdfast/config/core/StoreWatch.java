@@ -47,6 +47,9 @@ final class StoreWatch {
     /** Precedes each listing and batch, with the keys that result from it. */
     void onSource(SourceKeys source);
 
+    /** See {@link ClusterListener#onReportSpread}. */
+    default void onReportSpread(long millis) {}
+
     /** The store lacks the expected name. A listing follows once a store has it. */
     void onWrongStore(String reason);
 
@@ -156,6 +159,11 @@ final class StoreWatch {
     @Override
     public void onCluster(Cluster listed) {
       inOrder(() -> cluster = listed);
+    }
+
+    @Override
+    public void onReportSpread(long millis) {
+      inOrder(() -> receiver.onReportSpread(millis));
     }
 
     @Override

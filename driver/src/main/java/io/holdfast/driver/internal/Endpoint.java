@@ -23,6 +23,12 @@ final class Endpoint {
   private static final int DOUBLINGS_MAX = 16;
   private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+  /** For how long a member that has accepted a connection may take to begin its handshake. */
+  private static final long CONNECTING_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+  /** A little more than the interval between the renewals of an instance's lease. */
+  private static final long RENEWED_NANOS_MAX = TimeUnit.SECONDS.toNanos(6);
+
   private final HostAndPort address;
   private final ChannelFactory factory;
   private final DriverThreads threads;
@@ -41,6 +47,9 @@ final class Endpoint {
   private volatile long heardNanos = System.nanoTime();
   private volatile boolean avoided;
   private volatile long avoidedUntilNanos;
+  private volatile long connectingNanos = System.nanoTime();
+  private volatile long readyNanos = connectingNanos;
+  private volatile long renewedNanos = connectingNanos - RENEWED_NANOS_MAX;
   private final Runnable onOutage;
 
   /**
@@ -103,6 +112,7 @@ final class Endpoint {
     if (channel == null || isBroken(channel)) {
       ManagedChannel broken = channel;
       ManagedChannel opened = factory.open(address, threads);
+      connectingNanos = System.nanoTime();
       forgetAddressesOnceLost(opened, ConnectivityState.IDLE);
       if (broken != null) {
         // Not at once: requests on an older connection of it may still be answered.
@@ -125,11 +135,16 @@ final class Endpoint {
    * A lost connection is made anew when the next request comes, perhaps much later. Until then
    * somebody else may have been given the address, so the name has to be looked up again.
    */
-  private static void forgetAddressesOnceLost(ManagedChannel open, ConnectivityState before) {
+  private void forgetAddressesOnceLost(ManagedChannel open, ConnectivityState before) {
     open.notifyWhenStateChanged(
         before,
         () -> {
           ConnectivityState now = open.getState(false);
+          if (now == ConnectivityState.CONNECTING) {
+            connectingNanos = System.nanoTime();
+          } else if (now == ConnectivityState.READY) {
+            readyNanos = System.nanoTime();
+          }
           if (before == ConnectivityState.READY && now == ConnectivityState.IDLE) {
             open.enterIdle();
           }
@@ -142,6 +157,43 @@ final class Endpoint {
   private static boolean isBroken(ManagedChannel candidate) {
     ConnectivityState state = candidate.getState(false);
     return state == ConnectivityState.TRANSIENT_FAILURE;
+  }
+
+  private boolean isIn(ConnectivityState state) {
+    ManagedChannel present = channel;
+    return present != null && present.getState(false) == state;
+  }
+
+  /** Whether a connection is being established, and may yet succeed. */
+  boolean isConnecting(long nowNanos) {
+    return isIn(ConnectivityState.CONNECTING) && nowNanos - connectingNanos < CONNECTING_NANOS_MAX;
+  }
+
+  /** Whether most of the time since then went into the connection that stands now. */
+  boolean connectedLate(long sinceNanos, long nowNanos) {
+    return isIn(ConnectivityState.READY) && nowNanos - readyNanos < readyNanos - sinceNanos;
+  }
+
+  /** Closes a connection that is not established yet, which saves the member its handshake. */
+  void stopConnecting() {
+    ManagedChannel unfinished;
+    synchronized (this) {
+      if (!isIn(ConnectivityState.CONNECTING)) {
+        return;
+      }
+      unfinished = channel;
+      channel = null;
+    }
+    unfinished.shutdownNow();
+  }
+
+  /** It has renewed a lease on the stream for batched renewals. */
+  void renewed() {
+    renewedNanos = System.nanoTime();
+  }
+
+  boolean hasRenewedLately() {
+    return System.nanoTime() - renewedNanos < RENEWED_NANOS_MAX;
   }
 
   /** Something came from there: its connection stands. */

@@ -51,6 +51,9 @@ final class EndpointPool {
   /** With {@code stickyHost}, the endpoint in use; null before the first request. */
   private final AtomicReference<Endpoint> kept = new AtomicReference<>();
 
+  /** With {@code stickyHost}, whether a member was left because it was slow to connect. */
+  private volatile boolean leftOne;
+
   /** Since when requests have waited for the first endpoint; 0 while none has. */
   private volatile long lackingNanos;
 
@@ -221,6 +224,40 @@ final class EndpointPool {
       }
     }
     return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Decides about an attempt that has timed out: whether its endpoint stays in use.
+   *
+   * <p>Members that are slow to connect usually have a crowd of clients to admit, and a handshake
+   * with each member would triple that work. With {@code stickyHost}, a client therefore waits. It
+   * leaves one such member at its start, because that may be frozen.
+   *
+   * @param sinceNanos when the attempt began
+   */
+  boolean excuses(Endpoint endpoint, long sinceNanos) {
+    if (!sticky) {
+      return false;
+    }
+    long nowNanos = System.nanoTime();
+    if (endpoint.connectedLate(sinceNanos, nowNanos)
+        || (endpoint.isConnecting(nowNanos) && isPatient())) {
+      return true;
+    }
+    leftOne = true;
+    endpoint.stopConnecting();
+    return false;
+  }
+
+  private boolean isPatient() {
+    return leftOne || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered);
+  }
+
+  /** Whether a retry would only wait for a connection that is being established. */
+  boolean awaitsConnection() {
+    Endpoint endpoint = kept.get();
+    long nowNanos = System.nanoTime();
+    return endpoint != null && endpoint.isConnecting(nowNanos) && isPatient();
   }
 
   /** Whether a stream may stay there: no endpoint that is in order ranks better. */

@@ -142,6 +142,13 @@ enum Failure {
       "",
       Code.RESOURCE_EXHAUSTED,
       Code.UNKNOWN),
+  TOO_MANY_CONNECTIONS(
+      "holdfast: too many connections",
+      ErrorState.CONNECTION_FAILED,
+      Executed.NO,
+      Next.ELSEWHERE,
+      "",
+      Code.UNAVAILABLE),
 
   // Users.
   TOKEN_UNKNOWN(
@@ -503,6 +510,7 @@ enum Failure {
       case USER_NOT_FOUND -> ErrorReason.USER_NOT_FOUND;
       case ROLE_NOT_FOUND -> ErrorReason.ROLE_NOT_FOUND;
       case ROOT_USER_REQUIRED -> ErrorReason.ROOT_USER_REQUIRED;
+      case TOO_MANY_CONNECTIONS -> ErrorReason.TOO_MANY_CONNECTIONS;
       case TIMED_OUT, ANY_LATE -> ErrorReason.SLOW_RESPONSE;
       default -> ErrorReason.OTHER;
     };

@@ -7,9 +7,12 @@ import io.holdfast.driver.Lease;
 import io.holdfast.driver.LeaseListener;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.PatientLeaseListener;
 import io.holdfast.driver.shared.internal.Stages;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -106,7 +109,11 @@ final class ManagedLease implements Lease {
 
   @Override
   public synchronized boolean isAlive() {
-    return state == State.ALIVE && deadlineNanos - System.nanoTime() > 0;
+    return state == State.ALIVE && remainingNanos(System.nanoTime()) > 0;
+  }
+
+  private synchronized long remainingNanos(long nowNanos) {
+    return listener instanceof PatientLeaseListener ? Long.MAX_VALUE : deadlineNanos - nowNanos;
   }
 
   private void renewWhenDue(Duration granted) {
@@ -137,7 +144,7 @@ final class ManagedLease implements Lease {
       if (state != State.ALIVE) {
         return;
       }
-      remainingNanos = deadlineNanos - sentNanos;
+      remainingNanos = remainingNanos(sentNanos);
     }
     if (remainingNanos <= 0) {
       lost(LeaseListener.Reason.EXPIRED);
@@ -146,12 +153,28 @@ final class ManagedLease implements Lease {
     long timeoutNanos =
         Math.max(
             RENEWAL_TIMEOUT_MIN.toNanos(),
-            Math.min(
-                remainingNanos,
-                caller.settings().requestTimeout().toNanos() + delayNanos(batched)));
+            Math.min(remainingNanos, renewalTimeout().toNanos() + delayNanos(batched)));
     Duration timeout = Duration.ofNanos(timeoutNanos);
-    (batched ? requests.keepLeaseAliveInBatch(id, timeout) : requests.keepLeaseAlive(id, timeout))
+    (batched
+            ? requests.keepLeaseAliveInBatch(id, attemptTimeout(), timeout)
+            : requests.keepLeaseAlive(id, timeout))
         .whenComplete((response, failure) -> renewed(sentNanos, response, failure));
+  }
+
+  /** Leaving a member that is only busy costs another one a TLS handshake. */
+  private Duration attemptTimeout() {
+    Duration usual = caller.settings().attemptTimeout();
+    if (!(listener instanceof PatientLeaseListener)) {
+      return usual;
+    }
+    // Still early enough for the next member to renew the lease in time.
+    return Collections.min(List.of(usual.multipliedBy(3), ttl.multipliedBy(2).dividedBy(5)));
+  }
+
+  /** A patient lease has no deadline to look at in between. */
+  private Duration renewalTimeout() {
+    Duration usual = caller.settings().requestTimeout();
+    return listener instanceof PatientLeaseListener && usual.compareTo(ttl) < 0 ? ttl : usual;
   }
 
   private void renewed(long sentNanos, LeaseKeepAliveResponse response, Throwable failure) {
@@ -174,7 +197,7 @@ final class ManagedLease implements Lease {
     long pauseNanos =
         Endpoint.pauseNanos(
             1, caller.settings().backoffMin().toNanos(), caller.settings().backoffMax().toNanos());
-    return Math.min(pauseNanos, deadlineNanos - System.nanoTime());
+    return Math.min(pauseNanos, remainingNanos(System.nanoTime()));
   }
 
   private void lost(LeaseListener.Reason reason) {

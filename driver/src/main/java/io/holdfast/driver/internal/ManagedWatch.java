@@ -56,10 +56,9 @@ import java.util.function.Consumer;
  * <p>Several ranges share one stream, with a watcher for each: see {@link Merging}.
  */
 final class ManagedWatch implements Watch {
-  /** How long held events wait for a progress notification before the ranges are probed. */
-  private static final long PROGRESS_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** How long they wait for events that a probe has found, before everything is listed again. */
+  /**
+   * How long held events wait for events that a probe has found, before everything is listed again.
+   */
   private static final long EVENTS_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long HELD_BYTES_MAX = 64L << 20;
@@ -298,6 +297,9 @@ final class ManagedWatch implements Watch {
       merging = new Merging(opened);
     }
     opened.open(wire.watch(request, nextRevision), merging != null);
+    for (KeyRange further : ranges.subList(1, ranges.size())) {
+      opened.send(wire.watch(WatchRequest.of(further), nextRevision));
+    }
     if (closing) {
       opened.cancel();
     }
@@ -530,7 +532,8 @@ final class ManagedWatch implements Watch {
     } else {
       listener.onRetryFailed(cause);
     }
-    later(retry, pauseNanos);
+    boolean slow = cause.reason() == ErrorReason.SLOW_RESPONSE;
+    later(retry, slow && caller.endpoints().awaitsConnection() ? 0 : pauseNanos);
   }
 
   private static boolean isHopeless(ErrorState state) {
@@ -549,8 +552,8 @@ final class ManagedWatch implements Watch {
   }
 
   /**
-   * One stream with several watchers. Creates them one by one, which shows the range of each ID and
-   * of a refusal, and finds out when the events that the merger holds back are complete.
+   * One stream with several watchers. The order of the responses shows the range of each ID and of
+   * a refusal. It finds out when the events that the merger holds back are complete.
    */
   private final class Merging {
     private final WatchStream from;
@@ -584,6 +587,9 @@ final class ManagedWatch implements Watch {
       boolean connected = ids.size() == ranges.size();
       int range = ids.indexOf(message.watchId());
       if (message.hasEvents()) {
+        if (listener instanceof ClusterListener reporting) {
+          reporting.onReportSpread(message.spreadMillis());
+        }
         merger.add(range, message.changes(), message.isFragment());
       } else if (range >= 0) {
         merger.progressed(range, message.header().getRevision());
@@ -602,7 +608,6 @@ final class ManagedWatch implements Watch {
       if (ids.size() == ranges.size()) {
         created(from, created.header());
       } else {
-        from.send(wire.watch(WatchRequest.of(ranges.get(ids.size())), nextRevision));
         from.requestNext();
       }
     }
@@ -637,7 +642,7 @@ final class ManagedWatch implements Watch {
       }
       if (!timerSet) {
         timerSet = true;
-        later(() -> progressDue(revision), PROGRESS_WAIT_NANOS);
+        later(() -> progressDue(revision), from.progressWaitNanos());
       }
     }
 

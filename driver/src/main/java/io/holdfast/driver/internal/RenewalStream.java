@@ -47,13 +47,13 @@ final class RenewalStream {
   }
 
   /** Empty if there is no token or usable endpoint at the moment. On the timer's thread. */
-  Optional<Answer<LeaseKeepAliveResponse>> renew(long id, Duration timeout) {
+  Optional<Answer<LeaseKeepAliveResponse>> renew(
+      long id, Duration attemptTimeout, Duration timeout) {
     current.filter(call -> !caller.endpoints().isPreferred(call.endpoint)).ifPresent(Call::leave);
     if (current.filter(call -> !call.ended).isEmpty()) {
       current = open();
     }
-    Duration attempt =
-        Collections.min(List.of(timeout, caller.settings().attemptTimeout().plus(DELAY)));
+    Duration attempt = Collections.min(List.of(timeout, attemptTimeout.plus(DELAY)));
     return current.map(call -> call.renew(id, attempt));
   }
 
@@ -98,12 +98,13 @@ final class RenewalStream {
     Answer<LeaseKeepAliveResponse> renew(long id, Duration timeout) {
       Answer<LeaseKeepAliveResponse> answer = new Answer<>();
       pending.put(id, answer);
+      long sinceNanos = System.nanoTime();
       try {
         Future<?> watchdog =
             caller
                 .threads()
                 .timer()
-                .schedule(this::timedOut, timeout.toNanos(), TimeUnit.NANOSECONDS);
+                .schedule(() -> timedOut(sinceNanos), timeout.toNanos(), TimeUnit.NANOSECONDS);
         answer.whenComplete((response, failure) -> watchdog.cancel(false));
         call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
       } catch (RejectedExecutionException closed) {
@@ -115,8 +116,10 @@ final class RenewalStream {
       return answer;
     }
 
-    private void timedOut() {
-      endpoint.timedOut(System.nanoTime());
+    private void timedOut(long sinceNanos) {
+      if (!caller.endpoints().excuses(endpoint, sinceNanos)) {
+        endpoint.timedOut(System.nanoTime());
+      }
       end(Status.DEADLINE_EXCEEDED);
       call.cancel("timed out", null);
     }
@@ -134,6 +137,7 @@ final class RenewalStream {
     @Override
     public void onMessage(LeaseKeepAliveResponse response) {
       endpoint.heard();
+      endpoint.renewed();
       endpoint.succeeded();
       call.request(1);
       Answer<LeaseKeepAliveResponse> answer = pending.remove(response.getID());

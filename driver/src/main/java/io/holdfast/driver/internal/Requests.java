@@ -210,13 +210,14 @@ final class Requests {
   }
 
   /** The same, with its first attempt on the stream. On the timer's thread. */
-  CompletableFuture<LeaseKeepAliveResponse> keepLeaseAliveInBatch(long id, Duration timeout) {
+  CompletableFuture<LeaseKeepAliveResponse> keepLeaseAliveInBatch(
+      long id, Duration attemptTimeout, Duration timeout) {
     long beginNanos = System.nanoTime();
     return observed(
         RequestName.KEEP_ALIVE,
         () ->
             renewals
-                .renew(id, timeout)
+                .renew(id, attemptTimeout, timeout)
                 .<CompletableFuture<LeaseKeepAliveResponse>>map(
                     first ->
                         first.orElse(

@@ -67,9 +67,19 @@ public final class StoreConnection implements Connection {
 
   /** With a name service of the caller's choice. */
   StoreConnection(Settings settings, ChannelFactory channels, SrvLookup names) {
+    this(settings, channels, names, new DriverThreads(settings.callbackThreads()));
+  }
+
+  /** For load generators, whose connections share threads. Closing one of them ends the threads. */
+  public StoreConnection(Settings settings, ChannelFactory channels, DriverThreads threads) {
+    this(settings, channels, SrvLookup.configured(), threads);
+  }
+
+  private StoreConnection(
+      Settings settings, ChannelFactory channels, SrvLookup names, DriverThreads threads) {
     this.settings = settings;
     this.channels = channels;
-    this.threads = new DriverThreads(settings.callbackThreads());
+    this.threads = threads;
     this.endpoints = new EndpointPool(settings, channels, threads);
     this.caller = new Caller(settings, endpoints, threads);
     if (MemberDiscovery.isNeeded(settings)) {

@@ -74,6 +74,7 @@ final class UnaryCall<Q, A> {
   private volatile Attempt current;
   private volatile Failure failure;
   private ErrorState refusal = ErrorState.CONNECTION_FAILED;
+  private ErrorReason refusalReason = ErrorReason.OTHER;
   private long slowestRefusalNanos;
   private int signIns;
   private int pauses;
@@ -236,7 +237,7 @@ final class UnaryCall<Q, A> {
     result.completeExceptionally(
         new HoldfastException(
             refusal,
-            slow.isEmpty() ? ErrorReason.OTHER : ErrorReason.SLOW_RESPONSE,
+            slow.isEmpty() ? refusalReason : ErrorReason.SLOW_RESPONSE,
             message,
             message,
             Status.Code.UNAVAILABLE.name(),
@@ -256,11 +257,11 @@ final class UnaryCall<Q, A> {
         attempt.abandonedBecause == null
             ? meaning.next(attempt.token.isPresent())
             : Failure.Next.ELSEWHERE;
-    if (next == Failure.Next.ELSEWHERE) {
+    if (next == Failure.Next.ELSEWHERE && !attempt.excused) {
       attempt.endpoint.failed(System.nanoTime());
     }
     boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    if (late) {
+    if (late && !attempt.excused) {
       attempt.endpoint.timedOut(System.nanoTime());
     }
     if (unexecuted && late) {
@@ -311,6 +312,9 @@ final class UnaryCall<Q, A> {
         slow.remove(name);
       }
     }
+    if (meaning == Failure.TOO_MANY_CONNECTIONS) {
+      refusalReason = meaning.reason();
+    }
     if (attempt.sent && !meaning.text().isEmpty()) {
       refusal = meaning.state();
       slowestRefusalNanos = Math.max(slowestRefusalNanos, System.nanoTime() - attempt.sentNanos);
@@ -321,7 +325,12 @@ final class UnaryCall<Q, A> {
   private final class Attempt extends ClientCall.Listener<A> {
     private final Endpoint endpoint;
     private final Optional<String> token;
+    private final long beginNanos = System.nanoTime();
     private ClientCall<Q, A> call;
+
+    /** Whether it has timed out for a reason that does not count against its endpoint. */
+    private volatile boolean excused;
+
     private volatile boolean sent;
     private ManagedChannel used;
     private long sentNanos;
@@ -365,8 +374,15 @@ final class UnaryCall<Q, A> {
     }
 
     private void leaveUnconnected() {
-      if (connecting.compareAndSet(true, false) && !result.isDone()) {
+      long connectNanos = caller.settings().connectTimeout().toNanos();
+      if (connecting.get()
+          && !result.isDone()
+          && deadlineNanos - System.nanoTime() > connectNanos
+          && caller.endpoints().excuses(endpoint, beginNanos)) {
+        watchdog = schedule(this::leaveUnconnected, connectNanos);
+      } else if (connecting.compareAndSet(true, false) && !result.isDone()) {
         abandonedBecause = "connection timed out";
+        excused = caller.endpoints().excuses(endpoint, beginNanos);
         failed(this, Status.CANCELLED.withDescription(abandonedBecause));
       }
     }
@@ -468,10 +484,13 @@ final class UnaryCall<Q, A> {
       if (watchdog != null) {
         watchdog.cancel(false);
       }
+      boolean late = abandonedBecause != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+      // A member that renews leases is only busy. If it stops, the renewals leave it.
+      boolean busy = caller.settings().isSticky() && endpoint.hasRenewedLately();
+      excused = late && (busy || caller.endpoints().excuses(endpoint, beginNanos));
       if (answering || told) {
         endpoint.heard();
-      } else if (sent
-          && (abandonedBecause != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED)) {
+      } else if (sent && late && !excused) {
         endpoint.unanswered(used, sentNanos);
       }
       if (result.isDone()) {

@@ -53,7 +53,7 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
   /** Whether the call was cancelled, for whatever reason. */
   private volatile boolean aborted;
 
-  private Future<?> watchdog;
+  private volatile Future<?> watchdog;
 
   WatchStream(ManagedWatch watch, Caller caller, Endpoint endpoint, Optional<String> token) {
     this.watch = watch;
@@ -96,6 +96,11 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
       call.request(1);
       call.sendMessage(create);
     }
+    startWatchdog();
+  }
+
+  private void startWatchdog() {
+    long sinceNanos = System.nanoTime();
     long patienceNanos =
         caller.settings().connectTimeout().plus(caller.settings().attemptTimeout()).toNanos();
     try {
@@ -103,14 +108,15 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
           caller
               .threads()
               .timer()
-              .schedule(this::giveUpUnlessEstablished, patienceNanos, TimeUnit.NANOSECONDS);
+              .schedule(
+                  () -> giveUpUnlessEstablished(sinceNanos), patienceNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       cancel();
     }
   }
 
   synchronized void send(WatchRequest request) {
-    if (!aborted) {
+    if (!aborted && call != null) {
       call.sendMessage(request);
     }
   }
@@ -152,8 +158,13 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
     call.cancel(reason, null);
   }
 
-  private void giveUpUnlessEstablished() {
-    if (!established) {
+  private void giveUpUnlessEstablished(long sinceNanos) {
+    if (established || aborted) {
+      return;
+    }
+    if (caller.endpoints().excuses(endpoint, sinceNanos)) {
+      startWatchdog();
+    } else {
       givenUp = true;
       abort("the watch was not established in time");
     }
@@ -182,6 +193,14 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
   /** Whether the stream worked for so long that its end is no reason to slow down. */
   boolean livedLong() {
     return established && System.nanoTime() - openedNanos > LONG_LIFE_NANOS;
+  }
+
+  /**
+   * How long held events wait for a progress notification before the ranges are probed. The
+   * watchers of an old stream have caught up, so there a late notification means a busy member.
+   */
+  long progressWaitNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(livedLong() ? 3000 : 100);
   }
 
   void requestNext() {

@@ -14,11 +14,15 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Lease;
+import io.holdfast.driver.LeaseListener;
+import io.holdfast.driver.shared.internal.PatientLeaseListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -136,6 +140,23 @@ class BatchedRenewalsTest {
       assertNotEquals(unanswered.member, retried.member);
       assertEquals(retried.member, renewals.take().answer().member);
       assertTrue(lease.isAlive());
+    }
+  }
+
+  @Test
+  void aPatientLeaseIsLostOnlyWhenTheStoreSaysSo() throws Exception {
+    CompletableFuture<LeaseListener.Reason> lost = new CompletableFuture<>();
+    PatientLeaseListener listener = (reason, deadline) -> lost.complete(reason);
+    try (Connection connection = connect("requestTimeout=1s")) {
+      Lease lease = connection.lease(Duration.ofSeconds(1), listener);
+      while (Instant.now().isBefore(lease.deadline().plusSeconds(1))) {
+        TimeUnit.MILLISECONDS.sleep(50);
+      }
+      assertTrue(lease.isAlive());
+      first.onKeepAlive =
+          (request, stream) -> FakeStore.reply(stream, LeaseKeepAliveResponse.getDefaultInstance());
+      second.onKeepAlive = first.onKeepAlive;
+      assertEquals(LeaseListener.Reason.REVOKED, lost.get());
     }
   }
 

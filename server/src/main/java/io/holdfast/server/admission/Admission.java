@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
+import io.netty.util.AttributeKey;
 import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.Map;
@@ -40,6 +41,11 @@ public final class Admission {
 
   private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final System.Logger LOGGER = System.getLogger(Admission.class.getName());
+
+  /** So many connections beyond the heap's limit stay open until they have been told why. */
+  private static final int BEING_REFUSED_MAX = 128;
+
+  private static final AttributeKey<String> REFUSAL = AttributeKey.valueOf("holdfast-refusal");
   private static final Admission OF_PROCESS = ofSystem();
 
   private final long limit;
@@ -49,6 +55,7 @@ public final class Admission {
   private final QuietConnections http;
   private final long clientsMax;
   private final AtomicLong clients = new AtomicLong();
+  private final AtomicLong beingRefused = new AtomicLong();
 
   /** Free descriptors when they were last counted, and what is left of them if none came back. */
   private long counted;
@@ -158,15 +165,33 @@ public final class Admission {
       clients.decrementAndGet();
       http.close(SHORTAGE);
       refused.get(Door.CLIENTS).increment();
-      tell(
-          Door.CLIENTS,
-          "this member's heap allows at most "
-              + clientsMax
-              + " connections; close idle clients or increase the heap");
+      tell(Door.CLIENTS, heapLimit());
       return false;
     }
     client.closeFuture().addListener(closed -> clients.decrementAndGet());
     return true;
+  }
+
+  private String heapLimit() {
+    return "this member's heap allows at most "
+        + clientsMax
+        + " connections; close idle clients or increase the heap";
+  }
+
+  /** Whether a client without room may stay until it has been told why. */
+  boolean explainsTo(Channel client) {
+    if (beingRefused.incrementAndGet() > BEING_REFUSED_MAX) {
+      beingRefused.decrementAndGet();
+      return false;
+    }
+    client.attr(REFUSAL).set("holdfast: too many connections: " + heapLimit());
+    client.closeFuture().addListener(closed -> beingRefused.decrementAndGet());
+    return true;
+  }
+
+  /** Why a connection must not be served; empty for one that was admitted. */
+  public static Optional<String> refusalOf(Channel client) {
+    return client.hasAttr(REFUSAL) ? Optional.of(client.attr(REFUSAL).get()) : Optional.empty();
   }
 
   /**
@@ -208,10 +233,11 @@ public final class Admission {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) throws Exception {
-      if (admits(door) && (door != Door.CLIENTS || hasRoomFor((Channel) accepted))) {
+      Channel client = (Channel) accepted;
+      if (admits(door) && (door != Door.CLIENTS || hasRoomFor(client) || explainsTo(client))) {
         super.channelRead(context, accepted);
       } else {
-        ((Channel) accepted).unsafe().closeForcibly();
+        client.unsafe().closeForcibly();
       }
     }
   }

@@ -49,6 +49,14 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
   /** What gRPC clients accept by default, less room for a response's other fields. */
   private static final int CLIENT_MESSAGE_BYTES = (4 << 20) - 128;
 
+  /** From so many watchers of the same events on, an application's stream is one of a crowd. */
+  private static final int CROWD_MIN = 100;
+
+  /** With three members, about 200 instances then report in a second. */
+  private static final int REPORT_MILLIS_EACH = 15;
+
+  private static final int REPORT_MILLIS_MAX = 60_000;
+
   /** A message whose events are being sent in parts. */
   private record Transfer(WatchMessage message, long revision, EventParts parts) {}
 
@@ -72,6 +80,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
   private final boolean progressAfterEvents;
 
   private boolean progressOwed;
+  private boolean sentEvents;
   private boolean readsPart;
   private boolean firstPart;
   private boolean requestOwed;
@@ -85,6 +94,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
 
   private WatchBatch lastBatch;
   private boolean scheduled;
+  private boolean waitsInCrowd;
   private boolean turnedAway;
 
   WatchCall(
@@ -215,6 +225,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public void deliver(WatchMessage message) {
+    boolean ofCrowd = message instanceof WatchMessage.Events events && isOfCrowd(events);
     synchronized (lock) {
       queue.add(message);
       queueBytes += QUEUE_ENTRY_BYTES;
@@ -223,13 +234,35 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         lastBatch = events.batch();
         queueBytes += lastBatch.sizeBytes();
       }
-      if (scheduled) {
+      if (scheduled || (ofCrowd && waitsInCrowd)) {
+        return;
+      }
+      waitsInCrowd |= ofCrowd;
+      scheduled = !ofCrowd;
+    }
+    if (ofCrowd) {
+      service.fanOutOf(loop).execute(this::drainInCrowd);
+    } else {
+      stream.busy();
+      loop.execute(this::drain);
+    }
+  }
+
+  private boolean isOfCrowd(WatchMessage.Events events) {
+    return progressAfterEvents && events.batch().audience() >= CROWD_MIN;
+  }
+
+  /** A later message may have taken the events along. */
+  private void drainInCrowd() {
+    synchronized (lock) {
+      waitsInCrowd = false;
+      if (scheduled || queue.isEmpty()) {
         return;
       }
       scheduled = true;
     }
     stream.busy();
-    loop.execute(this::drain);
+    drain();
   }
 
   private void emptied() {
@@ -270,10 +303,13 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         progressOwed = false;
         stream.requestProgress();
       } else if (!ended) {
+        boolean events =
+            message instanceof WatchMessage.Events || message instanceof WatchMessage.StoredEvents;
+        sentEvents |= events;
+        // A client that resumes gets events before it has created its last watcher.
         progressOwed |=
             progressAfterEvents
-                && (message instanceof WatchMessage.Events
-                    || message instanceof WatchMessage.StoredEvents);
+                && (events || (sentEvents && message instanceof WatchMessage.Created));
         bytes += send(message);
       }
     }
@@ -316,7 +352,8 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
       beginTransfer(events, events.revision(), batch, events.previousWanted());
       return QUEUE_ENTRY_BYTES;
     }
-    int bytes = responses.sendEvents(events);
+    long spreadMillis = isOfCrowd(events) ? (long) batch.audience() * REPORT_MILLIS_EACH : 0;
+    int bytes = responses.sendEvents(events, Math.min(spreadMillis, REPORT_MILLIS_MAX));
     release(events);
     return bytes;
   }

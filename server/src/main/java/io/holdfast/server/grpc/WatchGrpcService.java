@@ -15,6 +15,10 @@ import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchRequest;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.service.WatchService;
+import io.netty.channel.EventLoop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /**
  * {@code etcdserverpb.Watch}. Bound by hand because its responses are not messages but {@link
@@ -33,6 +37,7 @@ final class WatchGrpcService implements BindableService {
 
   private static final String AFTER_EVENTS = "after-events";
 
+  private final Map<Executor, FanOut> fanOuts = new ConcurrentHashMap<>();
   private final WatchService watches;
   private final int responseBytesMax;
   private final MemoryBudget budget;
@@ -71,6 +76,11 @@ final class WatchGrpcService implements BindableService {
         super.sendHeaders(headers);
       }
     };
+  }
+
+  /** Where a stream of that loop sends the events that a crowd gets. */
+  Executor fanOutOf(Executor loop) {
+    return loop instanceof EventLoop ? fanOuts.computeIfAbsent(loop, FanOut::new) : loop;
   }
 
   WatchService watches() {

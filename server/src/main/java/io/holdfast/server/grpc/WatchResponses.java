@@ -1,5 +1,7 @@
 package io.holdfast.server.grpc;
 
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.WatchResponse;
 import io.holdfast.server.watch.WatchMessage;
@@ -11,6 +13,9 @@ import java.util.Set;
 
 /** Writes the responses of one Watch call, and knows which watchers take fragments. On its loop. */
 final class WatchResponses {
+  /** The number of a field that etcd's response does not have; see docs/reference/etcd-api.md. */
+  private static final int SPREAD = 1000;
+
   private final WatchGrpcService service;
   private final StreamObserver<WatchFrame> observer;
 
@@ -73,9 +78,18 @@ final class WatchResponses {
     send(canceled(WatchMessage.NO_WATCH_ID, revision).setCreated(true).setCancelReason(reason));
   }
 
-  /** Sends events that need nothing from the store, and returns about how many bytes they took. */
-  int sendEvents(WatchMessage.Events events) {
-    byte[] head = head(events.watchId(), events.revision(), false);
+  /**
+   * Sends events that need nothing from the store, and returns about how many bytes they took.
+   *
+   * @param spreadMillis over how long the instances that get them are to spread their reports
+   */
+  int sendEvents(WatchMessage.Events events, long spreadMillis) {
+    WatchResponse.Builder response = response(events.watchId(), events.revision());
+    if (spreadMillis > 0) {
+      Field spread = Field.newBuilder().addVarint(spreadMillis).build();
+      response.setUnknownFields(UnknownFieldSet.newBuilder().addField(SPREAD, spread).build());
+    }
+    byte[] head = response.build().toByteArray();
     byte[] encoded = EventEncoder.encode(events.batch(), events.previousWanted());
     if (head.length + encoded.length < service.responseBytesMax()
         || !allowsFragments(events.watchId())) {

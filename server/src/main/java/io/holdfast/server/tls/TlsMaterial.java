@@ -98,6 +98,11 @@ public final class TlsMaterial {
     return newest().validity().end();
   }
 
+  /** The threads that compute handshakes. */
+  public Executor handshakes() {
+    return handshakes;
+  }
+
   /** For connections that others open. */
   public SslContext server() {
     return newest().contexts().server();
@@ -115,12 +120,18 @@ public final class TlsMaterial {
    */
   public SslHandler serverHandler(
       ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis) {
+    return serverHandler(allocator, caller, timeoutMillis, handshakes);
+  }
+
+  /** The same, for a caller that passes the steps on to {@link #handshakes} in its own order. */
+  public SslHandler serverHandler(
+      ByteBufAllocator allocator, SocketAddress caller, long timeoutMillis, Executor steps) {
     SslContext context = server();
     SslHandler handler =
         caller instanceof InetSocketAddress address
             ? context.newHandler(
-                allocator, address.getAddress().getHostAddress(), address.getPort(), handshakes)
-            : context.newHandler(allocator, handshakes);
+                allocator, address.getAddress().getHostAddress(), address.getPort(), steps)
+            : context.newHandler(allocator, steps);
     handler.setHandshakeTimeoutMillis(timeoutMillis);
     return handler;
   }

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watch call that was begun by a thread without an event loop. */
@@ -169,6 +170,31 @@ class WatchCallTest {
       assertEquals(WatchMessage.NO_WATCH_ID, call.next().getWatchId());
     }
     assertTrue(call.next().getCanceled());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3000, 45000", "true, 100000, 60000", "true, 99, ", "false, 3000, "})
+  void asksOnlyACrowdOfInstancesToSpreadItsReports(boolean instance, int audience, Long millis)
+      throws Exception {
+    Metadata request = new Metadata();
+    if (instance) {
+      request.put(
+          Metadata.Key.of("holdfast-watch-progress", Metadata.ASCII_STRING_MARSHALLER),
+          "after-events");
+    }
+    StreamProbe<WatchRequest, WatchResponse> call = new StreamProbe<>();
+    WatchGrpc.newStub(channel)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(request))
+        .watch(call);
+    WatchSink sink = opened.get(30, TimeUnit.SECONDS);
+    KeyValue pair = new KeyValue(new byte[] {'k'}, 2, 3, 2, new byte[1], 0);
+    WatchBatch batch = new WatchBatch(List.of(Event.of(EventType.PUT, pair, pair)), audience);
+    assertTrue(sink.reserve(batch));
+    sink.deliver(new WatchMessage.Events(7, 3, batch, false));
+
+    assertEquals(
+        millis == null ? List.of() : List.of(millis),
+        call.next().getUnknownFields().getField(1000).getVarintList());
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +35,10 @@ public final class AuthState {
   private final RoleGraph graph;
   private final List<String> ofAll;
   private final Rights ofGuests;
+
+  /** Filled on demand, or each new user would cost time for all others. */
   private final Map<String, Rights> rightsByUser;
+
   private final boolean companionsCount;
 
   /** Of callers who have more roles than their users. */
@@ -62,12 +64,7 @@ public final class AuthState {
     boolean guestsHaveIt = guest != null && guest.extension().forGuests();
     this.ofAll = guestsHaveIt ? List.of(Role.GUEST) : List.of();
     this.ofGuests = Rights.of(false, graph.withIncluded(ofAll));
-    this.rightsByUser = new HashMap<>();
-    for (User user : users.values()) {
-      List<String> names = new ArrayList<>(ofAll);
-      names.addAll(user.roles());
-      rightsByUser.put(user.name(), Rights.of(user.isRoot(), graph.withIncluded(names)));
-    }
+    this.rightsByUser = new ConcurrentHashMap<>();
   }
 
   private AuthState(AuthState other, boolean companionsCount) {
@@ -250,7 +247,7 @@ public final class AuthState {
       return ofGuests;
     }
     return known.roles().isEmpty()
-        ? rightsByUser.getOrDefault(known.user(), ofGuests)
+        ? rightsOfUser(known.user())
         : rightsFromOutside.computeIfAbsent(
             // Many may have the same roles, and no others here.
             new Caller.SignedIn(
@@ -259,6 +256,22 @@ public final class AuthState {
                 Origin.UNKNOWN,
                 known.roles()),
             this::rightsFromOutside);
+  }
+
+  private Rights rightsOfUser(String name) {
+    Rights rights = rightsByUser.get(name);
+    if (rights != null) {
+      return rights;
+    }
+    User user = users.get(name);
+    if (user == null) {
+      return ofGuests;
+    }
+    List<String> names = new ArrayList<>(ofAll);
+    names.addAll(user.roles());
+    rights = Rights.of(user.isRoot(), graph.withIncluded(names));
+    rightsByUser.put(name, rights);
+    return rights;
   }
 
   private Rights rightsFromOutside(Caller.SignedIn known) {

@@ -1,6 +1,7 @@
 package io.holdfast.server.lease;
 
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -73,12 +74,13 @@ final class Lease {
    * revocation (or the end of leadership), one with a recorded or proposed remaining time waits
    * until the record is cleared, for otherwise a new leader could cut the renewed time short.
    *
+   * @param graceNanos for how long after its time it still counts as alive
    * @param answer completed at once or later
    * @return whether a command to clear the recorded remaining time has to be proposed
    */
-  boolean keepAlive(long nowNanos, CompletableFuture<KeepAlive> answer) {
+  boolean keepAlive(long nowNanos, long graceNanos, CompletableFuture<KeepAlive> answer) {
     synchronized (this) {
-      boolean alive = !revoking && nowNanos - expiryNanos < 0;
+      boolean alive = !revoking && nowNanos - expiryNanos < graceNanos;
       if (alive && remainingSeconds == 0 && !checkpointProposed) {
         renew(nowNanos);
       } else {
@@ -167,6 +169,11 @@ final class Lease {
 
   synchronized void detach(Key key) {
     keys.remove(key);
+  }
+
+  /** Whether it has keys, and all are reports or other records of instances. */
+  synchronized boolean holdsOnlyRecords() {
+    return !keys.isEmpty() && keys.stream().allMatch(key -> RecordKeys.contains(key.bytes()));
   }
 
   synchronized int keyCount() {

@@ -43,6 +43,17 @@ public final class Lessor {
   private static final int ATTACHMENT_BYTES = 112;
   private static final int COMPARISONS_PER_STEP = 4096;
 
+  /** About what it takes to move an instance to another member when CPU time is short. */
+  private static final long GRACE_NANOS_EACH = TimeUnit.MILLISECONDS.toNanos(30);
+
+  /** Instances leave a frozen member shortly before their leases would end. */
+  private static final long GRACE_NANOS_MIN = TimeUnit.SECONDS.toNanos(20);
+
+  private static final long GRACE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+  private static final long GRACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private record Grace(long beginNanos, long nanos) {}
+
   private record Timer(long atNanos, Lease lease) {}
 
   private Bucket bucket;
@@ -56,6 +67,7 @@ public final class Lessor {
   private long revokeBudgetNanos;
   private long lastDueNanos;
   private volatile boolean primary;
+  private volatile Grace grace = new Grace(0, 0);
 
   /**
    * Reads the leases of the bucket. Their keys are unknown until {@link #attach} was called for
@@ -241,6 +253,26 @@ public final class Lessor {
     primary = true;
   }
 
+  /**
+   * A member is gone, and all its clients reconnect at once. For a time that grows with the number
+   * of leases, those of instance reports do not expire (ADR 87).
+   */
+  public void beginGrace(long nowNanos) {
+    long nanos = Math.max(GRACE_NANOS_MIN, GRACE_NANOS_EACH * leases.size());
+    grace = new Grace(nowNanos, leases.isEmpty() ? 0 : Math.min(GRACE_NANOS_MAX, nanos));
+  }
+
+  /** The whole length of the current grace period; 0 outside of one. Any thread. */
+  public long graceNanos(long nowNanos) {
+    Grace current = grace;
+    return current.nanos > nowNanos - current.beginNanos ? current.nanos : 0;
+  }
+
+  private long graceOf(Lease lease, long nowNanos) {
+    long nanos = graceNanos(nowNanos);
+    return nanos > 0 && lease.holdsOnlyRecords() ? nanos : 0;
+  }
+
   /** Stops to measure time: another member leads, or none. */
   public void demote() {
     primary = false;
@@ -284,7 +316,7 @@ public final class Lessor {
     }
     CompletableFuture<KeepAlive> answer = new CompletableFuture<>();
     answer.thenAccept(totals::countIfRenewed);
-    if (lease.keepAlive(nowNanos, answer)) {
+    if (lease.keepAlive(nowNanos, graceOf(lease, nowNanos), answer)) {
       checkpointsToClear.add(lease);
     }
     // The lease may have ended, or the leadership, between the look-up and the entry.
@@ -311,6 +343,10 @@ public final class Lessor {
       return Optional.empty();
     }
     long remaining = TimeUnit.NANOSECONDS.toSeconds(lease.expiryNanos() - nowNanos);
+    if (remaining < 0 && graceOf(lease, nowNanos) > 0) {
+      // Clients take -1 for a lease that is gone.
+      remaining = 0;
+    }
     List<Key> keys = keysWanted ? lease.sortedKeys() : List.of();
     return Optional.of(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, keys));
   }
@@ -338,6 +374,11 @@ public final class Lessor {
     while (revokeBudgetNanos >= revokeCostNanos && isDue(expiries, nowNanos)) {
       Lease lease = expiries.poll().lease();
       if (leases.get(lease.id()) != lease) {
+        continue;
+      }
+      long overdueNanos = nowNanos - lease.expiryNanos();
+      if (overdueNanos >= 0 && overdueNanos < graceOf(lease, nowNanos)) {
+        expiries.add(new Timer(nowNanos + GRACE_CHECK_NANOS, lease));
         continue;
       }
       if (!lease.beginRevoke(nowNanos)) {

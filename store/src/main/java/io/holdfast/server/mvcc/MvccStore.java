@@ -195,6 +195,19 @@ public final class MvccStore {
     reader.keysChangedAfter(range, revision, visitor);
   }
 
+  /**
+   * Skips the revisions that change no key of a range. Takes a bounded time, and skips none where
+   * the range has too many keys for that. Any thread.
+   *
+   * @return from {@code fromRevision} to {@code revisionMax}, which is at most the next revision
+   */
+  public long nextChange(KeyRange range, long fromRevision, long revisionMax) {
+    NextChange search = new NextChange(fromRevision, revisionMax);
+    reader.walk(range, search);
+    // A compaction removes deletions from the index, also those of its own revision.
+    return fromRevision > compactRevision ? search.revision() : fromRevision;
+  }
+
   /** Shows the latest version of each key in a range that is not a single key. Any thread. */
   void walkIndex(KeyRange range, KeyTree.Visitor visitor) {
     tree.walk(range.start(), range.endOrNull(), visitor);

@@ -135,7 +135,7 @@ final class StoreReader {
     return KeyValue.of(version, valueOf(version, ONE_VALUE));
   }
 
-  private void walk(KeyRange range, KeyTree.Visitor visitor) {
+  void walk(KeyRange range, KeyTree.Visitor visitor) {
     if (range.isSingle()) {
       KeyVersion latest = tree.find(range.start());
       if (latest != null) {

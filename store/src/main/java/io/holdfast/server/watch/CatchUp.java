@@ -268,6 +268,7 @@ final class CatchUp implements Runnable {
       watcher.nextRevision = reached + 1;
       watcher.startsLater = false;
     }
+    hub.skipUnchanged(watcher, hub.revision());
     if (watcher.nextRevision > hub.revision()) {
       hub.sync(watcher);
     } else {

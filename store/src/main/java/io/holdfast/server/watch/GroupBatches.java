@@ -14,9 +14,9 @@ final class GroupBatches {
   /** By filter bits; filled when first asked for. */
   private WatchBatch[] filtered;
 
-  GroupBatches(List<Event> events) {
+  GroupBatches(List<Event> events, int audience) {
     this.events = events;
-    this.all = new WatchBatch(events);
+    this.all = new WatchBatch(events, audience);
   }
 
   long firstRevision() {

@@ -17,11 +17,18 @@ public final class WatchBatch implements EventSequence {
   private final List<Event> events;
   private volatile byte[] encoded;
   private volatile byte[] encodedWithPrevious;
+  private final int audience;
   private final long sizeBytes;
   private final boolean previousInStore;
 
   /** Takes the list over; nobody changes it from then on. */
   public WatchBatch(List<Event> events) {
+    this(events, 1);
+  }
+
+  /** The same, for events that go to so many watchers at once. */
+  public WatchBatch(List<Event> events, int audience) {
+    this.audience = audience;
     this.events = events;
     long bytes = 0;
     boolean inStore = false;
@@ -31,6 +38,11 @@ public final class WatchBatch implements EventSequence {
     }
     sizeBytes = bytes;
     previousInStore = inStore;
+  }
+
+  /** About how many watchers of this member get these events now. */
+  public int audience() {
+    return audience;
   }
 
   /** What the events hold in memory; their encoding takes no more, unless it reads the store. */

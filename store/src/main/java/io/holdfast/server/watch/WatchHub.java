@@ -260,7 +260,8 @@ public final class WatchHub {
       observer.began(watcher.range);
     }
     stream.deliver(new WatchMessage.Created(id, current));
-    if (next > current) {
+    skipUnchanged(watcher, current);
+    if (watcher.nextRevision > current) {
       watcher.state = Watcher.State.SYNCED;
       synced.add(watcher);
     } else {
@@ -425,10 +426,22 @@ public final class WatchHub {
     return watcher.state == Watcher.State.UNSYNCED;
   }
 
+  /** A watcher of quiet keys would otherwise read all that others have written since its last. */
+  void skipUnchanged(Watcher watcher, long upToRevision) {
+    if (watcher.nextRevision <= upToRevision) {
+      watcher.nextRevision =
+          store.nextChange(watcher.range, watcher.nextRevision, upToRevision + 1);
+    }
+  }
+
   void sync(Watcher watcher) {
     watcher.state = Watcher.State.SYNCED;
     slowWatcherCount--;
     synced.add(watcher);
+    if (watcher.stream.isMerged() && !isBehindStore()) {
+      // Its client holds the events back until it has this, or has read the other ranges.
+      answerProgress(watcher.stream);
+    }
   }
 
   void cancelCompacted(Watcher watcher, long compactRevision) {
@@ -533,7 +546,7 @@ public final class WatchHub {
   }
 
   private void flush(WatchGroup group) {
-    GroupBatches batches = new GroupBatches(group.takePending());
+    GroupBatches batches = new GroupBatches(group.takePending(), group.size());
     // Backwards, because a watcher that leaves is replaced by the last one.
     for (int i = group.size() - 1; i >= 0; i--) {
       Watcher watcher = group.watcher(i);

@@ -396,6 +396,52 @@ class LessorTest {
     other.close();
   }
 
+  @Test
+  void reportsOutliveTheirTimeWhileTheClientsOfAMemberReconnect() {
+    leadAFleetOf(2000);
+    lessor.beginGrace(now);
+    advance(59);
+    assertEquals(List.of(1L, 2L), lessor.due(now).expired().stream().sorted().toList());
+    assertEquals(0, status(3).remainingSeconds());
+    assertEquals(new KeepAlive.Renewed(15), keepAlive(3).join());
+    advance(2);
+    assertEquals(List.of(4L), lessor.due(now).expired());
+  }
+
+  @Test
+  void aSmallFleetHasAShortGracePeriod() {
+    leadAFleetOf(100);
+    lessor.beginGrace(now);
+    advance(20);
+    assertEquals(4, lessor.due(now).expired().size());
+  }
+
+  @Test
+  void aMemberThatKeepsFailingKeepsNoReportForever() {
+    leadAFleetOf(10_000);
+    List.of(1L, 2L).forEach(lessor::remove);
+    for (int second = 1; second < 15 + 300; second++) {
+      lessor.beginGrace(now);
+      advance(1);
+      assertEquals(List.of(), lessor.due(now).expired());
+    }
+    advance(1);
+    assertEquals(2, lessor.due(now).expired().size());
+  }
+
+  /** Lease 1 holds a lock, 2 a lock and a report, 3 and 4 a report; the others last an hour. */
+  private void leadAFleetOf(int leases) {
+    lead();
+    for (long id = 1; id <= leases; id++) {
+      lessor.grant(id, id <= 4 ? 15 : 3600, now);
+    }
+    lessor.attach(Key.of("locks/1"), 1);
+    lessor.attach(Key.of("locks/2"), 2);
+    lessor.attach(Key.of("holdfast/instances/shop/2"), 2);
+    lessor.attach(Key.of("holdfast/instances/shop/3"), 3);
+    lessor.attach(Key.of("team/holdfast/instances/shop/4"), 4);
+  }
+
   private void lead() {
     lessor.promote(now, 0);
   }

@@ -53,6 +53,24 @@ class WatchHubTest {
   }
 
   @Test
+  void aResumedWatcherReadsNoHistoryOfOtherKeys() {
+    long from = fixture.put("a", "1") + 1;
+    for (int i = 0; i < 2000; i++) {
+      fixture.put("reports/" + i, "v".repeat(100));
+      if (i == 1000) {
+        fixture.delete("a");
+      }
+    }
+    create(WatchRequest.of(single("quiet"), from));
+    assertEquals(0, fixture.catchUp());
+    create(WatchRequest.of(single("a"), from));
+    // Its neighbor would make it read every key.
+    fixture.hub.open(new RecordingSink()).create(WatchRequest.of(KeyRange.prefix("a"), from));
+    assertEquals(1, fixture.catchUp());
+    assertTrue(sink.take().get(2).endsWith("a gone#" + (from + 1001)));
+  }
+
+  @Test
   void watchersBeyondTheirMemoryAreRefusedUntilOneIsCancelled() {
     fixture.close();
     fixture = new HubFixture(directory, new WatchHubOptions(256, 1000, 10_000, 5_000));

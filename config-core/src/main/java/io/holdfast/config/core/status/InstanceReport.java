@@ -110,6 +110,7 @@ public final class InstanceReport implements AutoCloseable {
   private final Names names;
   private final Layers layers;
   private final LeasedWriter writer;
+  private final ReportDelay delay = new ReportDelay();
   private volatile Optional<Running> running = Optional.empty();
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
   private volatile Participation participation =
@@ -162,6 +163,11 @@ public final class InstanceReport implements AutoCloseable {
         .mapToLong(KeyValue::modRevision)
         .max()
         .ifPresent(this::runs);
+  }
+
+  /** What holds back the report of a new revision. */
+  public ReportDelay delay() {
+    return delay;
   }
 
   /** Notes the revision that is in force; called by the watch. */
@@ -289,12 +295,19 @@ public final class InstanceReport implements AutoCloseable {
 
   private void turn() {
     Optional<Content> now = content();
-    if (now.isPresent() && !(now.equals(written) && writer.hasLease())) {
+    if (now.isPresent()
+        && !(writer.hasLease() && written.filter(last -> suffices(last, now.get())).isPresent())) {
       written = Optional.empty();
       write(json(now.get()));
       written = now;
       warned = false;
     }
+  }
+
+  /** A rollout does not wait for the delay. */
+  private boolean suffices(Content last, Content now) {
+    return last.equals(now)
+        || (delay.remainingNanos() > 0 && last.participation().equals(now.participation()));
   }
 
   private void write(String json) {

@@ -4,6 +4,7 @@ import io.holdfast.config.core.log.Loggers;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Lease;
+import io.holdfast.driver.shared.internal.PatientLeaseListener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -129,12 +130,10 @@ public final class LeasedWriter implements AutoCloseable {
   /** The ID of the lease, which is granted if there is none or it was lost. */
   public long leaseId() {
     if (!hasLease()) {
-      lease =
-          Optional.of(
-              connection.lease(
-                  Lease.DEFAULT_TTL,
-                  (reason, deadline) ->
-                      LOG.log(System.Logger.Level.DEBUG, "a new lease is needed: {0}", reason)));
+      PatientLeaseListener listener =
+          (reason, deadline) ->
+              LOG.log(System.Logger.Level.DEBUG, "a new lease is needed: {0}", reason);
+      lease = Optional.of(connection.lease(Lease.DEFAULT_TTL, listener));
     }
     return lease.orElseThrow().id();
   }

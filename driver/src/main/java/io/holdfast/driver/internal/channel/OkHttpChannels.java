@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal.channel;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.okhttp.OkHttpChannelBuilder;
 import io.holdfast.driver.internal.credential.Certificates;
@@ -51,6 +52,9 @@ public final class OkHttpChannels implements ChannelFactory {
     }
     CompletableFuture<ManagedChannel> opened = new CompletableFuture<>();
     Runnable renewal = () -> opened.thenAcceptAsync(ManagedChannel::enterIdle, threads.transport());
+    TimedSocketFactory sockets =
+        new TimedSocketFactory(
+            endpoint.host(), settings.connectTimeout(), !settings.isTls(), renewal);
     builder
         // To the transport, a request whose connection was lost is one that was refused: it would
         // send it again, even a write that was executed. That is for UnaryCall to decide.
@@ -60,9 +64,7 @@ public final class OkHttpChannels implements ChannelFactory {
         .offloadExecutor(threads.transport())
         .transportExecutor(threads.transport())
         .scheduledExecutorService(threads.timer())
-        .socketFactory(
-            new TimedSocketFactory(
-                endpoint.host(), settings.connectTimeout(), !settings.isTls(), renewal))
+        .socketFactory(sockets)
         .keepAliveTime(settings.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveTimeout(settings.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveWithoutCalls(false)
@@ -73,7 +75,23 @@ public final class OkHttpChannels implements ChannelFactory {
         .userAgent(userAgent(settings.applicationName()));
     ManagedChannel channel = builder.build();
     opened.complete(channel);
+    closeIfUnfinished(channel, sockets::closeLatest, ConnectivityState.IDLE);
     return channel;
+  }
+
+  /** After a shutdown, the transport would still wait for the end of its TLS handshake. */
+  public static void closeIfUnfinished(
+      ManagedChannel channel, Runnable closeSocket, ConnectivityState before) {
+    channel.notifyWhenStateChanged(
+        before,
+        () -> {
+          ConnectivityState now = channel.getState(false);
+          if (now != ConnectivityState.SHUTDOWN) {
+            closeIfUnfinished(channel, closeSocket, now);
+          } else if (before == ConnectivityState.CONNECTING) {
+            closeSocket.run();
+          }
+        });
   }
 
   private static String userAgent(Optional<String> applicationName) {

@@ -7,14 +7,18 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import javax.net.SocketFactory;
 
 /** Makes sockets that give up connecting after a while, which the transport itself does not. */
 final class TimedSocketFactory extends SocketFactory {
+  private static final System.Logger LOG = System.getLogger(TimedSocketFactory.class.getName());
+
   private final String host;
   private final int connectTimeoutMillis;
   private final boolean plainText;
   private final Runnable renewal;
+  private volatile Optional<Socket> latest = Optional.empty();
 
   /**
    * @param host what sockets connect to, as the user calls it
@@ -30,7 +34,20 @@ final class TimedSocketFactory extends SocketFactory {
 
   @Override
   public Socket createSocket() {
-    return new TransportSocket(plainText, renewal);
+    Socket socket = new TransportSocket(plainText, renewal);
+    latest = Optional.of(socket);
+    return socket;
+  }
+
+  /** Closes the socket that was made last. */
+  void closeLatest() {
+    try {
+      if (latest.isPresent()) {
+        latest.get().close();
+      }
+    } catch (IOException failed) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot close an unfinished connection", failed);
+    }
   }
 
   @Override

@@ -25,6 +25,9 @@ public final class WatchMessage {
   private static final int FRAGMENT = WatchResponse.FRAGMENT_FIELD_NUMBER << 3 | NUMBER;
   private static final int EVENTS = WatchResponse.EVENTS_FIELD_NUMBER << 3 | WITH_LENGTH;
 
+  /** Only Holdfast sends it, and only on streams that ask for progress after events. */
+  private static final int SPREAD = 1000 << 3 | NUMBER;
+
   private ResponseHeader header = ResponseHeader.getDefaultInstance();
   private long watchId;
   private boolean created;
@@ -32,6 +35,7 @@ public final class WatchMessage {
   private boolean fragment;
   private boolean eventful;
   private long compactRevision;
+  private long spreadMillis;
   private String cancelReason = "";
   private final Changes changes = new Changes();
 
@@ -71,6 +75,7 @@ public final class WatchMessage {
       case CANCELLED -> cancelled = in.number() != 0;
       case COMPACT_REVISION -> compactRevision = in.number();
       case FRAGMENT -> fragment = in.number() != 0;
+      case SPREAD -> spreadMillis = in.number();
       default -> in.skip(field);
     }
   }
@@ -117,6 +122,11 @@ public final class WatchMessage {
   /** Whether it came with events, also if all of them were left out. */
   public boolean hasEvents() {
     return eventful;
+  }
+
+  /** Over how long the receivers of these events are to spread their reports; usually 0. */
+  public long spreadMillis() {
+    return spreadMillis;
   }
 
   public Changes changes() {

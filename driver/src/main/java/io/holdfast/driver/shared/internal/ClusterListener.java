@@ -20,4 +20,11 @@ public interface ClusterListener extends WatchListener {
 
   /** Precedes each {@link #onResync}, with the cluster that was listed. */
   void onCluster(Cluster listed);
+
+  /**
+   * Precedes events, perhaps by several calls.
+   *
+   * @param millis over how long those that get them are to spread their reports; usually 0
+   */
+  default void onReportSpread(long millis) {}
 }

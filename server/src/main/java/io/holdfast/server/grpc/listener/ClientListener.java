@@ -47,7 +47,7 @@ public final class ClientListener implements AutoCloseable {
   private static final int METADATA_BYTES_MAX = 32 * 1024;
   private static final int RESETS_PER_WINDOW_MAX = 10_000;
   private static final int RESET_WINDOW_SECONDS = 10;
-  private static final int ACCEPT_BACKLOG = 1024;
+  private static final int ACCEPT_BACKLOG = 4096;
   private static final long GRACE_MILLIS = 500;
 
   private final Server server;
@@ -200,6 +200,7 @@ public final class ClientListener implements AutoCloseable {
   /** Puts a {@link ProtocolSniffer} where gRPC would otherwise expect HTTP/2 at once. */
   private static final class SniffingNegotiator implements ProtocolNegotiator {
     private final ProtocolNegotiator plaintext = InternalProtocolNegotiators.serverPlaintext();
+    private final HandshakeQueue handshakes = new HandshakeQueue(2 * EVENT_LOOP_THREADS);
     private final RefusedHandshakes refusals = RefusedHandshakes.logged();
     private final ListenerOptions options;
     private final Connections connections;
@@ -224,6 +225,7 @@ public final class ClientListener implements AutoCloseable {
           plaintext,
           options.httpServer().map(InProcessTransport::serverAddress),
           options.protection(),
+          handshakes,
           refusals,
           connections,
           memory.get(),

@@ -15,6 +15,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.local.LocalAddress;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -31,12 +34,14 @@ import javax.net.ssl.SSLSession;
  * <p>Nothing is passed on before the opening is whole (HTTP/2: preface and SETTINGS frame;
  * HTTP/1.1: the first request's header), and that has to happen within a deadline and a size:
  * whoever says nothing, or says it byte by byte, costs one small object for a few seconds. Where
- * there is TLS, its handshake comes before and counts towards the same deadline.
+ * there is TLS, its handshake comes before and counts towards the same deadline, without its wait
+ * in the {@link HandshakeQueue}.
  */
 final class ProtocolSniffer extends ByteToMessageDecoder {
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int FRAME_HEADER_BYTES = 9;
+  private static final int SETTING_BYTES = 6;
   private static final int SETTINGS_BYTES_MAX = 1024;
   private static final int HEADER_BYTES_MAX = 32 * 1024;
   private static final int METHOD_BYTES_MAX = 24;
@@ -45,6 +50,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
   private final ProtocolNegotiator plaintext;
   private final Optional<LocalAddress> httpServer;
   private final Optional<Protection> tls;
+  private final HandshakeQueue handshakes;
   private final RefusedHandshakes refusals;
   private final Connections connections;
   private final MemoryBudget memory;
@@ -61,6 +67,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       ProtocolNegotiator plaintext,
       Optional<LocalAddress> httpServer,
       Optional<Protection> tls,
+      HandshakeQueue handshakes,
       RefusedHandshakes refusals,
       Connections connections,
       MemoryBudget memory,
@@ -69,6 +76,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     this.plaintext = plaintext;
     this.httpServer = httpServer;
     this.tls = tls;
+    this.handshakes = handshakes;
     this.refusals = refusals;
     this.connections = connections;
     this.memory = memory;
@@ -78,13 +86,29 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     connections.add(context.channel());
-    deadline =
-        context.executor().schedule(() -> context.close(), deadlineMillis, TimeUnit.MILLISECONDS);
-    tls.ifPresent(
-        protection ->
-            context
-                .pipeline()
-                .addBefore(context.name(), null, protection.handler(context, deadlineMillis)));
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis);
+    if (tls.isEmpty()) {
+      closeAfter(context, deadlineMillis, () -> endNanos);
+      return;
+    }
+    HandshakeQueue.Place place =
+        handshakes.placeOf(context.channel(), tls.get().material().handshakes());
+    closeAfter(context, deadlineMillis, () -> endNanos + place.waitedNanos());
+    context.pipeline().addBefore(context.name(), null, tls.get().handler(context, place));
+  }
+
+  /** Looks at the deadline after that time, which may have moved meanwhile. */
+  private void closeAfter(ChannelHandlerContext context, long millis, LongSupplier endNanos) {
+    Runnable look =
+        () -> {
+          long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos.getAsLong() - System.nanoTime());
+          if (leftMillis > 0) {
+            closeAfter(context, leftMillis, endNanos);
+          } else {
+            context.close();
+          }
+        };
+    deadline = context.executor().schedule(look, millis, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -127,6 +151,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
     if (decided) {
+      if (Admission.refusalOf(context.channel()).isPresent()) {
+        bytes.skipBytes(bytes.readableBytes());
+      }
       return;
     }
     int start = bytes.readerIndex();
@@ -158,6 +185,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       refuse(context);
     } else if (available >= PREFACE.length + FRAME_HEADER_BYTES + settingsBytes) {
       decided = true;
+      Optional<String> refusal = Admission.refusalOf(context.channel());
+      if (refusal.isPresent()) {
+        goAway(context, refusal.get(), settingsBytes);
+        return;
+      }
       context.pipeline().addAfter(context.name(), null, plaintext.newHandler(grpcHandler));
       Http2Streams streams = new Http2Streams(grpcHandler);
       context.pipeline().addAfter(context.name(), null, streams);
@@ -167,6 +199,26 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
               attributes.toBuilder().set(Http2Streams.KEY, streams).build()));
       context.pipeline().remove(this);
     }
+  }
+
+  /**
+   * Sends no settings, so that clients do not take the connection for usable, and fail over.
+   * Netty's client would report that as an internal error, so only the Java driver's transport,
+   * which has a single setting, gets the reason.
+   */
+  private static void goAway(ChannelHandlerContext context, String reason, int settingsBytes) {
+    if (settingsBytes != SETTING_BYTES) {
+      context.close();
+      return;
+    }
+    byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
+    ByteBuf frame = Unpooled.buffer();
+    frame.writeMedium(2 * Integer.BYTES + text.length).writeByte(Http2FrameTypes.GO_AWAY);
+    // No flags, the connection's stream, and no stream processed.
+    frame.writeByte(0).writeInt(0).writeInt(0);
+    frame.writeInt((int) Http2Error.REFUSED_STREAM.code()).writeBytes(text);
+    // The client closes. Doing so here could reset the connection before it has read.
+    context.writeAndFlush(frame);
   }
 
   /** The certificate's name goes with the connection, to every call on it. */
@@ -219,6 +271,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
   private void splice(ChannelHandlerContext context) {
     decided = true;
+    Optional<String> refusal = Admission.refusalOf(context.channel());
+    if (refusal.isPresent()) {
+      answerAndClose(context, "503 Service Unavailable", refusal.get());
+      return;
+    }
     if (httpServer.isEmpty()) {
       answerAndClose(context, "501 Not Implemented", "this port serves gRPC only");
       return;

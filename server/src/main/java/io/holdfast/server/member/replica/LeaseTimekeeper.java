@@ -25,6 +25,8 @@ final class LeaseTimekeeper {
   /** The end of the log when this member began to lead. */
   private long inheritedIndex;
 
+  private long activeMembers;
+
   /**
    * @param proposals takes commands whose outcome nobody waits for, and what tells whether they are
    *     still wanted
@@ -41,10 +43,19 @@ final class LeaseTimekeeper {
       reign.incrementAndGet();
       inheritedIndex = now.lastIndex();
       lessor.promote(nanoTime, electionTimeoutNanos);
+      lessor.beginGrace(nanoTime);
     } else if (!now.isLeader() && lessor.isPrimary()) {
       reign.incrementAndGet();
       lessor.demote();
     }
+  }
+
+  /** Notes how many members the leader has heard from lately; 0 on a follower. */
+  void membersCounted(long active, long nanoTime) {
+    if (active < activeMembers && lessor.isPrimary()) {
+      lessor.beginGrace(nanoTime);
+    }
+    activeMembers = active;
   }
 
   /**

@@ -20,6 +20,7 @@ import io.holdfast.server.node.RaftNode;
 import io.holdfast.server.node.port.NodeObserver;
 import io.holdfast.server.node.port.NodePorts;
 import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.PeerProgress;
 import io.holdfast.server.raft.RaftConfig;
 import io.holdfast.server.raft.RaftCore;
 import io.holdfast.server.raft.RaftStatus;
@@ -345,6 +346,9 @@ public final class Replica {
 
     @Override
     public void ticked(long nanoTime) {
+      leases.membersCounted(
+          context.node().progress().stream().filter(PeerProgress::recentlyActive).count(),
+          nanoTime);
       leases.ticked(nanoTime, context.node().status().appliedIndex());
       store.ticked(nanoTime);
     }

@@ -43,6 +43,7 @@ public final class AuthUseCases implements AuthService {
   private final Tokens tokens;
   private final UnknownTokens unknownTokens;
   private final PasswordHasher passwords;
+  private final LatestPasswords signIns;
 
   AuthUseCases(
       MemberContext member,
@@ -56,6 +57,7 @@ public final class AuthUseCases implements AuthService {
     this.tokens = tokens;
     this.unknownTokens = new UnknownTokens(member.config().auth().issuers());
     this.passwords = passwords;
+    this.signIns = new LatestPasswords(passwords::matches);
   }
 
   private AuthState state() {
@@ -174,8 +176,8 @@ public final class AuthUseCases implements AuthService {
       return CompletableFuture.completedStage(new Response<>(member.header(), password));
     }
     User user = state.users().get(name);
-    return passwords
-        .matches(password, user == null ? "" : user.passwordHash())
+    return signIns
+        .matches(name, password, user == null ? "" : user.passwordHash())
         .thenCompose(
             matches -> matches ? tokens.assign(name, state.revision()) : wrongPassword(password))
         .handle(

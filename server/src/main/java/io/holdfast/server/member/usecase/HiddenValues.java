@@ -127,7 +127,9 @@ public final class HiddenValues implements WriteCheck {
   WatchMessage masked(WatchMessage message) {
     if (message instanceof WatchMessage.Events held
         && held.batch().events().stream().anyMatch(one -> isHidden(one.keyValue()))) {
-      WatchBatch copy = new WatchBatch(held.batch().events().stream().map(this::masked).toList());
+      WatchBatch copy =
+          new WatchBatch(
+              held.batch().events().stream().map(this::masked).toList(), held.batch().audience());
       return new WatchMessage.Events(held.watchId(), held.revision(), copy, held.previousWanted());
     }
     if (message instanceof WatchMessage.StoredEvents stored) {

@@ -28,10 +28,19 @@ public final class Progression {
    * @param unchangedMillis for how long it has seen the run unchanged
    * @param assignedMillis for how long it has seen an assignment, by the instance's ID
    * @param absentMillis for how long it has seen fewer instances than the run began with
+   * @param graceMillis how much longer reports may take, because a member's instances reconnect
    */
   public record Elapsed(
-      long unchangedMillis, ToLongFunction<String> assignedMillis, long absentMillis) {
+      long unchangedMillis,
+      ToLongFunction<String> assignedMillis,
+      long absentMillis,
+      long graceMillis) {
     public static final Elapsed NONE = new Elapsed(0, id -> 0, 0);
+
+    /** Creates one without a grace period. */
+    public Elapsed(long unchangedMillis, ToLongFunction<String> assignedMillis, long absentMillis) {
+      this(unchangedMillis, assignedMillis, absentMillis, 0);
+    }
   }
 
   private final Run run;
@@ -142,7 +151,9 @@ public final class Progression {
           starting ? "it stopped before it became ready" : "it stopped while it was not ready");
     }
     long timeoutMillis = run.options().startTimeoutMillis();
-    return starting && elapsed.assignedMillis().applyAsLong(instance.id()) >= timeoutMillis
+    return starting
+            && elapsed.assignedMillis().applyAsLong(instance.id()) - elapsed.graceMillis()
+                >= timeoutMillis
         ? Optional.of(
             "it did not become ready within "
                 + timeoutMillis / 1000
@@ -399,7 +410,7 @@ public final class Progression {
   }
 
   private boolean isOverdue() {
-    return elapsed.unchangedMillis() >= run.reportTimeoutMillis();
+    return elapsed.unchangedMillis() - elapsed.graceMillis() >= run.reportTimeoutMillis();
   }
 
   private static Step proceed(Run next) {

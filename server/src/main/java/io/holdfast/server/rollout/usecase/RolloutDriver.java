@@ -9,6 +9,7 @@ import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.Key;
@@ -105,12 +106,13 @@ final class RolloutDriver {
       changesNotBeforeNanos = nowNanos;
     }
 
-    Progression.Elapsed elapsed(long nowNanos) {
+    Progression.Elapsed elapsed(long nowNanos, long graceNanos) {
       Map<String, Long> since = assignedNanos;
       return new Progression.Elapsed(
           TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos),
           id -> TimeUnit.NANOSECONDS.toMillis(nowNanos - since.getOrDefault(id, nowNanos)),
-          TimeUnit.NANOSECONDS.toMillis(nowNanos - absentNanos.orElse(nowNanos)));
+          TimeUnit.NANOSECONDS.toMillis(nowNanos - absentNanos.orElse(nowNanos)),
+          TimeUnit.NANOSECONDS.toMillis(graceNanos));
     }
   }
 
@@ -118,6 +120,7 @@ final class RolloutDriver {
   private final MemberContext member;
   private final ControlWorkers workers;
   private final ChangeNotifier signals;
+  private final Lessor lessor;
   private final SparseLog retries = SparseLog.of(LOGGER);
   private final Map<String, Tracked> tracked = new HashMap<>();
   private long listedChanges;
@@ -126,7 +129,8 @@ final class RolloutDriver {
   private boolean listing;
   private CompletionStage<?> lastLargeDraft = CompletableFuture.completedStage(null);
 
-  RolloutDriver(StepRunner steps, ControlWorkers workers, ChangeNotifier signals) {
+  RolloutDriver(StepRunner steps, ControlWorkers workers, ChangeNotifier signals, Lessor lessor) {
+    this.lessor = lessor;
     this.workers = workers;
     this.steps = steps;
     this.member = steps.member();
@@ -238,7 +242,7 @@ final class RolloutDriver {
     }
     long changes = one.reports.changes().get();
     Stored stored = one.stored;
-    Progression.Elapsed elapsed = one.elapsed(nowNanos);
+    Progression.Elapsed elapsed = one.elapsed(nowNanos, lessor.graceNanos(nowNanos));
     Optional<Step> due = one.inputs.map(inputs -> next(stored, inputs, elapsed));
     boolean promotes = due.filter(Step.Promote.class::isInstance).isPresent();
     readChangesIfDue(one, promotes, elapsed, nowNanos);

@@ -133,7 +133,7 @@ public final class RolloutUseCases {
     this.extensions = context.useCases().extensions();
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
-    this.driver = new RolloutDriver(steps.urgent(), workers, signals);
+    this.driver = new RolloutDriver(steps.urgent(), workers, signals, replica.lessor());
     this.waiting = new WaitingDrafts(steps, workers.largeDrafts);
   }
 

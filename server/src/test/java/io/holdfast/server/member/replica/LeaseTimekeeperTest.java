@@ -123,6 +123,19 @@ class LeaseTimekeeperTest {
     assertFalse(proposed.get(0).wanted().getAsBoolean());
   }
 
+  @Test
+  void theGracePeriodBeginsWithALeadershipAndWithTheLossOfAMember() {
+    lessor.grant(LEASE, 30, now);
+    lead(2);
+    assertTrue(lessor.graceNanos(now) > 0);
+    passSeconds(20);
+    timekeeper.membersCounted(2, now);
+    timekeeper.membersCounted(3, now);
+    assertEquals(0, lessor.graceNanos(now));
+    timekeeper.membersCounted(2, now);
+    assertTrue(lessor.graceNanos(now) > 0);
+  }
+
   private List<Command> commands() {
     return proposed.stream().map(Proposed::command).toList();
   }

@@ -1,0 +1,31 @@
+package io.holdfast.config.core.status;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Delays the report of a change that thousands of instances get at once, by a random part of the
+ * time that the store has asked for. Thread-safe.
+ */
+public final class ReportDelay {
+  private static final long MILLIS_MAX = 60_000;
+
+  private long endNanos = System.nanoTime();
+  private long spreadMillis;
+
+  /** A further change can shorten a delay, but neither extends it nor draws it again. */
+  public synchronized void spreadOver(long millis) {
+    long spread = Math.max(0, Math.min(millis, MILLIS_MAX));
+    long left = remainingNanos();
+    if (left == 0 || spread < spreadMillis / 2) {
+      long drawn = ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(spread) + 1);
+      endNanos = System.nanoTime() + (left == 0 ? drawn : Math.min(left, drawn));
+      spreadMillis = spread;
+    }
+  }
+
+  /** Returns 0 if a report is due now. */
+  public synchronized long remainingNanos() {
+    return Math.max(0, endNanos - System.nanoTime());
+  }
+}

@@ -1,0 +1,117 @@
+package io.holdfast.server.grpc.listener;
+
+import io.netty.channel.Channel;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Paces the TLS handshakes of a listener, so that a crowd of new connections does not make the
+ * calls of established ones time out (ADR 87). Thread-safe.
+ *
+ * <p>A handshake begins when an earlier one has computed its first step, and the event loop has
+ * since done what was waiting. The newest goes first, because its client is the least likely to
+ * give up. One whose client has disconnected costs nothing.
+ */
+final class HandshakeQueue {
+  private final int runningMax;
+
+  // Guarded by this.
+  private final NavigableMap<Long, Runnable> waiting = new TreeMap<>();
+  private long arrivals;
+  private int running;
+
+  HandshakeQueue(int runningMax) {
+    this.runningMax = runningMax;
+  }
+
+  /** For the handshake of one connection, which computes on the given threads. */
+  Place placeOf(Channel connection, Executor threads) {
+    return new Place(connection, threads);
+  }
+
+  private synchronized long add(Runnable start) {
+    waiting.put(++arrivals, start);
+    return arrivals;
+  }
+
+  private synchronized void remove(long arrival) {
+    waiting.remove(arrival);
+  }
+
+  private void startNext(boolean afterAnother) {
+    Map.Entry<Long, Runnable> next;
+    synchronized (this) {
+      running -= afterAnother ? 1 : 0;
+      next = running < runningMax ? waiting.pollLastEntry() : null;
+      if (next == null) {
+        return;
+      }
+      running++;
+    }
+    next.getValue().run();
+  }
+
+  /** Runs the steps of one handshake, of which only the first waits. */
+  final class Place implements Executor {
+    private final Channel connection;
+    private final Executor threads;
+    private volatile boolean arrived;
+    private volatile long arrivedNanos;
+
+    /** Negative while it waits. */
+    private volatile long waitedNanos;
+
+    private Place(Channel connection, Executor threads) {
+      this.connection = connection;
+      this.threads = threads;
+    }
+
+    /** For how long the member has kept the client waiting so far. */
+    long waitedNanos() {
+      long waited = waitedNanos;
+      return waited < 0 ? System.nanoTime() - arrivedNanos : waited;
+    }
+
+    @Override
+    public void execute(Runnable step) {
+      if (arrived) {
+        threads.execute(step);
+        return;
+      }
+      arrived = true;
+      arrivedNanos = System.nanoTime();
+      waitedNanos = -1;
+      long arrival = add(() -> start(step));
+      connection.closeFuture().addListener(closed -> remove(arrival));
+      startNext(false);
+    }
+
+    private void start(Runnable firstStep) {
+      waitedNanos = System.nanoTime() - arrivedNanos;
+      try {
+        threads.execute(() -> compute(firstStep));
+      } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+        connection.close();
+        end();
+      }
+    }
+
+    private void compute(Runnable firstStep) {
+      try {
+        firstStep.run();
+      } finally {
+        end();
+      }
+    }
+
+    /** An event loop that is shutting down has no connections left to start. */
+    private void end() {
+      if (!connection.eventLoop().isShuttingDown()) {
+        connection.eventLoop().execute(() -> startNext(true));
+      }
+    }
+  }
+}

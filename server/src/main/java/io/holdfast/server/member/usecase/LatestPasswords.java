@@ -1,0 +1,64 @@
+package io.holdfast.server.member.usecase;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * Lets the instances of an application, which all present one password, share one bcrypt check.
+ *
+ * <p>Only the latest password that was presented for a user is remembered, as a salted digest. A
+ * guess replaces it, even if the queue of checks is full, so no series of guesses avoids bcrypt.
+ * Unknown users are treated alike. Thread-safe.
+ */
+final class LatestPasswords {
+  private static final int USERS_MAX = 10_000;
+
+  private record Check(HashCode digest, CompletableFuture<Boolean> result) {}
+
+  private final BiFunction<String, String, CompletionStage<Boolean>> bcrypt;
+
+  /** By a digest, because a name can be as long as a request. */
+  private final Map<HashCode, Check> checks =
+      CacheBuilder.newBuilder().maximumSize(USERS_MAX).<HashCode, Check>build().asMap();
+
+  /**
+   * @param bcrypt whether a password matches a hash
+   */
+  LatestPasswords(BiFunction<String, String, CompletionStage<Boolean>> bcrypt) {
+    this.bcrypt = bcrypt;
+  }
+
+  /** As {@link PasswordHasher#matches}. */
+  CompletionStage<Boolean> matches(String user, String password, String hash) {
+    HashCode name = digest(user);
+    // The hash has the salt, and changes with the user's password.
+    Check check = new Check(digest(hash + "\0" + password), new CompletableFuture<>());
+    Check latest =
+        checks.merge(name, check, (known, next) -> known.digest.equals(next.digest) ? known : next);
+    if (latest.equals(check)) {
+      bcrypt
+          .apply(password, hash)
+          .whenComplete(
+              (matches, failure) -> {
+                if (failure != null || !matches) {
+                  checks.remove(name, check);
+                }
+                if (failure == null) {
+                  check.result.complete(matches);
+                } else {
+                  check.result.completeExceptionally(failure);
+                }
+              });
+    }
+    return latest.result.minimalCompletionStage();
+  }
+
+  private static HashCode digest(String text) {
+    return Hashing.sha256().hashUnencodedChars(text);
+  }
+}

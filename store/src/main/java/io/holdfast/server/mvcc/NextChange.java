@@ -1,0 +1,41 @@
+package io.holdfast.server.mvcc;
+
+import io.holdfast.server.mvcc.index.KeyTree;
+import io.holdfast.server.mvcc.index.KeyVersion;
+
+/** Finds the next change of a range in the key index, without reading the history of other keys. */
+final class NextChange implements KeyTree.Visitor {
+  private static final int KEYS_MAX = 512;
+
+  private final long fromRevision;
+  private long found;
+  private int keys;
+
+  NextChange(long fromRevision, long revisionMax) {
+    this.fromRevision = fromRevision;
+    this.found = revisionMax;
+  }
+
+  /** The range has no change from the first revision up to, but not including, this one. */
+  long revision() {
+    return found;
+  }
+
+  @Override
+  public boolean visit(KeyVersion latest) {
+    if (++keys > KEYS_MAX) {
+      found = fromRevision;
+    } else if (latest.modRevision >= fromRevision) {
+      int position = latest.olderPositionAt(fromRevision - 1) + 1;
+      long next = position < latest.olderCount ? latest.olderMain(position) : latest.modRevision;
+      found = Math.min(found, next);
+    }
+    return found > fromRevision;
+  }
+
+  /** A leaf that is left out counts as one key. */
+  @Override
+  public boolean skipsLeaf(long newestRevision) {
+    return newestRevision < fromRevision && ++keys <= KEYS_MAX;
+  }
+}
