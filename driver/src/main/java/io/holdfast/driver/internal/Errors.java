@@ -56,10 +56,8 @@ final class Errors {
       return deepest.getMessage();
     }
     String text = status.getDescription() == null ? "" : status.getDescription();
-    // The transport puts words about its GOAWAY frame in front.
-    text = text.substring(Math.max(0, text.indexOf(Failure.TOO_MANY_CONNECTIONS.text())));
     String advice = Failure.of(status).advice();
-    return (text.isEmpty() ? status.getCode().name() : text)
+    return (text.isEmpty() ? status.getCode().name() : Failure.of(status).serversPart(text))
         + (advice.isEmpty() ? "" : ": " + advice);
   }
 

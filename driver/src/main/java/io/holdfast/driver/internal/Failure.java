@@ -524,6 +524,13 @@ enum Failure {
         : ORIGIN.matcher(description).replaceFirst("");
   }
 
+  /** A description without what the transport says about a GOAWAY frame. */
+  String serversPart(String description) {
+    return this == TOO_MANY_CONNECTIONS
+        ? description.substring(description.indexOf(text))
+        : description;
+  }
+
   Executed executed() {
     return executed;
   }

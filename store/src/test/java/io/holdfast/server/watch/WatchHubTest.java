@@ -159,6 +159,7 @@ class WatchHubTest {
 
   @Test
   void aCrowdOnOtherKeysDoesNotDelayAStreamThatIsFurtherBack() {
+    fixture.put("b", "0");
     for (int i = 0; i < 100; i++) {
       fixture.put("a", "v".repeat(300));
     }
@@ -173,7 +174,7 @@ class WatchHubTest {
       fixture.tasks.remove().run();
       steps++;
     }
-    assertEquals(List.of("0 @102: b=1#102"), sink.take());
+    assertEquals(List.of("0 @103: b=0#2 b=1#103"), sink.take());
     assertEquals(3, steps, "history reads");
   }
 
