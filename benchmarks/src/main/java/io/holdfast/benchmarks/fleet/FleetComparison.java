@@ -133,7 +133,8 @@ public final class FleetComparison {
     long timeoutNanos = SECONDS.toNanos(STARTUP_TIMEOUT_SECONDS);
     print(
         title + ": without values after 10 s",
-        loadNanos.stream().filter(one -> one.getNow(Long.MAX_VALUE) > timeoutNanos).count());
+        (double)
+            loadNanos.stream().filter(one -> one.getNow(Long.MAX_VALUE) > timeoutNanos).count());
   }
 
   private void change() throws InterruptedException {
@@ -238,9 +239,10 @@ public final class FleetComparison {
         "leases lost by the leader kill and the rolling restart", leasesLost() - leasesLostBefore);
     print(
         "rollouts rolled back by them",
-        IntStream.range(0, ROLLOUTS)
-            .mapToObj(number -> rollouts().get(Applications.name(number)).orElseThrow())
-            .filter(rollout -> rollout.state() == Rollout.State.ROLLED_BACK)
-            .count());
+        (double)
+            IntStream.range(0, ROLLOUTS)
+                .mapToObj(number -> rollouts().get(Applications.name(number)).orElseThrow())
+                .filter(rollout -> rollout.state() == Rollout.State.ROLLED_BACK)
+                .count());
   }
 }

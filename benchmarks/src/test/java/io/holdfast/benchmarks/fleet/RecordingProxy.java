@@ -86,7 +86,9 @@ final class RecordingProxy implements AutoCloseable {
                 .toList();
     ClientCall<Q, R> onward = member.newCall(client.getMethodDescriptor(), CallOptions.DEFAULT);
     onward.start(new Responses<>(client, onward), headers);
-    open.add(onward);
+    if (client.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
+      open.add(onward);
+    }
     onward.request(Integer.MAX_VALUE);
     client.request(Integer.MAX_VALUE);
     return new ServerCall.Listener<>() {

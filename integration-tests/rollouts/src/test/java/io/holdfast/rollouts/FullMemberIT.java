@@ -9,6 +9,7 @@ import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
 import io.holdfast.harness.MemberProcess;
+import io.holdfast.harness.Programs;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -67,6 +68,10 @@ class FullMemberIT {
               open(member, "GET /health HTTP/1.1\r\n\r\n").getInputStream().readAllBytes(),
               US_ASCII);
       assertTrue(response.startsWith("HTTP/1.1 503") && response.contains(REFUSAL), response);
+      List<String> get =
+          List.of(Flavor.launcher().toString(), "get", KEY, "--endpoints", member.endpoint());
+      String message = Programs.run(get, Flavor.HOLDFAST.environment(), PATIENCE).err();
+      assertTrue(message.contains("too many connections"), message);
 
       try (ShopProcess shop = new ShopProcess(folder.resolve("shop"), member.endpoint())) {
         Await.until(() -> shop.has("first") && shop.log().contains(REFUSAL), PATIENCE, shop::log);

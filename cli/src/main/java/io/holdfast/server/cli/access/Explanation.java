@@ -21,7 +21,7 @@ record Explanation(Access access, Action action) {
       case INVALID_AUTHORISATION -> notSignedIn();
       case PERMISSION_DENIED -> denied(failure);
       case CONNECTION_FAILED, CONNECTION_LOST, TIMED_OUT, NO_LEADER, OUTCOME_UNKNOWN ->
-          unanswered(failure.getMessage(), failure.outcomeUnknown());
+          unanswered(failure.getMessage(), failure.outcomeUnknown(), failure.reason());
       default ->
           cannot(
               failure.outcomeUnknown() ? ExitCodes.UNCERTAIN : ExitCodes.FAILED,
@@ -53,9 +53,9 @@ record Explanation(Access access, Action action) {
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> notSignedIn();
       case PERMISSION_DENIED -> forbidden();
-      case DEADLINE_EXCEEDED -> unanswered("no response", false);
+      case DEADLINE_EXCEEDED -> unanswered("no response", false, ErrorReason.OTHER);
       case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN ->
-          unanswered(known.orElse("connection lost"), false);
+          unanswered(known.orElse("connection lost"), false, ErrorReason.OTHER);
       default ->
           cannot(ExitCodes.FAILED, known.orElse(text == null ? status.toString() : text), "");
     };
@@ -117,11 +117,15 @@ record Explanation(Access access, Action action) {
   }
 
   /** The request's own failure tells little; the members are asked what is the matter. */
-  private CommandFailure unanswered(String told, boolean outcomeUnknown) {
+  private CommandFailure unanswered(String told, boolean outcomeUnknown, ErrorReason reason) {
     Map<Obstacle, List<Endpoint>> obstacles = new EnumMap<>(Obstacle.class);
     EndpointCheck check = new EndpointCheck(access);
     for (Endpoint endpoint : access.endpoints()) {
       Optional<Obstacle> found = check.look(endpoint);
+      // To the check's client, a full member only closes the connection.
+      if (reason == ErrorReason.TOO_MANY_CONNECTIONS) {
+        found = found.map(one -> one == Obstacle.NO_STORE ? Obstacle.FULL : one);
+      }
       found.ifPresent(
           one -> obstacles.computeIfAbsent(one, key -> new ArrayList<>()).add(endpoint));
     }

@@ -43,6 +43,9 @@ enum Obstacle {
   NO_STORE(
       "the endpoint does not serve the etcd API",
       "Use the client port (2379 by default), not the peer or metrics port."),
+  FULL(
+      "too many connections for the member's heap",
+      "Close idle clients, or give the members more memory. The server log names the limit."),
   NO_LEADER(
       "the cluster has no leader",
       "A quorum of members must be running and able to reach each other; see"
