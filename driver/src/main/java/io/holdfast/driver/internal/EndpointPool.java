@@ -249,8 +249,9 @@ final class EndpointPool {
     return false;
   }
 
-  private boolean isPatient() {
-    return leftOne || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered);
+  /** Whether a slow member is waited for; see {@link #excuses}. */
+  boolean isPatient() {
+    return sticky && (leftOne || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered));
   }
 
   /** Whether a retry would only wait for a connection that is being established. */

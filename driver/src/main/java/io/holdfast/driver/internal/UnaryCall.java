@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -56,6 +57,9 @@ final class UnaryCall<Q, A> {
 
   /** Signing in begins a little later than the request; when it fails, it tells the reason. */
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** A member checks one password at a time, and a whole fleet may be starting. */
+  private static final long PATIENT_SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Set<String> SLOW_SERVICES =
       Set.of("holdfastpb.Schemas", "holdfastpb.Rollouts", "holdfastpb.Previews");
@@ -326,6 +330,10 @@ final class UnaryCall<Q, A> {
     private final Endpoint endpoint;
     private final Optional<String> token;
     private final long beginNanos = System.nanoTime();
+
+    /** Whether it may outlast the request's time, once its member has completed a handshake. */
+    private final boolean patient = method.equals(AuthGrpc.getAuthenticateMethod()) && caller.endpoints().isPatient();
+
     private ClientCall<Q, A> call;
 
     /** Whether it has timed out for a reason that does not count against its endpoint. */
@@ -354,10 +362,10 @@ final class UnaryCall<Q, A> {
       current = this;
       ManagedChannel channel = endpoint.channel();
       long connectNanos = caller.settings().connectTimeout().toNanos();
-      if (connectNanos >= remainingNanos || channel.getState(false) == ConnectivityState.READY) {
+      if ((connectNanos >= remainingNanos && !patient) || channel.getState(false) == ConnectivityState.READY) {
         send(channel);
       } else {
-        watchdog = schedule(this::leaveUnconnected, connectNanos);
+        watchdog = schedule(this::leaveUnconnected, Math.min(connectNanos, remainingNanos));
         sendOnceConnected(channel);
       }
     }
@@ -394,11 +402,15 @@ final class UnaryCall<Q, A> {
       used = channel;
       sentNanos = System.nanoTime();
       long remainingNanos = deadlineNanos - System.nanoTime();
+      if (patient && channel.getState(false) == ConnectivityState.READY) {
+        remainingNanos = Math.max(remainingNanos, PATIENT_SIGN_IN_NANOS);
+      } else {
+        guardAnswer(remainingNanos);
+      }
       CallOptions options =
           CallOptions.DEFAULT
               .withDeadlineAfter(remainingNanos, TimeUnit.NANOSECONDS)
               .withStreamTracerFactory(new SentTracer());
-      guardAnswer(remainingNanos);
       Metadata headers = new Metadata();
       token.ifPresent(text -> headers.put(Caller.TOKEN, text));
       if (caller.settings().overridesSchema()) {
