@@ -9,7 +9,8 @@
 #   --keep DIR      keeps the certificates and the members' initial data there for later runs, and the logs of the last run
 #
 # Holdfast's members get the heap of the chart's default memory limit. Needs etcdctl, an etcd on PATH (or in ETCD), and a limit of
-# 16,000 open files. A run takes about 10 minutes on two cores.
+# 16,000 open files. On two cores, a run takes about 20 minutes for 10,000 instances.
+# A start is cut off after 90 s, and an overloaded store gets no further steps.
 set -euo pipefail
 
 # shellcheck source=compare-lib.sh

@@ -1,6 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -9,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.holdfast.api.holdfastpb.PreviewPart;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
@@ -332,7 +332,8 @@ final class UnaryCall<Q, A> {
     private final long beginNanos = System.nanoTime();
 
     /** Whether it may outlast the request's time, once its member has completed a handshake. */
-    private final boolean patient = method.equals(AuthGrpc.getAuthenticateMethod()) && caller.endpoints().isPatient();
+    private final boolean patient =
+        method.equals(AuthGrpc.getAuthenticateMethod()) && caller.endpoints().isPatient();
 
     private ClientCall<Q, A> call;
 
@@ -362,7 +363,8 @@ final class UnaryCall<Q, A> {
       current = this;
       ManagedChannel channel = endpoint.channel();
       long connectNanos = caller.settings().connectTimeout().toNanos();
-      if ((connectNanos >= remainingNanos && !patient) || channel.getState(false) == ConnectivityState.READY) {
+      if ((connectNanos >= remainingNanos && !patient)
+          || channel.getState(false) == ConnectivityState.READY) {
         send(channel);
       } else {
         watchdog = schedule(this::leaveUnconnected, Math.min(connectNanos, remainingNanos));
