@@ -1,4 +1,2 @@
-/**
- * What the ConfigSource costs an application; run by {@code benchmarks/measure-config.sh}.
- */
+/** What the ConfigSource costs an application; run by {@code benchmarks/measure-config.sh}. */
 package io.holdfast.benchmarks;
