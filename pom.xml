@@ -595,9 +595,6 @@
     <!-- Looks for mistakes in the files that lint.files names; see .ci/lint. -->
     <profile>
       <id>lint</id>
-      <modules>
-        <module>benchmarks</module>
-      </modules>
       <properties>
         <!-- A regular expression for names, each with its last folder. -->
         <lint.files>.*</lint.files>
