@@ -288,9 +288,11 @@ class ErrorTextsIT {
           .forEach(line -> check(member, line));
       Map<String, String> root = signIn(member, "root");
       Message signIn = request(Call.AUTHENTICATE, "name: \"alice\" password: \"wrong\"");
+      // Equal passwords would share one check, and leave the queue empty.
       List<CompletableFuture<Answer>> flood =
           IntStream.range(0, 100)
-              .mapToObj(i -> member.begin(Call.AUTHENTICATE, signIn, PLAIN))
+              .mapToObj(i -> request(Call.AUTHENTICATE, "name: \"alice\" password: \"" + i + '"'))
+              .map(guess -> member.begin(Call.AUTHENTICATE, guess, PLAIN))
               .toList();
       CompletableFuture.anyOf(flood.toArray(CompletableFuture[]::new)).join();
       refused(
