@@ -28,7 +28,7 @@ public record AuthOptions(
   public static final int BCRYPT_COST_MAX = 31;
 
   /** bcrypt looks at no more; whoever chose a longer password shall know. */
-  private static final int PASSWORD_BYTES_MAX = 72;
+  public static final int PASSWORD_BYTES_MAX = 72;
 
   public AuthOptions {
     if (tokenTtlSeconds <= 0) {

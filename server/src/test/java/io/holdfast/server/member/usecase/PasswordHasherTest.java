@@ -13,6 +13,7 @@ import io.holdfast.server.member.config.AuthOptions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,6 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.wildfly.security.password.PasswordFactory;
+import org.wildfly.security.password.WildFlyElytronPasswordProvider;
+import org.wildfly.security.password.interfaces.BCryptPassword;
+import org.wildfly.security.password.spec.EncryptablePasswordSpec;
+import org.wildfly.security.password.spec.IteratedSaltedPasswordAlgorithmSpec;
+import org.wildfly.security.password.util.ModularCrypt;
 
 @Tag("unit")
 class PasswordHasherTest {
@@ -53,6 +60,30 @@ class PasswordHasherTest {
     String hash = "$2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW";
     assertTrue(await(hasher.matches("U*U", hash)));
     assertFalse(await(hasher.matches("U*V", hash)));
+  }
+
+  /** Earlier releases stored Elytron's hashes, and check ours with it during an upgrade. */
+  @Test
+  void hashesEqualThoseOfElytron() throws Exception {
+    PasswordFactory elytron =
+        PasswordFactory.getInstance(
+            BCryptPassword.ALGORITHM_BCRYPT, new WildFlyElytronPasswordProvider());
+    List<String> pieces = List.of("a", " ", "\0", "ä", "a\u0308", "ﬁ", "㌀", "ÿ", "🔑", "\ud800");
+    Random random = new Random(1);
+    for (int round = 0; round < 300; round++) {
+      StringBuilder text = new StringBuilder("x".repeat(round % 75));
+      random.ints(round / 75, 0, pieces.size()).mapToObj(pieces::get).forEach(text::append);
+      String password = text.toString();
+      byte[] salt = new byte[BCryptPassword.BCRYPT_SALT_SIZE];
+      random.nextBytes(salt);
+      EncryptablePasswordSpec input =
+          new EncryptablePasswordSpec(
+              password.toCharArray(), new IteratedSaltedPasswordAlgorithmSpec(4, salt));
+      assertEquals(
+          ModularCrypt.encodeAsString(elytron.generatePassword(input)),
+          ModularCrypt.encodeAsString(PasswordHasher.hashed(password, 4, salt)),
+          password);
+    }
   }
 
   @Test
