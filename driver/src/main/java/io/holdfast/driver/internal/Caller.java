@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.holdfast.api.etcdserverpb.AuthenticateRequest;
 import io.holdfast.api.etcdserverpb.AuthenticateResponse;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.settings.Settings;
@@ -140,6 +141,21 @@ final class Caller {
     // Sending takes the transport's lock, under which the transport calls forgetToken.
     unlocked.complete(null);
     return present;
+  }
+
+  /**
+   * Whether a request has timed out behind a connection or a sign-in that is still in progress. A
+   * retry then sends nothing, and needs no backoff.
+   */
+  boolean isStillWaitingAfter(HoldfastException failure) {
+    boolean late =
+        failure.reason() == ErrorReason.SLOW_RESPONSE
+            || failure.errorState() == ErrorState.TIMED_OUT;
+    return late && endpoints.isPatient() && (endpoints.isConnecting() || isSigningIn());
+  }
+
+  private synchronized boolean isSigningIn() {
+    return token != null && !token.isDone();
   }
 
   /** No request waits for this, and the previous token stays in use if the file is unusable. */

@@ -29,6 +29,9 @@ final class Endpoint {
   /** A little more than the interval between the renewals of an instance's lease. */
   private static final long RENEWED_NANOS_MAX = TimeUnit.SECONDS.toNanos(6);
 
+  /** As long as an instance's keepalive pings take to detect a frozen member. */
+  private static final long NEW_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private final HostAndPort address;
   private final ChannelFactory factory;
   private final DriverThreads threads;
@@ -172,6 +175,13 @@ final class Endpoint {
   /** Whether most of the time since then went into the connection that stands now. */
   boolean connectedLate(long sinceNanos, long nowNanos) {
     return isIn(ConnectivityState.READY) && nowNanos - readyNanos < readyNanos - sinceNanos;
+  }
+
+  /** Whether it has completed a handshake lately, and has ever served a request. */
+  boolean hasNewConnection(long nowNanos) {
+    return answered
+        && isIn(ConnectivityState.READY)
+        && nowNanos - readyNanos < NEW_CONNECTION_NANOS;
   }
 
   /** Closes a connection that is not established yet, which saves the member its handshake. */

@@ -51,8 +51,8 @@ final class EndpointPool {
   /** With {@code stickyHost}, the endpoint in use; null before the first request. */
   private final AtomicReference<Endpoint> kept = new AtomicReference<>();
 
-  /** With {@code stickyHost}, whether a member was left because it was slow to connect. */
-  private volatile boolean leftOne;
+  /** With {@code stickyHost}, the member that was last left because it was slow. */
+  private volatile Optional<Endpoint> lastLeft = Optional.empty();
 
   /** Since when requests have waited for the first endpoint; 0 while none has. */
   private volatile long lackingNanos;
@@ -231,7 +231,8 @@ final class EndpointPool {
    *
    * <p>Members that are slow to connect usually have a crowd of clients to admit, and a handshake
    * with each member would triple that work. With {@code stickyHost}, a client therefore waits. It
-   * leaves one such member at its start, because that may be frozen.
+   * leaves one such member at its start, because that may be frozen. If the next member is slow
+   * too, the cause is probably load, so the client stays there while its connection is new.
    *
    * @param sinceNanos when the attempt began
    */
@@ -241,24 +242,43 @@ final class EndpointPool {
     }
     long nowNanos = System.nanoTime();
     if (endpoint.connectedLate(sinceNanos, nowNanos)
-        || (endpoint.isConnecting(nowNanos) && isPatient())) {
+        || (endpoint.isConnecting(nowNanos) && isPatient())
+        || (endpoint.hasNewConnection(nowNanos) && !lastLeft.orElse(endpoint).equals(endpoint))) {
       return true;
     }
-    leftOne = true;
+    lastLeft = Optional.of(endpoint);
     endpoint.stopConnecting();
     return false;
   }
 
-  /** Whether a slow member is waited for; see {@link #excuses}. */
-  boolean isPatient() {
-    return sticky && (leftOne || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered));
+  /**
+   * The same for a request. A member that renews leases is only busy; if it stops, the renewals
+   * leave it.
+   *
+   * @param brief whether most of the request's time had passed before this attempt
+   */
+  boolean excusesRequest(Endpoint endpoint, long sinceNanos, boolean brief) {
+    return (sticky && endpoint.hasRenewedLately())
+        || (brief && isPatient())
+        || excuses(endpoint, sinceNanos);
   }
 
-  /** Whether a retry would only wait for a connection that is being established. */
-  boolean awaitsConnection() {
+  /** Whether a slow member is waited for; see {@link #excuses}. */
+  boolean isPatient() {
+    return sticky
+        && (lastLeft.isPresent() || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered));
+  }
+
+  /** Whether the connection to the member of {@code stickyHost} is being established. */
+  boolean isConnecting() {
     Endpoint endpoint = kept.get();
-    long nowNanos = System.nanoTime();
-    return endpoint != null && endpoint.isConnecting(nowNanos) && isPatient();
+    return endpoint != null && endpoint.isConnecting(System.nanoTime());
+  }
+
+  /** With {@code stickyHost}, a sign-in may have moved to another member since this was chosen. */
+  Endpoint afterSignIn(Endpoint chosen) {
+    Endpoint endpoint = kept.get();
+    return endpoint == null || isExcluded(endpoint) ? chosen : endpoint;
   }
 
   /** Whether a stream may stay there: no endpoint that is in order ranks better. */

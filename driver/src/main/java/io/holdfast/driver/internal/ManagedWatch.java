@@ -288,8 +288,9 @@ final class ManagedWatch implements Watch {
     }
   }
 
-  private void openStream(Endpoint endpoint, Optional<String> token) {
+  private void openStream(Endpoint chosen, Optional<String> token) {
     assembler.reset();
+    Endpoint endpoint = caller.endpoints().afterSignIn(chosen);
     WatchStream opened = new WatchStream(this, caller, endpoint, token);
     stream = opened;
     if (merger != null) {
@@ -513,7 +514,8 @@ final class ManagedWatch implements Watch {
   /** Tries again after a pause, unless trying again cannot help. */
   private void failed(HoldfastException cause, Runnable retry) {
     interrupted = true;
-    countTimeout(cause.reason() == ErrorReason.SLOW_RESPONSE);
+    boolean waiting = caller.isStillWaitingAfter(cause);
+    countTimeout(!waiting && cause.reason() == ErrorReason.SLOW_RESPONSE);
     if (isHopeless(cause.errorState())) {
       end(Optional.of(cause));
       return;
@@ -521,7 +523,7 @@ final class ManagedWatch implements Watch {
     long pauseNanos =
         WatchBackoff.of(caller.settings())
             .next(stood ? failures : failures + 1, ThreadLocalRandom.current());
-    failures++;
+    failures += waiting ? 0 : 1;
     if (!outage) {
       outage = true;
       outageNanos = System.nanoTime();
@@ -532,8 +534,7 @@ final class ManagedWatch implements Watch {
     } else {
       listener.onRetryFailed(cause);
     }
-    boolean slow = cause.reason() == ErrorReason.SLOW_RESPONSE;
-    later(retry, slow && caller.endpoints().awaitsConnection() ? 0 : pauseNanos);
+    later(retry, waiting ? 0 : pauseNanos);
   }
 
   private static boolean isHopeless(ErrorState state) {

@@ -183,7 +183,7 @@ final class UnaryCall<Q, A> {
 
   private void withToken(Endpoint endpoint, Optional<String> token, Throwable failure) {
     if (failure == null) {
-      send(endpoint, token);
+      send(caller.endpoints().afterSignIn(endpoint), token);
     } else {
       Throwable cause = Failures.cause(failure);
       result.completeExceptionally(cause);
@@ -499,9 +499,8 @@ final class UnaryCall<Q, A> {
         watchdog.cancel(false);
       }
       boolean late = abandonedBecause != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-      // A member that renews leases is only busy. If it stops, the renewals leave it.
-      boolean busy = caller.settings().isSticky() && endpoint.hasRenewedLately();
-      excused = late && (busy || caller.endpoints().excuses(endpoint, beginNanos));
+      boolean brief = abandonedBecause == null && System.nanoTime() - beginNanos < timeoutNanos / 2;
+      excused = late && caller.endpoints().excusesRequest(endpoint, beginNanos, brief);
       if (answering || told) {
         endpoint.heard();
       } else if (sent && late && !excused) {

@@ -11,6 +11,9 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.okhttp.OkHttpServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.etcdserverpb.AuthGrpc;
+import io.holdfast.api.etcdserverpb.AuthenticateRequest;
+import io.holdfast.api.etcdserverpb.AuthenticateResponse;
 import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.LeaseGrantRequest;
 import io.holdfast.api.etcdserverpb.LeaseGrantResponse;
@@ -76,6 +79,8 @@ final class FakeStore implements AutoCloseable {
       (request, answer) ->
           reply(
               answer, LeaseKeepAliveResponse.newBuilder().setID(request.getID()).setTTL(2).build());
+  volatile BiConsumer<AuthenticateRequest, StreamObserver<AuthenticateResponse>> onSignIn =
+      failing(Status.Code.UNIMPLEMENTED, "no sign-in is expected");
 
   private Server server;
 
@@ -115,6 +120,7 @@ final class FakeStore implements AutoCloseable {
         OkHttpServerBuilder.forPort(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 InsecureServerCredentials.create())
+            .addService(new Auth())
             .addService(new Kv())
             .addService(new Watches())
             .addService(new Leases())
@@ -191,6 +197,14 @@ final class FakeStore implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     stop();
+  }
+
+  private final class Auth extends AuthGrpc.AuthImplBase {
+    @Override
+    public void authenticate(
+        AuthenticateRequest request, StreamObserver<AuthenticateResponse> answer) {
+      onSignIn.accept(request, answer);
+    }
   }
 
   private final class Kv extends KVGrpc.KVImplBase {
