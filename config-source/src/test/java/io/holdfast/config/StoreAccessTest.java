@@ -197,6 +197,16 @@ class StoreAccessTest extends ApplicationWithStore {
   }
 
   @Test
+  void aStartThatTimesOutAtASlowStoreNamesTheStartupTimeout() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      set("holdfast.config.url", "etcd://127.0.0.1:" + silent.getLocalPort());
+      set("holdfast.config.startup-timeout", "6s");
+      String message = assertThrows(IllegalStateException.class, this::config).getMessage();
+      assertTrue(message.contains("Raise holdfast.config.startup-timeout"), message);
+    }
+  }
+
+  @Test
   void aWrongPasswordIsNamedAfterAnEndpointTimedOut() throws Exception {
     switchUsersOn();
     int port = URI.create(store.url()).getPort();

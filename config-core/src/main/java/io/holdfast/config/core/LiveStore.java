@@ -324,7 +324,7 @@ public abstract class LiveStore implements AutoCloseable {
       close();
       throw new IllegalStateException(
           reason
-              + advice().orElse(". Start the store, correct " + ConfigSetting.URL.key())
+              + advice().orElseGet(() -> StatusTracker.adviceAtStart(lastFailure))
               + ", or set "
               + ConfigSetting.ON_ABSENT.key()
               + "=start-empty to start without it",

@@ -142,6 +142,22 @@ final class StatusTracker {
         : Optional.empty();
   }
 
+  /** The remedies for a start without values, if {@link #advice} has none. */
+  static String adviceAtStart(Optional<Throwable> failure) {
+    if (failure.filter(StatusTracker::isFull).isPresent()) {
+      return ". Make room on the members";
+    }
+    String url = "correct " + ConfigSetting.URL.key();
+    return failure.filter(StatusTracker::isSlow).isPresent()
+        ? ". Raise " + ConfigSetting.STARTUP_TIMEOUT.key() + " if the store is busy, " + url
+        : ". Start the store, " + url;
+  }
+
+  private static boolean isSlow(Throwable failure) {
+    return is(failure, ErrorState.TIMED_OUT)
+        || (failure instanceof HoldfastException known && isTimeout(known));
+  }
+
   /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
   static boolean isTimeout(HoldfastException failure) {
     return failure.reason() == ErrorReason.SLOW_RESPONSE;
