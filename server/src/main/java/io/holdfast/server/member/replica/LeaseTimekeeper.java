@@ -15,6 +15,8 @@ import java.util.function.BooleanSupplier;
  * <p>On the loop thread.
  */
 final class LeaseTimekeeper {
+  private static final System.Logger LOG = System.getLogger(LeaseTimekeeper.class.getName());
+
   private final Lessor lessor;
   private final long electionTimeoutNanos;
   private final BiConsumer<Command, BooleanSupplier> proposals;
@@ -43,7 +45,7 @@ final class LeaseTimekeeper {
       reign.incrementAndGet();
       inheritedIndex = now.lastIndex();
       lessor.promote(nanoTime, electionTimeoutNanos);
-      lessor.beginGrace(nanoTime);
+      beginGrace(nanoTime);
     } else if (!now.isLeader() && lessor.isPrimary()) {
       reign.incrementAndGet();
       lessor.demote();
@@ -53,9 +55,21 @@ final class LeaseTimekeeper {
   /** Notes how many members the leader has heard from lately; 0 on a follower. */
   void membersCounted(long active, long nanoTime) {
     if (active < activeMembers && lessor.isPrimary()) {
-      lessor.beginGrace(nanoTime);
+      beginGrace(nanoTime);
     }
     activeMembers = active;
+  }
+
+  private void beginGrace(long nanoTime) {
+    lessor.beginGrace(nanoTime);
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(lessor.graceNanos(nanoTime));
+    if (seconds > 0) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "instance reports do not expire for "
+              + seconds
+              + " s, so that instances can reconnect after an election or the loss of a member");
+    }
   }
 
   /**

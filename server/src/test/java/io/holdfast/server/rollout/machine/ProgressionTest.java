@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 class ProgressionTest {
@@ -20,6 +21,26 @@ class ProgressionTest {
   void aFullStageDoesNotWaitForAnAbsentInstance() {
     assertInstanceOf(Step.Proceed.class, withOneOfTwo("1", 0));
     assertInstanceOf(Step.Proceed.class, withOneOfTwo("50%", 0));
+  }
+
+  @Test
+  void aGracePeriodExtendsTheReportTimeoutAndTheStartTimeout() {
+    Instance silent =
+        new Instance("a", "shop", "a", 0, List.of(), List.of(), false, false, Map.of());
+    for (boolean restart : List.of(false, true)) {
+      Run.Options options = new Run.Options(restart, false, 1_000);
+      Run begun = Run.of("1", Stage.parse("1", 0), 1_000, options).begun(1);
+      Run run = restart ? begun.joinedBy(silent).orElseThrow() : begun.delivering(1);
+      LongFunction<Step> after =
+          millis ->
+              Progression.next(
+                  run,
+                  List.of(silent),
+                  Map.of("a", "a"),
+                  new Progression.Elapsed(millis, id -> millis, 0, 20_000));
+      assertInstanceOf(Step.Wait.class, after.apply(20_999));
+      assertInstanceOf(Step.RollBack.class, after.apply(21_000));
+    }
   }
 
   private static Step withOneOfTwo(String stage, long absentMillis) {
