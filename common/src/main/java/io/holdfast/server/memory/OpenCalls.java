@@ -65,6 +65,11 @@ public final class OpenCalls {
     return streamBytes.get();
   }
 
+  /** Whether the open streams have taken three quarters of their room. */
+  public boolean isShortOfStreams() {
+    return streamBytes.get() > watchBytesMax / 4 * 3;
+  }
+
   private AtomicLong bytesOf(Kind kind) {
     return kind == Kind.REQUEST ? requestBytes : streamBytes;
   }

@@ -3,6 +3,7 @@ package io.holdfast.server.admission;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.holdfast.api.internal.Platform;
 import io.holdfast.server.memory.MemoryPlan;
+import io.holdfast.server.memory.OpenCalls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler;
@@ -45,6 +46,7 @@ public final class Admission {
   /** So many connections beyond the heap's limit stay open until they have been told why. */
   private static final int BEING_REFUSED_MAX = 128;
 
+  private static final String TOO_MANY = "holdfast: too many connections: ";
   private static final AttributeKey<String> REFUSAL = AttributeKey.valueOf("holdfast-refusal");
   private static final Admission OF_PROCESS = ofSystem();
 
@@ -184,9 +186,24 @@ public final class Admission {
       beingRefused.decrementAndGet();
       return false;
     }
-    client.attr(REFUSAL).set("holdfast: too many connections: " + heapLimit());
+    client.attr(REFUSAL).set(TOO_MANY + heapLimit());
     client.closeFuture().addListener(closed -> beingRefused.decrementAndGet());
     return true;
+  }
+
+  /**
+   * Refuses a gRPC client with TLS if connections and streams together fill the heap. TLS doubles
+   * what a connection takes, so instances would otherwise do that before either limit is reached.
+   */
+  public void checkRoomForTls(Channel client, OpenCalls calls) {
+    if (clients.get() > clientsMax / 2 && calls.isShortOfStreams() && refusalOf(client).isEmpty()) {
+      String reason =
+          "this member's heap has no room for further TLS connections with their streams; close"
+              + " idle clients or increase the heap";
+      refused.get(Door.CLIENTS).increment();
+      tell(Door.CLIENTS, reason);
+      client.attr(REFUSAL).set(TOO_MANY + reason);
+    }
   }
 
   /** Why a connection must not be served; empty for one that was admitted. */

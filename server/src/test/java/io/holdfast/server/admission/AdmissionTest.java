@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.memory.MemoryPlan;
+import io.holdfast.server.memory.OpenCalls;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -84,6 +86,29 @@ class AdmissionTest {
     assertEquals(1, admission.refusedTotal(Door.CLIENTS));
     assertFalse(first.finish());
     assertTrue(admission.hasRoomFor(new EmbeddedChannel()));
+  }
+
+  @Test
+  void tlsClientsAreRefusedBeforeTheStreamsOfTheOthersAre() {
+    OpenCalls calls = new OpenCalls();
+    calls.limit(new MemoryPlan(4 * 100 * OpenCalls.CALL_BYTES), 0, 0);
+    for (int stream = 0; stream < 76; stream++) {
+      assertTrue(calls.tryOpen(OpenCalls.Kind.WATCH, false));
+    }
+    assertEquals("", refusalWithTls(calls), "few connections leave room");
+    assertTrue(admission.hasRoomFor(new EmbeddedChannel()));
+    assertTrue(refusalWithTls(calls).startsWith("holdfast: too many connections: "));
+    assertEquals(1, admission.refusedTotal(Door.CLIENTS));
+    calls.close(OpenCalls.Kind.WATCH);
+    assertEquals("", refusalWithTls(calls));
+  }
+
+  private String refusalWithTls(OpenCalls calls) {
+    EmbeddedChannel client = new EmbeddedChannel();
+    assertTrue(admission.hasRoomFor(client));
+    admission.checkRoomForTls(client, calls);
+    assertFalse(client.finish());
+    return Admission.refusalOf(client).orElse("");
   }
 
   @Test

@@ -185,6 +185,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       refuse(context);
     } else if (available >= PREFACE.length + FRAME_HEADER_BYTES + settingsBytes) {
       decided = true;
+      if (context.pipeline().get(SslHandler.class) != null) {
+        Admission.ofProcess().checkRoomForTls(context.channel(), memory.calls());
+      }
       Optional<String> refusal = Admission.refusalOf(context.channel());
       if (refusal.isPresent()) {
         goAway(context, refusal.get(), settingsBytes);
