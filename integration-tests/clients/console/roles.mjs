@@ -167,6 +167,8 @@ await play({
     await put(`${DEV}db/password`, 'hunter$$4', {'Content-Type': 'text/plain; charset=utf-8; literal=true'});
     await put(`${DEV}logo`, [255]);
     await open('properties/config/invoices,dev');
+    // The previous page has this link too.
+    await main.locator('.properties').first().waitFor();
     await link('Text').click();
     await see('db/password=••••••••', code);
     await assertMasked();
