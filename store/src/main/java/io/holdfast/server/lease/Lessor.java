@@ -256,10 +256,19 @@ public final class Lessor {
   /**
    * A member is gone, and all its clients reconnect at once. For a time that grows with the number
    * of leases, those of instance reports do not expire (ADR 87).
+   *
+   * @param pausedNanos for how long this leader has not run, which counts as part of the period
+   * @return how much of the period is left
    */
-  public void beginGrace(long nowNanos) {
-    long nanos = Math.max(GRACE_NANOS_MIN, GRACE_NANOS_EACH * leases.size());
-    grace = new Grace(nowNanos, leases.isEmpty() ? 0 : Math.min(GRACE_NANOS_MAX, nanos));
+  public long beginGrace(long nowNanos, long pausedNanos) {
+    if (leases.isEmpty()) {
+      return 0;
+    }
+    long left =
+        Math.min(GRACE_NANOS_MAX, Math.max(GRACE_NANOS_MIN, GRACE_NANOS_EACH * leases.size()));
+    long whole = Math.max(graceNanos(nowNanos), pausedNanos + left);
+    grace = new Grace(nowNanos + left - whole, whole);
+    return left;
   }
 
   /** The whole length of the current grace period; 0 outside of one. Any thread. */

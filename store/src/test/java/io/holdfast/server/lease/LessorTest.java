@@ -399,7 +399,7 @@ class LessorTest {
   @Test
   void reportsOutliveTheirTimeWhileTheClientsOfAMemberReconnect() {
     leadAFleetOf(2000);
-    lessor.beginGrace(now);
+    lessor.beginGrace(now, 0);
     advance(59);
     assertEquals(List.of(1L, 2L), lessor.due(now).expired().stream().sorted().toList());
     assertEquals(0, status(3).remainingSeconds());
@@ -411,7 +411,7 @@ class LessorTest {
   @Test
   void aSmallFleetHasAShortGracePeriod() {
     leadAFleetOf(100);
-    lessor.beginGrace(now);
+    lessor.beginGrace(now, 0);
     advance(20);
     assertEquals(4, lessor.due(now).expired().size());
   }
@@ -421,7 +421,7 @@ class LessorTest {
     leadAFleetOf(10_000);
     List.of(1L, 2L).forEach(lessor::remove);
     for (int second = 1; second < 15 + 300; second++) {
-      lessor.beginGrace(now);
+      lessor.beginGrace(now, 0);
       advance(1);
       assertEquals(List.of(), lessor.due(now).expired());
     }

@@ -17,6 +17,9 @@ import java.util.function.BooleanSupplier;
 final class LeaseTimekeeper {
   private static final System.Logger LOG = System.getLogger(LeaseTimekeeper.class.getName());
 
+  /** If all members pause for so long, instances begin to reconnect, and no election follows. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final Lessor lessor;
   private final long electionTimeoutNanos;
   private final BiConsumer<Command, BooleanSupplier> proposals;
@@ -28,6 +31,7 @@ final class LeaseTimekeeper {
   private long inheritedIndex;
 
   private long activeMembers;
+  private long tickedNanos;
 
   /**
    * @param proposals takes commands whose outcome nobody waits for, and what tells whether they are
@@ -45,7 +49,8 @@ final class LeaseTimekeeper {
       reign.incrementAndGet();
       inheritedIndex = now.lastIndex();
       lessor.promote(nanoTime, electionTimeoutNanos);
-      beginGrace(nanoTime);
+      tickedNanos = nanoTime;
+      beginGrace(nanoTime, 0, "this member is the new leader");
     } else if (!now.isLeader() && lessor.isPrimary()) {
       reign.incrementAndGet();
       lessor.demote();
@@ -55,20 +60,17 @@ final class LeaseTimekeeper {
   /** Notes how many members the leader has heard from lately; 0 on a follower. */
   void membersCounted(long active, long nanoTime) {
     if (active < activeMembers && lessor.isPrimary()) {
-      beginGrace(nanoTime);
+      beginGrace(nanoTime, 0, "a member is unreachable");
     }
     activeMembers = active;
   }
 
-  private void beginGrace(long nanoTime) {
-    lessor.beginGrace(nanoTime);
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(lessor.graceNanos(nanoTime));
+  private void beginGrace(long nanoTime, long pausedNanos, String cause) {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(lessor.beginGrace(nanoTime, pausedNanos));
     if (seconds > 0) {
       LOG.log(
           System.Logger.Level.INFO,
-          "instance reports do not expire for "
-              + seconds
-              + " s, so that instances can reconnect after an election or the loss of a member");
+          cause + "; instance reports do not expire for a grace period of " + seconds + " s");
     }
   }
 
@@ -80,6 +82,11 @@ final class LeaseTimekeeper {
    *     or grant its id again
    */
   void ticked(long nanoTime, long appliedIndex) {
+    long pausedNanos = nanoTime - tickedNanos;
+    tickedNanos = nanoTime;
+    if (lessor.isPrimary() && pausedNanos > Math.max(PAUSE_NANOS, electionTimeoutNanos)) {
+      beginGrace(nanoTime, pausedNanos, "this member was paused");
+    }
     if (appliedIndex < inheritedIndex) {
       return;
     }

@@ -11,12 +11,14 @@ import io.holdfast.server.backend.BackendOptions;
 import io.holdfast.server.lease.LeaseCheckpoint;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.lease.LessorOptions;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Role;
 import io.holdfast.server.raft.membership.ConfState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -128,12 +130,34 @@ class LeaseTimekeeperTest {
     lessor.grant(LEASE, 30, now);
     lead(2);
     assertTrue(lessor.graceNanos(now) > 0);
-    passSeconds(20);
+    runForSeconds(20);
     timekeeper.membersCounted(2, now);
     timekeeper.membersCounted(3, now);
     assertEquals(0, lessor.graceNanos(now));
     timekeeper.membersCounted(2, now);
     assertTrue(lessor.graceNanos(now) > 0);
+  }
+
+  @Test
+  void aReportOutlastsAPauseOfAllMembersAndALockDoesNot() {
+    lead(2);
+    lessor.grant(LEASE, 15, now);
+    lessor.attach(Key.of("holdfast/instances/shop/7"), LEASE);
+    lessor.grant(LEASE + 1, 15, now);
+    lessor.attach(Key.of("locks/shop/8"), LEASE + 1);
+    timekeeper.membersCounted(3, now);
+    passSeconds(600);
+    timekeeper.membersCounted(2, now);
+    runForSeconds(19);
+    assertEquals(Set.of(new Command.LeaseRevoke(LEASE + 1)), Set.copyOf(commands()));
+    runForSeconds(2);
+    assertTrue(commands().contains(new Command.LeaseRevoke(LEASE)));
+  }
+
+  private void runForSeconds(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      passSeconds(1);
+    }
   }
 
   private List<Command> commands() {
