@@ -128,6 +128,10 @@ public final class StartAttempt {
 
   void runsWithoutContainer() {
     if (condition.isEmpty()) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "changes and reports wait until this program calls ConfigWatch.started, or"
+              + " holdfast.config.started-after has passed; an earlier exit counts as a failed start");
       startedAfter(WITHOUT_CONTAINER, () -> true);
     }
   }

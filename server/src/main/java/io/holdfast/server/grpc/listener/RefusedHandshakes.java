@@ -30,7 +30,7 @@ final class RefusedHandshakes {
     // By name: the types of java.nio.channels are reserved for the storage packages.
     if (root.getClass().getSimpleName().endsWith("ClosedChannelException")) {
       return "the client closed the connection during the handshake;"
-          + " it may not trust this member's certificate";
+          + " it may not trust this member's certificate, or may have timed out";
     }
     return Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
   }
