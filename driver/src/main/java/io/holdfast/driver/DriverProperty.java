@@ -245,8 +245,8 @@ public enum DriverProperty {
       Kind.BOOLEAN,
       "false",
       "Whether `loadBalanceHosts` picks one member at random, and keeps it for new requests until it"
-          + " fails or one times out. A member that is still connecting, or renews batched leases, is kept"
-          + " after a timeout. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection."),
+          + " fails or one times out. A member that is still connecting is kept after a timeout, unless the"
+          + " connection holds a lease or a lock. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection."),
   /** {@code message}. */
   MESSAGE(
       "message",

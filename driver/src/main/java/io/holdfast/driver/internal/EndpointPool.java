@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,6 +54,9 @@ final class EndpointPool {
 
   /** With {@code stickyHost}, the member that was last left because it was slow. */
   private volatile Optional<Endpoint> lastLeft = Optional.empty();
+
+  /** The leases that would expire while this connection waits for a frozen member. */
+  private final Set<ManagedLease> expiringLeases = ConcurrentHashMap.newKeySet();
 
   /** Since when requests have waited for the first endpoint; 0 while none has. */
   private volatile long lackingNanos;
@@ -226,6 +230,19 @@ final class EndpointPool {
     return Integer.MAX_VALUE;
   }
 
+  /** Until the lease has ended, no slow member is waited for. */
+  void addExpiringLease(ManagedLease lease) {
+    expiringLeases.add(lease);
+  }
+
+  void removeExpiringLease(ManagedLease lease) {
+    expiringLeases.remove(lease);
+  }
+
+  private boolean mayWait() {
+    return sticky && expiringLeases.isEmpty();
+  }
+
   /**
    * Decides about an attempt that has timed out: whether its endpoint stays in use.
    *
@@ -237,7 +254,7 @@ final class EndpointPool {
    * @param sinceNanos when the attempt began
    */
   boolean excuses(Endpoint endpoint, long sinceNanos) {
-    if (!sticky) {
+    if (!mayWait()) {
       return false;
     }
     long nowNanos = System.nanoTime();
@@ -258,14 +275,14 @@ final class EndpointPool {
    * @param brief whether most of the request's time had passed before this attempt
    */
   boolean excusesRequest(Endpoint endpoint, long sinceNanos, boolean brief) {
-    return (sticky && endpoint.hasRenewedLately())
+    return (mayWait() && endpoint.hasRenewedLately())
         || (brief && isPatient())
         || excuses(endpoint, sinceNanos);
   }
 
   /** Whether a slow member is waited for; see {@link #excuses}. */
   boolean isPatient() {
-    return sticky
+    return mayWait()
         && (lastLeft.isPresent() || size() == 1 || all().stream().anyMatch(Endpoint::hasAnswered));
   }
 

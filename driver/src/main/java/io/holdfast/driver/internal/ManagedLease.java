@@ -60,7 +60,7 @@ final class ManagedLease implements Lease {
     this.caller = caller;
     this.requests = requests;
     this.listener = listener;
-    this.onEnd = onEnd;
+    this.onEnd = onEnd.andThen(caller.endpoints()::removeExpiringLease);
     this.id = id;
     this.ttl = ttl;
     this.deadlineNanos = sentNanos + ttl.toNanos();
@@ -87,6 +87,9 @@ final class ManagedLease implements Lease {
               ManagedLease lease =
                   new ManagedLease(
                       caller, requests, listener, onEnd, granted.getID(), grantedTtl, sentNanos);
+              if (!(listener instanceof PatientLeaseListener)) {
+                caller.endpoints().addExpiringLease(lease);
+              }
               lease.renewWhenDue(grantedTtl);
               return lease;
             });

@@ -12,8 +12,10 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.shared.internal.PatientLeaseListener;
 import io.holdfast.driver.testing.RecordingListener;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code stickyHost}, connected members that are slow to respond get no additional work. */
 @Tag("unit")
@@ -51,15 +55,35 @@ class SlowMembersTest {
   @Test
   void aClientThatHasJustMovedDoesNotMoveAgain() throws IOException {
     try (Connection connection = connect(3, "requestTimeout=3s", false)) {
-      for (int timeouts = 0; timeouts < 2; timeouts++) {
-        connection.get("a");
-        ignoreReads();
-        assertThrows(HoldfastException.class, () -> connection.get("a"));
-        answerReads();
-      }
+      PatientLeaseListener ofReport = (reason, deadline) -> {};
+      connection.lease(Duration.ofHours(1), ofReport);
+      connection.lease(Duration.ofHours(1), (reason, deadline) -> {}).abandon();
+      timeOutOnce(connection);
+      timeOutOnce(connection);
       connection.get("a");
       assertEquals(
           List.of(0, 2, 3), members.stream().map(member -> member.ranges.get()).sorted().toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaseSurvivesAFrozenMemberRightAfterAMove(boolean batched) throws Exception {
+    try (Connection connection = connect(3, "requestTimeout=2s&batchRenewals=" + batched, false)) {
+      timeOutOnce(connection);
+      CompletableFuture<String> outcome = new CompletableFuture<>();
+      CompletableFuture<FakeStore> frozen = new CompletableFuture<>();
+      for (FakeStore member : members) {
+        member.onKeepAlive =
+            (request, stream) -> {
+              frozen.complete(member);
+              if (!frozen.join().equals(member)) {
+                outcome.complete("renewed at another member");
+              }
+            };
+      }
+      connection.lease(Duration.ofSeconds(12), (reason, deadline) -> outcome.complete("lost"));
+      assertEquals("renewed at another member", outcome.get());
     }
   }
 
@@ -101,6 +125,13 @@ class SlowMembersTest {
       connection.get("a");
       assertEquals(2, member.ranges.get());
     }
+  }
+
+  private void timeOutOnce(Connection connection) {
+    connection.get("a");
+    ignoreReads();
+    assertThrows(HoldfastException.class, () -> connection.get("a"));
+    answerReads();
   }
 
   private void ignoreReads() {
