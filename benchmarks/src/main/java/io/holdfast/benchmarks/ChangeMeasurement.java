@@ -10,7 +10,7 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -55,10 +55,10 @@ public final class ChangeMeasurement {
     System.exit(0);
   }
 
-  private static void each(ToLongFunction<String> call) {
+  private static void each(Consumer<String> call) {
     IntStream.range(0, KEYS)
         .parallel()
-        .forEach(key -> call.applyAsLong("config/application/shop/setting" + key));
+        .forEach(key -> call.accept("config/application/shop/setting" + key));
   }
 
   private static void field(TestStore store, String title) throws Exception {
