@@ -94,6 +94,7 @@ final class ManagedWatch implements Watch {
   private boolean storeReplaced;
   private int failures;
   private int refusals;
+  private int signIns;
   private int timeouts;
 
   // Both null with a single range.
@@ -422,6 +423,7 @@ final class ManagedWatch implements Watch {
     interrupted = false;
     stood = true;
     refusals = 0;
+    signIns = 0;
     timeouts = 0;
     listener.onConnected(from.endpoint().name());
     from.requestNext();
@@ -461,7 +463,7 @@ final class ManagedWatch implements Watch {
       return;
     }
     KeyRange range = merging == null ? request.range() : merging.rangeOf(message);
-    over(from, WatchStream.cancelStatus(message.cancelReason()), range);
+    over(from, WatchStream.cancelStatus(message.cancelReason(), range), range);
   }
 
   /** A stream ended by itself. */
@@ -495,7 +497,7 @@ final class ManagedWatch implements Watch {
         !from.isEstablished()
             && failure.executed() == Failure.Executed.NO
             && (signIn || failure.next() == Failure.Next.ELSEWHERE);
-    if (refused && refusals++ < caller.endpoints().size()) {
+    if (refused && (signIn ? signIns++ : refusals++) < caller.endpoints().size()) {
       // Another member may well serve it: so far nothing is wrong with the store.
       openStream();
     } else {

@@ -11,6 +11,7 @@ import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchProgressRequest;
 import io.holdfast.api.etcdserverpb.WatchRequest;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.internal.wire.StreamProgress;
 import io.holdfast.driver.internal.wire.WatchMessage;
 import java.io.ByteArrayInputStream;
@@ -253,10 +254,14 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
   }
 
   /** A watch is refused in words alone; they may stand behind a code that is spelled out. */
-  static Status cancelStatus(String reason) {
+  static Status cancelStatus(String reason, KeyRange range) {
     int text = reason.indexOf("etcdserver: ");
     String description = text < 0 ? reason : reason.substring(text);
     Failure meaning = Failure.of(Status.UNKNOWN.withDescription(description));
+    if (meaning == Failure.EMPTY_RANGE && range.contains(range.key())) {
+      // etcd gives this reason for any watcher of a stream that it is closing.
+      return Status.UNAVAILABLE.withDescription("the server ended the stream");
+    }
     return Status.fromCode(meaning.codes().get(0)).withDescription(description);
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -16,22 +17,33 @@ import io.holdfast.api.etcdserverpb.PutRequest;
 import io.holdfast.api.etcdserverpb.PutResponse;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.WatchResync;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tokens are refused on the transport's thread while other threads sign in. */
 @Tag("unit")
 class TokenRenewalTest {
   private static final int THREADS = 8;
   private static final int REQUESTS = 150;
+  private static final Status EXPIRED =
+      Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
 
   @Test
   void noRequestHangsWhenEveryTokenIsRefused() throws IOException {
@@ -50,14 +62,48 @@ class TokenRenewalTest {
     }
   }
 
-  private static void putFromManyThreads(int port) {
+  @Test
+  @Timeout(60)
+  void aTokenThatHasExpiredDuringAnOutageIsNotReportedAsAFailure() throws Exception {
+    List<ErrorState> failures = new CopyOnWriteArrayList<>();
+    WatchListener listener =
+        new WatchListener() {
+          @Override
+          public void onEvents(WatchBatch batch) {}
+
+          @Override
+          public void onResync(WatchResync listing) {}
+
+          @Override
+          public void onRetryFailed(HoldfastException cause) {
+            failures.add(cause.errorState());
+          }
+        };
+    try (FakeStore member = FakeStore.start();
+        Connection store = Drivers.connect("etcd://" + member.endpoint(), login())) {
+      member.onSignIn = new Tokens()::authenticate;
+      store.watch(WatchRequest.of(KeyRange.prefix("a")), listener);
+      Status outage = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
+      for (Status refusal : List.of(outage, outage, outage, EXPIRED)) {
+        member.watches.take().responses().onError(refusal.asException());
+      }
+      member.watches.take();
+      assertEquals(1, failures.size(), failures::toString);
+    }
+  }
+
+  private static Properties login() {
     Properties login = new Properties();
     login.setProperty("user", "app");
     login.setProperty("password", "secret");
+    return login;
+  }
+
+  private static void putFromManyThreads(int port) {
     try (Connection store =
         Drivers.connect(
             "etcd://127.0.0.1:" + port + "/?requestTimeout=30s&backoffMin=1ms&backoffMax=1ms",
-            login)) {
+            login())) {
       Runnable puts =
           () -> {
             for (int i = 0; i < REQUESTS; i++) {
@@ -83,8 +129,7 @@ class TokenRenewalTest {
   private static final class Refusals extends KVGrpc.KVImplBase {
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-      answer.onError(
-          Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token").asException());
+      answer.onError(EXPIRED.asException());
     }
   }
 }
