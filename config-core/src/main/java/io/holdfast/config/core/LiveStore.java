@@ -1,5 +1,7 @@
 package io.holdfast.config.core;
 
+import static io.holdfast.config.core.StatusTracker.isTimeout;
+
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.keys.Overlays;
 import io.holdfast.config.core.keys.SourceKeys;
@@ -661,8 +663,7 @@ public abstract class LiveStore implements AutoCloseable {
     public void onDisconnected(HoldfastException cause) {
       lastFailure = Optional.of(cause);
       contact.lost(cause, snapshot, loaded.getCount() == 0);
-      if (saved.isPresent()
-          && !StatusTracker.isTimeout(cause)) { // No reason to wait for it any longer.
+      if (saved.isPresent() && !isTimeout(cause)) {
         loadedOrRefused.countDown();
       }
     }
@@ -670,7 +671,8 @@ public abstract class LiveStore implements AutoCloseable {
     /** A refusal says more than a timeout before or after it. */
     @Override
     public void onRetryFailed(HoldfastException cause) {
-      if (StatusTracker.isNewRefusal(cause, lastFailure)) {
+      if (StatusTracker.isNewRefusal(cause, lastFailure)
+          || (saved.isPresent() && loadedOrRefused.getCount() > 0 && !isTimeout(cause))) {
         onDisconnected(cause);
       }
     }

@@ -148,19 +148,16 @@ final class StatusTracker {
       return ". Make room on the members";
     }
     String url = "correct " + ConfigSetting.URL.key();
-    return failure.filter(StatusTracker::isSlow).isPresent()
+    return failure.filter(StatusTracker::isTimeout).isPresent()
         ? ". Raise " + ConfigSetting.STARTUP_TIMEOUT.key() + " if the store is busy, " + url
         : ". Start the store, " + url;
   }
 
-  private static boolean isSlow(Throwable failure) {
-    return is(failure, ErrorState.TIMED_OUT)
-        || (failure instanceof HoldfastException known && isTimeout(known));
-  }
-
   /** Whether a member may only be slow, as is the first TLS handshake of a new JVM. */
-  static boolean isTimeout(HoldfastException failure) {
-    return failure.reason() == ErrorReason.SLOW_RESPONSE;
+  static boolean isTimeout(Throwable failure) {
+    return is(failure, ErrorState.TIMED_OUT)
+        || (failure instanceof HoldfastException known
+            && known.reason() == ErrorReason.SLOW_RESPONSE);
   }
 
   static boolean isNewRefusal(Throwable failure, Optional<Throwable> last) {
