@@ -18,12 +18,16 @@ as_user=(--cacert certificates/ca.pem --cert certificates/writer.pem --key certi
 declare -A samples=() start_millis=()
 measures=()
 
-# select_stores TITLE: sets stores to those that --only selects for this row, and fails if there are none
+# select_stores TITLE: sets stores to those that --only selects for this row, once for each round, and fails if there are none.
+# Every second round is reversed, because the client gets warmer with each turn.
 select_stores() {
-  local store
+  local store round
+  local -a orders=("holdfast etcd ${before:+before}" "${before:+before} etcd holdfast")
   stores=()
-  for store in holdfast etcd ${before:+before}; do
-    [[ ! "secured $1, $store" =~ $only ]] || stores+=("$store")
+  for ((round = 0; round < rounds; round++)); do
+    for store in ${orders[round % 2]}; do
+      [[ ! "secured $1, $store" =~ $only ]] || stores+=("$store")
+    done
   done
   [ "${#stores[@]}" != 0 ]
 }

@@ -4,7 +4,8 @@
 # The rows with mutual TLS and authentication come first; compare-secured.sh has their titles.
 #
 #   benchmarks/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
-#                                          [--light-seconds S] [--idle S] [--work PERCENT] [--starts N] [--only REGEX] [--before DIR]
+#                                          [--light-seconds S] [--idle S] [--work PERCENT] [--rounds N] [--starts N]
+#                                          [--only REGEX] [--before DIR]
 #
 #   --warm-up S     of load on each store before each row
 #   --break-in S    of load on Holdfast alone, which compiles itself meanwhile, before the first puts and the first gets
@@ -13,6 +14,7 @@
 #   --light-seconds S  of light load in each measurement (default 40)
 #   --idle S        without requests after the light load, before memory is read (default 40)
 #   --work PERCENT  of the requests at saturation in the secured rows (default 100, about a minute for etcd on two cores)
+#   --rounds N      of the secured rows, in alternating order of the stores; the table has the medians (default 1)
 #   --starts N      of three secured members, for the median time to the first write (default 5)
 #   --only REGEX    only the rows whose title matches, such as '^secured' or 'secured light load, (holdfast|etcd)'
 #   --before DIR    another source tree of Holdfast, built: it takes its turns too, a column has this build's rate by
@@ -32,7 +34,7 @@ set -euo pipefail
 . "$(dirname "$0")/compare-lib.sh"
 # shellcheck source=compare-secured.sh
 . "$(dirname "$0")/compare-secured.sh"
-windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 light_seconds=40 idle=40 work_percent=100 starts=5 only=. before=
+windows=7 seconds=1.5 warm_up=5 break_in=30 age=10 light_seconds=40 idle=40 work_percent=100 rounds=1 starts=5 only=. before=
 while [ $# -gt 0 ]; do
   case $1 in
     --windows) windows=$2 ;;
@@ -43,6 +45,7 @@ while [ $# -gt 0 ]; do
     --light-seconds) light_seconds=$2 ;;
     --idle) idle=$2 ;;
     --work) work_percent=$2 ;;
+    --rounds) rounds=$2 ;;
     --starts) starts=$2 ;;
     --only) only=$2 ;;
     --before) before=$(cd "$2" && pwd) ;;
