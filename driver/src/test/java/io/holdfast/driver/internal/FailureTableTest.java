@@ -257,6 +257,7 @@ class FailureTableTest {
         This table applies to Holdfast and to etcd 3.4 to 3.7. The driver classifies errors by their message, because gRPC status codes differ
         between versions, and uses the code only for unknown messages. *Failover* means that the driver tries the next endpoint and temporarily
         avoids the one that failed. *State* is the error state if the request is not retried or all retries fail.
+        A watch of a valid range is retried after `watcher range is empty`, because etcd also gives that reason when it closes a stream.
 
         | Server message | gRPC code | Write executed | Retry | State | Reason |
         |---|---|---|---|---|---|
