@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout;
 
+import com.google.common.base.Strings;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
@@ -8,7 +9,6 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.HexFormat;
-import java.util.Locale;
 
 /** The names of the keys that hold drafts and rollouts. */
 public final class RolloutKeys {
@@ -96,6 +96,6 @@ public final class RolloutKeys {
   }
 
   private static String padded(int number) {
-    return String.format(Locale.ROOT, "%04d", number);
+    return Strings.padStart(Integer.toString(number), 4, '0');
   }
 }

@@ -346,9 +346,11 @@ public final class Replica {
 
     @Override
     public void ticked(long nanoTime) {
-      leases.membersCounted(
-          context.node().progress().stream().filter(PeerProgress::recentlyActive).count(),
-          nanoTime);
+      int active = 0;
+      for (PeerProgress peer : context.node().progress()) {
+        active += peer.recentlyActive() ? 1 : 0;
+      }
+      leases.membersCounted(active, nanoTime);
       leases.ticked(nanoTime, context.node().status().appliedIndex());
       store.ticked(nanoTime);
     }
