@@ -81,6 +81,7 @@ final class UnaryCall<Q, A> {
   private ErrorReason refusalReason = ErrorReason.OTHER;
   private long slowestRefusalNanos;
   private int signIns;
+  private boolean waitedForToken;
   private int pauses;
 
   UnaryCall(
@@ -157,20 +158,22 @@ final class UnaryCall<Q, A> {
   /** Whoever gives the password may take longer than this request has. */
   private void signIn(Endpoint endpoint) {
     CompletableFuture<Optional<String>> token = caller.token();
-    if (!token.isDone()) {
+    waitedForToken = !token.isDone();
+    if (waitedForToken) {
       Future<?> patience =
-          schedule(
-              () ->
-                  result.completeExceptionally(
-                      new HoldfastException(
-                          ErrorState.TIMED_OUT,
-                          "authentication did not finish within the request timeout of "
-                              + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                              + " ms")),
-              deadlineNanos - System.nanoTime() + SIGN_IN_GRACE_NANOS);
+          schedule(this::signInTimedOut, deadlineNanos - System.nanoTime() + SIGN_IN_GRACE_NANOS);
       token.whenComplete((done, failure) -> patience.cancel(false));
     }
     token.whenComplete((found, failure) -> withToken(endpoint, found, failure));
+  }
+
+  private void signInTimedOut() {
+    result.completeExceptionally(
+        new HoldfastException(
+            ErrorState.TIMED_OUT,
+            "authentication did not finish within the request timeout of "
+                + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                + " ms"));
   }
 
   private Future<?> schedule(Runnable task, long nanos) {
@@ -199,11 +202,11 @@ final class UnaryCall<Q, A> {
         refusal != ErrorState.CONNECTION_FAILED
             && kind == Caller.Kind.ONCE
             && remainingNanos < Math.max(timeoutNanos / LAST_PART, 2 * slowestRefusalNanos);
-    if (remainingNanos <= 0 || tooLate) {
+    if (remainingNanos <= 0 && waitedForToken) {
+      signInTimedOut();
+    } else if (remainingNanos <= 0 || tooLate) {
       giveUp();
-      return;
-    }
-    if (!result.isDone()) {
+    } else if (!result.isDone()) {
       new Attempt(endpoint, token).begin(remainingNanos);
     }
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
 import java.io.IOException;
@@ -67,6 +68,24 @@ class CredentialsTest {
       HoldfastException missing = assertThrows(HoldfastException.class, () -> connection.get("a"));
       assertEquals("28000", missing.state());
       assertTrue(missing.getMessage().contains("does not exist"), missing.getMessage());
+    }
+  }
+
+  @Test
+  void aSignInThatEndsJustAfterTheDeadlineIsATimeout() {
+    TestCredentials.source = () -> "first";
+    try (Connection warmUp = connect(PROVIDER)) {
+      warmUp.get("a");
+    }
+    TestCredentials.source =
+        () -> {
+          TimeUnit.SECONDS.sleep(1);
+          return "first";
+        };
+    try (Connection connection = connect(PROVIDER + "&requestTimeout=1s")) {
+      HoldfastException late = assertThrows(HoldfastException.class, () -> connection.get("a"));
+      assertEquals(ErrorState.TIMED_OUT, late.errorState(), late.getMessage());
+      assertTrue(late.getMessage().contains("authentication did not finish"), late.getMessage());
     }
   }
 
