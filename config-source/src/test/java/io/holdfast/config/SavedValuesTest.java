@@ -90,6 +90,18 @@ class SavedValuesTest extends ApplicationWithStore {
     assertEquals("saved", config().getValue("greeting", String.class));
   }
 
+  @Test
+  void aStartThatTimesOutNamesTheStartupTimeout() throws Exception {
+    prepareSlowSignIn();
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      set("holdfast.config.url", "etcd://127.0.0.1:" + frozen.getLocalPort());
+      set("holdfast.config.startup-timeout", "3s");
+      assertEquals("saved", config().getValue("greeting", String.class));
+      String warnings = logged(Level.WARNING).toString();
+      assertTrue(warnings.contains("Raise holdfast.config.startup-timeout"), warnings);
+    }
+  }
+
   private void prepareSlowSignIn() {
     set("holdfast.config.saved-values", directory.resolve("config.saved").toString());
     connection.put("config/demo/greeting", "saved");

@@ -197,6 +197,24 @@ class StoreAccessTest extends ApplicationWithStore {
   }
 
   @Test
+  void aPasswordThatChangesLaterIsLoggedWithTheRemedy() throws Exception {
+    connection.put("config/demo/greeting", "hello");
+    switchUsersOn();
+    set("holdfast.config.driver.user", "root");
+    set("holdfast.config.driver.password", PASSWORD);
+    assertEquals("hello", config().getValue("greeting", String.class));
+    try (Connection root = asRoot()) {
+      Administration.of(root).users().changePassword("root", "another".toCharArray());
+    }
+    store.kill();
+    store.restart();
+    await(() -> logged(Level.WARNING).toString().contains("refuses the credentials"));
+    String warnings = logged(Level.WARNING).toString();
+    assertTrue(warnings.contains("Check the user name and the password"), warnings);
+    assertSecretIsKept("");
+  }
+
+  @Test
   void aStartThatTimesOutAtASlowStoreNamesTheStartupTimeout() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       set("holdfast.config.url", "etcd://127.0.0.1:" + silent.getLocalPort());

@@ -303,6 +303,7 @@ public abstract class LiveStore implements AutoCloseable {
     snapshot = saved.get().snapshot();
     told = snapshot;
     contact.missingAtStart();
+    String ifSlow = loadedOrRefused.getCount() > 0 ? StatusTracker.RAISE_TIMEOUT : "";
     LOG.log(
         System.Logger.Level.WARNING,
         "the configuration store at {0} {4}; starting with the saved values of"
@@ -310,7 +311,7 @@ public abstract class LiveStore implements AutoCloseable {
         endpoints,
         Long.toString(snapshot.revision()),
         saved.get().at(),
-        lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(""),
+        lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(ifSlow),
         wrongStore.isPresent() ? "is ignored" : StatusTracker.describe(lastFailure));
     return true;
   }

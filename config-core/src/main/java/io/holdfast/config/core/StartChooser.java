@@ -40,7 +40,7 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
       }
       return hasFile()
           ? beginInFile(current)
-          : unprotected("the store is unreachable, or has lost the application's values");
+          : unprotected("the store cannot be read, or has lost the application's values");
     } catch (HoldfastException failure) {
       boolean denied = failure.errorState() == ErrorState.PERMISSION_DENIED;
       return unprotected(

@@ -18,6 +18,17 @@ import java.util.stream.Stream;
 
 /** How an application stands to its store: each turn is logged once, and can be asked for. */
 final class StatusTracker {
+  static final String RAISE_TIMEOUT =
+      ". Raise " + ConfigSetting.STARTUP_TIMEOUT.key() + " if the store is busy";
+
+  private static final String CHECK_CREDENTIALS =
+      ". Check the user name and the password ("
+          + ConfigSetting.driverKey(DriverProperty.USER)
+          + " or the URL; "
+          + ConfigSetting.driverKey(DriverProperty.PASSWORD)
+          + " or "
+          + DriverProperty.PASSWORD_FILE.propertyName()
+          + "; with tokenFile, the server log says why the token was rejected)";
   private static final System.Logger LOG = Loggers.named("StatusTracker");
 
   private boolean there;
@@ -95,6 +106,7 @@ final class StatusTracker {
    * @param loaded whether it has given its values before
    */
   synchronized void lost(HoldfastException cause, ConfigSnapshot snapshot, boolean loaded) {
+    String message = cause.getMessage() + (refusesCredentials(cause) ? CHECK_CREDENTIALS : "");
     if (loaded) {
       away = true;
       LOG.log(
@@ -102,12 +114,12 @@ final class StatusTracker {
           "the configuration store {0}; serving the last known values of revision {1}: {2}",
           describe(Optional.of(cause)),
           Long.toString(snapshot.revision()),
-          cause.getMessage());
+          message);
     } else if (missingAtStart) {
       LOG.log(
           System.Logger.Level.WARNING,
           "still cannot load values from the configuration store: {0}",
-          cause.getMessage());
+          message);
     }
     turn(false);
   }
@@ -128,14 +140,7 @@ final class StatusTracker {
   /** A sentence to append, if the store has refused the credentials or denied a layer. */
   static Optional<String> advice(Throwable failure, Layers layers) {
     if (refusesCredentials(failure)) {
-      return Optional.of(
-          ". Check the user name and the password ("
-              + ConfigSetting.driverKey(DriverProperty.USER)
-              + " or the URL; "
-              + ConfigSetting.driverKey(DriverProperty.PASSWORD)
-              + " or "
-              + DriverProperty.PASSWORD_FILE.propertyName()
-              + "); with tokenFile, the server log says why the token was rejected");
+      return Optional.of(CHECK_CREDENTIALS);
     }
     return is(failure, ErrorState.PERMISSION_DENIED)
         ? Optional.of(". " + layers.grantAdvice())
@@ -149,7 +154,7 @@ final class StatusTracker {
     }
     String url = "correct " + ConfigSetting.URL.key();
     return failure.filter(StatusTracker::isTimeout).isPresent()
-        ? ". Raise " + ConfigSetting.STARTUP_TIMEOUT.key() + " if the store is busy, " + url
+        ? RAISE_TIMEOUT + ", " + url
         : ". Start the store, " + url;
   }
 
