@@ -77,12 +77,14 @@ class CredentialsTest {
     try (Connection warmUp = connect(PROVIDER)) {
       warmUp.get("a");
     }
+    // The provider is asked twice, because each answer must come within the request timeout.
+    AtomicInteger asked = new AtomicInteger();
     TestCredentials.source =
         () -> {
-          TimeUnit.SECONDS.sleep(1);
-          return "first";
+          TimeUnit.SECONDS.sleep(2);
+          return asked.getAndIncrement() == 0 ? "outdated" : "first";
         };
-    try (Connection connection = connect(PROVIDER + "&requestTimeout=1s")) {
+    try (Connection connection = connect(PROVIDER + "&requestTimeout=4s")) {
       HoldfastException late = assertThrows(HoldfastException.class, () -> connection.get("a"));
       assertEquals(ErrorState.TIMED_OUT, late.errorState(), late.getMessage());
       assertTrue(late.getMessage().contains("authentication did not finish"), late.getMessage());
