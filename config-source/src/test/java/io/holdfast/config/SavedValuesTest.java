@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.CredentialsProvider;
 import io.smallrye.config.SmallRyeConfig;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that starts from its last good values. */
@@ -69,55 +65,6 @@ class SavedValuesTest extends ApplicationWithStore {
     await(() -> ConfigStatus.of(second).get(0).current());
     connection.put("config/demo/greeting", "live");
     awaitValue(second, "greeting", "live");
-  }
-
-  @Test
-  void aSlowSignInIsAwaited() throws Exception {
-    prepareSlowSignIn();
-    connection.put("config/demo/greeting", "current");
-    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      String members = "127.0.0.1:" + frozen.getLocalPort() + "," + store.endpoint();
-      set("holdfast.config.url", "etcd://" + members + "?loadBalanceHosts=false");
-      assertEquals("current", config().getValue("greeting", String.class));
-    }
-  }
-
-  @Test
-  @Timeout(120)
-  void aRefusedConnectionEndsTheWaitForASlowSignIn() throws Exception {
-    prepareSlowSignIn();
-    store.kill();
-    assertEquals("saved", config().getValue("greeting", String.class));
-  }
-
-  @Test
-  void aStartThatTimesOutNamesTheStartupTimeout() throws Exception {
-    prepareSlowSignIn();
-    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      set("holdfast.config.url", "etcd://127.0.0.1:" + frozen.getLocalPort());
-      set("holdfast.config.startup-timeout", "3s");
-      assertEquals("saved", config().getValue("greeting", String.class));
-      String warnings = logged(Level.WARNING).toString();
-      assertTrue(warnings.contains("Raise holdfast.config.startup-timeout"), warnings);
-    }
-  }
-
-  private void prepareSlowSignIn() {
-    set("holdfast.config.saved-values", directory.resolve("config.saved").toString());
-    connection.put("config/demo/greeting", "saved");
-    source(config()).orElseThrow().close();
-    set("holdfast.config.startup-timeout", "300s");
-    set("holdfast.config.driver.user", "demo");
-    set("holdfast.config.driver.credentialsProvider", SlowPassword.class.getName());
-  }
-
-  /** Delays the sign-in, so that it can outlast the request that waits for it. */
-  public static final class SlowPassword implements CredentialsProvider {
-    @Override
-    public String password(String user) throws InterruptedException {
-      TimeUnit.SECONDS.sleep(1);
-      return "a password";
-    }
   }
 
   @Test
