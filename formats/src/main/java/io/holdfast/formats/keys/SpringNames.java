@@ -3,11 +3,13 @@ package io.holdfast.formats.keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Property names under Spring Boot's relaxed binding. */
 public final class SpringNames {
+  private static final int ANCESTORS_MAX = 32;
   private static final Pattern INDEX = Pattern.compile("\\[\\d++]");
 
   private SpringNames() {}
@@ -102,6 +104,36 @@ public final class SpringNames {
     elements.add(name.substring(start));
     elements.removeIf(String::isEmpty);
     return elements;
+  }
+
+  /** Returns the names that a name lies below, the shortest first and at most 32. */
+  public static List<String> ancestors(String name) {
+    List<String> ancestors = new ArrayList<>();
+    String ancestor = "";
+    for (String element : elements(name)) {
+      if (ancestors.size() == ANCESTORS_MAX) {
+        break;
+      }
+      if (!ancestor.isEmpty()) {
+        ancestors.add(ancestor);
+      }
+      ancestor = child(ancestor, element);
+    }
+    return ancestors;
+  }
+
+  /**
+   * Returns the map in which a name has a path or a pattern as its key, as {@code rules[/admin/**]}
+   * has. The first matching entry of such a map usually wins.
+   */
+  public static Optional<String> mapOfRules(String name) {
+    List<String> elements = elements(name);
+    for (int depth = 1; depth < elements.size() && depth <= ANCESTORS_MAX; depth++) {
+      if (elements.get(depth).chars().anyMatch(one -> "/*?^|".indexOf(one) >= 0)) {
+        return Optional.of(ancestors(name).get(depth - 1));
+      }
+    }
+    return Optional.empty();
   }
 
   /** The name of a member: one in brackets follows without a dot. */

@@ -20,6 +20,7 @@ public final class StoredProperty {
   private final String key;
   private final long modRevision;
   private final Visibility visibility;
+  private final Optional<EntryOrder> order;
 
   /** Made when it is asked for first: most properties never are. Any of several will do. */
   private String sourceName;
@@ -32,11 +33,17 @@ public final class StoredProperty {
    * @param modRevision the revision that last changed it
    */
   public StoredProperty(String value, String key, long modRevision) {
-    this(value, Optional.empty(), key, modRevision, Visibility.LISTED);
+    this(value, Optional.empty(), key, modRevision, Visibility.LISTED, Optional.empty());
   }
 
   private StoredProperty(
-      String value, Optional<String> literal, String key, long modRevision, Visibility visibility) {
+      String value,
+      Optional<String> literal,
+      String key,
+      long modRevision,
+      Visibility visibility,
+      Optional<EntryOrder> order) {
+    this.order = order;
     this.literal = literal;
     this.value = value;
     this.key = key;
@@ -45,17 +52,29 @@ public final class StoredProperty {
   }
 
   public StoredProperty with(Visibility other) {
-    return other == visibility ? this : new StoredProperty(value, literal, key, modRevision, other);
+    return other == visibility
+        ? this
+        : new StoredProperty(value, literal, key, modRevision, other, order);
   }
 
   /** The same as a literal value, whose {@link #value} is the escaped form of this text. */
   public StoredProperty asLiteral(String text) {
-    return new StoredProperty(value, Optional.of(text), key, modRevision, visibility);
+    return new StoredProperty(value, Optional.of(text), key, modRevision, visibility, order);
   }
 
   /** The same with another revision. */
   public StoredProperty at(long revision) {
-    return new StoredProperty(value, literal, key, revision, visibility);
+    return new StoredProperty(value, literal, key, revision, visibility, order);
+  }
+
+  /** Returns the same property with a place in a document. */
+  public StoredProperty inOrder(EntryOrder place) {
+    return new StoredProperty(value, literal, key, modRevision, visibility, Optional.of(place));
+  }
+
+  /** Present only in a Spring application, if a document of the key's layer has this property. */
+  public Optional<EntryOrder> order() {
+    return order;
   }
 
   /** What a framework expands. A literal value is escaped for it. */
@@ -110,12 +129,13 @@ public final class StoredProperty {
         && literal.equals(that.literal)
         && key.equals(that.key)
         && modRevision == that.modRevision
-        && visibility == that.visibility;
+        && visibility == that.visibility
+        && order.equals(that.order);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(value, literal, key, modRevision, visibility);
+    return Objects.hash(value, literal, key, modRevision, visibility, order);
   }
 
   /** Without the value: it may be a secret. */

@@ -192,29 +192,37 @@ public final class YamlParser {
     return value;
   }
 
-  /** A name that is present wins as a whole over what {@code <<} brings. */
+  /**
+   * A name that is present wins as a whole over what {@code <<} brings. As in SnakeYAML, each name
+   * has the place where it first occurs.
+   */
   private Tree mapping(MappingNode node, int depth, boolean inAlias) {
     Map<String, Tree.Member> members = new LinkedHashMap<>();
-    List<Tree> merged = new ArrayList<>();
+    Map<String, Tree.Member> all = new LinkedHashMap<>();
     for (NodeTuple tuple : node.getValue()) {
       Node name = tuple.getKeyNode();
       if (name.getTag().equals(Tag.MERGE)) {
         Tree value = tree(tuple.getValueNode(), depth + 1, inAlias);
-        merged.addAll(value instanceof Tree.Sequence list ? list.elements() : List.of(value));
+        merge(value instanceof Tree.Sequence list ? list.elements() : List.of(value), all);
       } else if (name instanceof ScalarNode scalar) {
         Tree key = tree(name, depth + 1, inAlias);
-        add(members, member(scalar, key, tree(tuple.getValueNode(), depth + 1, inAlias)));
+        Tree.Member member = member(scalar, key, tree(tuple.getValueNode(), depth + 1, inAlias));
+        add(members, member);
+        all.put(member.name(), member);
       } else {
         skipComplexName(position(name.getStartMark()));
       }
     }
-    for (Tree source : merged) {
+    return new Tree.Mapping(List.copyOf(all.values()), position(node.getStartMark()));
+  }
+
+  private static void merge(List<Tree> sources, Map<String, Tree.Member> members) {
+    for (Tree source : sources) {
       if (!(source instanceof Tree.Mapping mapping)) {
         throw new InvalidFileException(source.position(), "<< can merge only mappings");
       }
       mapping.members().forEach(member -> members.putIfAbsent(member.name(), member));
     }
-    return new Tree.Mapping(List.copyOf(members.values()), position(node.getStartMark()));
   }
 
   /** An unquoted placeholder of a template looks like this, and gives an application nothing. */

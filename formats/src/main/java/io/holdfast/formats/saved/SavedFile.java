@@ -1,5 +1,6 @@
 package io.holdfast.formats.saved;
 
+import io.holdfast.formats.keys.EntryOrder;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.text.Octets;
 import java.io.ByteArrayInputStream;
@@ -25,7 +26,8 @@ import java.util.Set;
  * whether the rest is encrypted. The rest is sealed, see {@link SavedValuesEnvelope}, and holds
  * whose values they are, when they were saved, their revision and each property with its
  * visibility. The keys follow in a section with a version of its own. Earlier releases stop reading
- * before it, so an application that is rolled back keeps its cache.
+ * before it, so an application that is rolled back keeps its cache. A last section, which they also
+ * skip, has the order of the entries of documents.
  *
  * @param layers the application's layers, the strongest first, with {@code " > "} between them
  * @param clusterId 0 if it is unknown, as in the file of an earlier release
@@ -53,6 +55,7 @@ public record SavedFile(
   private static final int VERSION_WITHOUT_VISIBILITY = 1;
 
   private static final int KEYS_VERSION = 1;
+  private static final int ORDER_VERSION = 1;
 
   /** By the byte that stands for each in the file. */
   private static final List<StoredProperty.Visibility> VISIBILITIES =
@@ -144,7 +147,20 @@ public record SavedFile(
     for (int left = in.readInt(); left > 0; left--) {
       retained.add(readText(in));
     }
+    if (in.read() == ORDER_VERSION) {
+      readOrder(in, properties);
+    }
     return new SavedFile(layers, at, revision, properties, clusterId, keys, retained);
+  }
+
+  private static void readOrder(DataInputStream in, Map<String, StoredProperty> properties)
+      throws IOException {
+    for (int left = in.readInt(); left > 0; left--) {
+      String name = readText(in);
+      EntryOrder order =
+          new EntryOrder(in.readInt(), in.readInt(), in.readLong(), in.readInt(), in.readInt());
+      properties.computeIfPresent(name, (same, property) -> property.inOrder(order));
+    }
   }
 
   private static String readText(DataInputStream in) throws IOException {
@@ -161,6 +177,7 @@ public record SavedFile(
     DataOutputStream out = new DataOutputStream(content);
     writeProperties(out, version);
     writeKeys(out);
+    writeOrder(out);
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.write(MARK);
     all.write(version);
@@ -204,6 +221,25 @@ public record SavedFile(
     out.writeInt(retained.size());
     for (String layer : retained) {
       writeText(out, layer);
+    }
+  }
+
+  private void writeOrder(DataOutputStream out) throws IOException {
+    Map<String, EntryOrder> ordered = new HashMap<>();
+    properties.forEach((name, one) -> one.order().ifPresent(order -> ordered.put(name, order)));
+    if (ordered.isEmpty()) {
+      return;
+    }
+    out.writeByte(ORDER_VERSION);
+    out.writeInt(ordered.size());
+    for (Map.Entry<String, EntryOrder> entry : ordered.entrySet()) {
+      EntryOrder order = entry.getValue();
+      writeText(out, entry.getKey());
+      out.writeInt(order.layer());
+      out.writeInt(order.fileProfile());
+      out.writeLong(order.revision());
+      out.writeInt(order.sectionsAfter());
+      out.writeInt(order.index());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.config.core.keys;
 
+import io.holdfast.formats.keys.EntryOrder;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.saved.SavedFile;
@@ -91,6 +92,16 @@ public record ConfigSnapshot(
         || !property(name)
             .map(ConfigSnapshot::isExpression)
             .equals(other.property(name).map(ConfigSnapshot::isExpression));
+  }
+
+  /** Whether one of these properties may have another place in the other snapshot's order. */
+  public boolean mayMove(Set<String> names, ConfigSnapshot other) {
+    return names.stream().anyMatch(name -> !orderOf(name).equals(other.orderOf(name)));
+  }
+
+  /** Returns the place that a stored document gives a property of a Spring application. */
+  public Optional<EntryOrder> orderOf(String name) {
+    return property(name).flatMap(StoredProperty::order);
   }
 
   /** Spring has no escape for this, so a literal value differs only in its mark. */

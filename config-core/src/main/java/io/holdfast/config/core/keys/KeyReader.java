@@ -3,12 +3,15 @@ package io.holdfast.config.core.keys;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.rollout.Value;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.EntryOrder;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredClaim.Rank;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredKey.Reading;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,11 +74,35 @@ final class KeyReader {
       return Reading.of(List.of());
     }
     int layerLength = key.length() - place.get().path().length();
-    return new StoredKey(octets(key), layerLength, value.get(), documents, layers.dialect())
-        .read(
-            place.get().layer(),
-            new StoredKey.Profiles(layers.profiles(), layers.runtimeProfiles()),
-            former);
+    Reading reading =
+        new StoredKey(octets(key), layerLength, value.get(), documents, layers.dialect())
+            .read(
+                place.get().layer(),
+                new StoredKey.Profiles(layers.profiles(), layers.runtimeProfiles()),
+                former);
+    return layers.dialect() == Dialect.SPRING && reading.problem().isEmpty()
+        ? numbered(reading.claims())
+        : reading;
+  }
+
+  /** Records the order of a document's entries, which Spring gives to the entries of a map. */
+  private static Reading numbered(List<StoredClaim> asWritten) {
+    List<StoredClaim> claims = new ArrayList<>(asWritten);
+    for (int index = 0; index < claims.size(); index++) {
+      StoredClaim claim = claims.get(index);
+      Rank rank = claim.rank();
+      if (rank.inDocument()) {
+        EntryOrder order =
+            new EntryOrder(
+                rank.layer(),
+                rank.fileProfile(),
+                claim.property().modRevision(),
+                rank.sectionsAfter(),
+                index);
+        claims.set(index, new StoredClaim(rank, claim.name(), claim.property().inOrder(order)));
+      }
+    }
+    return Reading.of(claims);
   }
 
   private static Octets octets(Bytes bytes) {

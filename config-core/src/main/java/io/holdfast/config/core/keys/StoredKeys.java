@@ -5,6 +5,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.EntryOrder;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.Precedence;
 import io.holdfast.formats.keys.StoredClaim;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
@@ -174,8 +176,26 @@ public final class StoredKeys {
 
   private void decide(List<StoredClaim> rivals, Map<String, Optional<StoredProperty>> updates) {
     rivals.forEach(claim -> clear(claim.name(), updates));
+    Map<String, EntryOrder> inDocuments = new HashMap<>();
+    for (StoredClaim claim : rivals) {
+      claim
+          .property()
+          .order()
+          .ifPresent(
+              order ->
+                  inDocuments.merge(
+                      claim.name(), order, BinaryOperator.minBy(EntryOrder::compareTo)));
+    }
     Precedence.winners(rivals, layers.dialect())
-        .forEach((name, claim) -> updates.put(name, Optional.of(claim.property())));
+        .forEach((name, claim) -> updates.put(name, Optional.of(placed(claim, inDocuments))));
+  }
+
+  /** A key that overrides an entry of a document in its own layer takes that entry's place. */
+  private static StoredProperty placed(StoredClaim winner, Map<String, EntryOrder> inDocuments) {
+    EntryOrder order = inDocuments.get(winner.name());
+    return order != null && !winner.rank().inDocument() && order.layer() == winner.rank().layer()
+        ? winner.property().inOrder(order)
+        : winner.property();
   }
 
   /** What a key gives at present. */

@@ -100,7 +100,9 @@ class SameAsModelTest {
       EffectiveConfig resolved = model.resolve(profiles);
       Map<String, StoredProperty> expected = new TreeMap<>();
       for (String name : resolved.allNames()) {
-        expected.put(name, resolved.winner(name).orElseThrow().property());
+        StoredProperty winner = resolved.winner(name).orElseThrow().property();
+        // Only an instance orders the entries of documents.
+        expected.put(name, snapshot.orderOf(name).map(winner::inOrder).orElse(winner));
       }
       Map<String, StoredProperty> actual = new TreeMap<>(snapshot.properties());
       actual

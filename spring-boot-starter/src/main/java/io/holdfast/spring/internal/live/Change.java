@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.spring.internal.Declaration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The difference between two sets of stored values, as far as the application can see it. */
 final class Change {
@@ -27,12 +29,17 @@ final class Change {
 
   final List<Effect> effects = new ArrayList<>();
 
+  /** The other properties that have moved. Only an object with a map of them can notice that. */
+  private final List<Effect> moves;
+
   Change(Sources sources, Values before, Values after) {
     this.before = before;
     this.after = after;
     Map<String, Set<String>> direct = new HashMap<>();
     for (String name : before.snapshot.differences(after.snapshot)) {
-      if (!ProfileNames.isMarked(name) && before.snapshot.differsIn(name, after.snapshot)) {
+      if (!ProfileNames.isMarked(name)
+          && (before.snapshot.differsIn(name, after.snapshot)
+              || before.movedRulesIn(after).contains(name))) {
         names.add(name);
         if (!Values.isReserved(name) && sources.overriding(name, sources.store()).isEmpty()) {
           String uniform = SpringNames.uniform(name);
@@ -41,6 +48,11 @@ final class Change {
         }
       }
     }
+    moves =
+        before.movedIn(after, name -> SpringNames.ancestors(name).stream().findFirst()).stream()
+            .filter(name -> !names.contains(name))
+            .map(name -> new Effect(name, SpringNames.uniform(name), Set.of(name)))
+            .toList();
     if (!direct.isEmpty()) {
       sources
           .referringTo(direct.keySet(), after)
@@ -57,6 +69,11 @@ final class Change {
   }
 
   List<Effect> effectsOn(Target target) {
-    return effects.stream().filter(effect -> target.reads(effect.uniform)).toList();
+    boolean binds =
+        !moves.isEmpty()
+            && target.declarations().stream().anyMatch(Declaration.Group.class::isInstance);
+    return Stream.concat(effects.stream(), binds ? moves.stream() : Stream.empty())
+        .filter(effect -> target.reads(effect.uniform))
+        .toList();
   }
 }

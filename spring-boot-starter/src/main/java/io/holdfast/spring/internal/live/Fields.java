@@ -3,9 +3,11 @@ package io.holdfast.spring.internal.live;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +54,8 @@ final class Fields {
   private boolean compareContents(Object one, Object other) {
     if (one instanceof Map<?, ?> map && other instanceof Map<?, ?> second) {
       return map.keySet().equals(second.keySet())
+          && (!(map instanceof LinkedHashMap && second instanceof LinkedHashMap)
+              || Arrays.equals(map.keySet().toArray(), second.keySet().toArray()))
           && map.entrySet().stream()
               .allMatch(entry -> compare(entry.getValue(), second.get(entry.getKey())));
     } else if (one instanceof Collection<?> elements && other instanceof Collection<?> second) {

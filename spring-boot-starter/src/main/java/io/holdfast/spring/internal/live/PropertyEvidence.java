@@ -60,7 +60,7 @@ public final class PropertyEvidence {
         .flatMap(one -> one.properties().keySet().stream())
         .map(SpringNames::uniform)
         .forEach(source.lookups.unread::add);
-    first.listedNames().stream().filter(Values::isReserved).limit(RECENT_MAX).forEach(recent::add);
+    sources.get().ignoredIn(first).limit(RECENT_MAX).forEach(recent::add);
   }
 
   synchronized void changing(Change change) {

@@ -1,17 +1,20 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.SpringNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
@@ -74,6 +77,24 @@ record Sources(
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the stored names that the store cannot set, except those that only repeat another
+   * source, as they do after an import of the application's file.
+   */
+  Stream<String> ignoredIn(ConfigSnapshot snapshot) {
+    return snapshot.listedNames().stream()
+        .filter(Values::isReserved)
+        .filter(name -> !isRepeated(name, snapshot.property(name).orElseThrow().value()));
+  }
+
+  private boolean isRepeated(String name, String stored) {
+    return environment().getPropertySources().stream()
+        .anyMatch(
+            source ->
+                source instanceof MapPropertySource map
+                    && stored.equals(Objects.toString(map.getSource().get(name), null)));
   }
 
   /** Whether a library's wrapper returns a property without asking for the stored one behind it. */

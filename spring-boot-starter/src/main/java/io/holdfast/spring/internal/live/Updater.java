@@ -86,7 +86,7 @@ public final class Updater {
   /** Sets the first values. {@code requestApply} has {@link #apply} called again. */
   public void startWith(ConfigSnapshot first, Runnable requestApply) {
     wake = requestApply;
-    offered = new Values(first);
+    offered = new Values(first, NameOrder.of(sources.environment().getPropertySources()));
     source.publish(offered);
     evidence.startWith(first);
   }
@@ -109,8 +109,8 @@ public final class Updater {
   }
 
   public void startupEnded() {
-    source.current().snapshot.listedNames().stream()
-        .filter(Values::isReserved)
+    sources
+        .ignoredIn(source.current().snapshot)
         .forEach(
             name ->
                 LOG.log(

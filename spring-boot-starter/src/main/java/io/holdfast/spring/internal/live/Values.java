@@ -4,6 +4,7 @@ import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The properties of a snapshot, as Spring sees them. Immutable. */
@@ -28,20 +30,40 @@ final class Values {
   private final Set<String> enumerated;
   private final Map<String, String> bySpelling;
   private final boolean marker;
+  private final NameOrder order;
+
+  /** The result of the last comparison, which is asked for once for each rule. */
+  private volatile MovedRules movedRules;
+
+  private static final class MovedRules {
+    final String[] otherNames;
+    final Set<String> names;
+
+    MovedRules(String[] otherNames, Set<String> names) {
+      this.otherNames = otherNames;
+      this.names = names;
+    }
+  }
 
   Values(ConfigSnapshot snapshot) {
+    this(snapshot, NameOrder.WITHOUT_FILES);
+  }
+
+  Values(ConfigSnapshot snapshot, NameOrder order) {
+    this.order = order;
     this.marker = false;
     this.snapshot = snapshot;
-    this.names =
+    List<String> alphabetical =
         snapshot.listedNames().stream()
             .filter(name -> !ProfileNames.isMarked(name) && !isReserved(name))
             .sorted()
-            .toArray(String[]::new);
+            .toList();
+    this.names = order.sorted(alphabetical, snapshot);
     this.withPlaceholders =
         Stream.of(names).filter(name -> hasPlaceholder(snapshot, name)).toList();
     this.enumerated = Collections.newSetFromMap(new IdentityHashMap<>());
     this.bySpelling = new HashMap<>();
-    for (String name : names) {
+    for (String name : alphabetical) {
       enumerated.add(name);
       bySpelling.put(SpringNames.visible(name), name);
       bySpelling.putIfAbsent(SpringNames.uniform(name), name);
@@ -50,6 +72,7 @@ final class Values {
 
   private Values(ConfigSnapshot snapshot, Values sameNames, boolean marker) {
     this.marker = marker;
+    this.order = sameNames.order;
     this.snapshot = snapshot;
     this.names = sameNames.names;
     this.withPlaceholders = sameNames.withPlaceholders;
@@ -61,8 +84,9 @@ final class Values {
   Values changedTo(ConfigSnapshot next) {
     for (String name : snapshot.differences(next)) {
       if (snapshot.isListed(name) != next.isListed(name)
+          || !snapshot.orderOf(name).equals(next.orderOf(name))
           || hasPlaceholder(snapshot, name) != hasPlaceholder(next, name)) {
-        return new Values(next);
+        return new Values(next, order);
       }
     }
     return new Values(next, this, false);
@@ -100,9 +124,33 @@ final class Values {
     return enumerated.contains(name);
   }
 
-  /** Whether the property has another value there, however it is spelled. */
+  /**
+   * Whether the property has another value there, however it is spelled, or is a rule that has
+   * moved.
+   */
   boolean differsIn(String name, Values other) {
-    return !marker && !valueOf(name).equals(other.valueOf(name));
+    return !marker
+        && (!valueOf(name).equals(other.valueOf(name)) || movedRulesIn(other).contains(name));
+  }
+
+  /**
+   * Returns the names that have another place in their {@link SpringNames#mapOfRules map of rules}
+   * there.
+   */
+  Set<String> movedRulesIn(Values other) {
+    MovedRules last = movedRules;
+    if (last == null || last.otherNames != other.names) {
+      last = new MovedRules(other.names, movedIn(other, SpringNames::mapOfRules));
+      movedRules = last;
+    }
+    return last.names;
+  }
+
+  /** Returns the names that have another place in their group there. */
+  Set<String> movedIn(Values other, Function<String, Optional<String>> group) {
+    return Arrays.equals(names, other.names)
+        ? Set.of()
+        : NameOrder.moved(names, other.names, group);
   }
 
   Optional<String> valueOf(String name) {

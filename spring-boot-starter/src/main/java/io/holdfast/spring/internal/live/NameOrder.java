@@ -1,0 +1,161 @@
+package io.holdfast.spring.internal.live;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.formats.keys.SpringNames;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.core.env.PropertySources;
+
+/**
+ * Orders the stored names, because Spring fills a map in the order in which a source lists its
+ * entries. A stored document has its own order. Keys have none, and take that of the application's
+ * files. Immutable.
+ */
+final class NameOrder {
+  static final NameOrder WITHOUT_FILES = new NameOrder(List.of());
+
+  /** The position of each name in the files, and of each ancestor just before its first name. */
+  private final Map<String, Integer> asWritten = new HashMap<>();
+
+  /** The same by visible form, for keys that are spelled differently. */
+  private final Map<String, Integer> relaxed = new HashMap<>();
+
+  private NameOrder(List<String> inFiles) {
+    for (String name : inFiles) {
+      SpringNames.ancestors(name).forEach(this::add);
+      add(name);
+    }
+  }
+
+  /** Takes the order of the files that Boot has loaded. */
+  static NameOrder of(PropertySources sources) {
+    return new NameOrder(
+        sources.stream()
+            .filter(OriginTrackedMapPropertySource.class::isInstance)
+            .map(OriginTrackedMapPropertySource.class::cast)
+            .flatMap(file -> Stream.of(file.getPropertyNames()))
+            .toList());
+  }
+
+  private void add(String name) {
+    int position = asWritten.size();
+    if (asWritten.putIfAbsent(name, position) == null) {
+      relaxed.putIfAbsent(SpringNames.visible(name), position);
+    }
+  }
+
+  /** Returns these names of a snapshot in the order in which the store lists them. */
+  String[] sorted(Collection<String> names, ConfigSnapshot snapshot) {
+    List<String> inDocuments =
+        names.stream()
+            .filter(name -> snapshot.orderOf(name).isPresent())
+            .sorted(
+                Comparator.comparing((String name) -> snapshot.orderOf(name).orElseThrow())
+                    .thenComparing(Comparator.naturalOrder()))
+            .toList();
+    NameOrder documents = new NameOrder(inDocuments);
+    // The entries of documents that the files have too, by their positions there.
+    TreeMap<Integer, String> shared = new TreeMap<>();
+    inDocuments.forEach(name -> find(name).ifPresent(position -> shared.put(position, name)));
+    return names.stream()
+        .map(
+            name ->
+                snapshot.orderOf(name).isPresent()
+                    ? new Place(documents.nearest(name), Integer.MAX_VALUE, name)
+                    : placeOfKey(name, documents, shared))
+        .sorted(
+            Comparator.comparingInt(Place::inDocuments)
+                .thenComparingInt(Place::inFiles)
+                .thenComparing(Place::name))
+        .map(Place::name)
+        .toArray(String[]::new);
+  }
+
+  private record Place(int inDocuments, int inFiles, String name) {}
+
+  /** A key that the files have precedes the entry of a document that follows it there. */
+  private Place placeOfKey(String name, NameOrder documents, NavigableMap<Integer, String> shared) {
+    int inFiles = nearest(name);
+    if (find(name).isEmpty() && documents.depthOf(name) >= depthOf(name)) {
+      return new Place(documents.nearest(name), inFiles, name);
+    }
+    Map.Entry<Integer, String> next = shared.ceilingEntry(inFiles);
+    return new Place(
+        next == null ? Integer.MAX_VALUE : documents.nearest(next.getValue()), inFiles, name);
+  }
+
+  private Optional<Integer> find(String name) {
+    return Optional.ofNullable(asWritten.get(name))
+        .or(() -> Optional.ofNullable(relaxed.get(SpringNames.visible(name))));
+  }
+
+  /** Counts the known ancestors of a name. */
+  private int depthOf(String name) {
+    return asWritten.isEmpty()
+        ? 0
+        : (int)
+            SpringNames.ancestors(name).stream().takeWhile(one -> find(one).isPresent()).count();
+  }
+
+  /**
+   * An unknown name has the position of its nearest ancestor. So a new entry precedes the others of
+   * its map, and a new member leaves its entry in place.
+   */
+  private int nearest(String name) {
+    return find(name)
+        .orElseGet(
+            () -> {
+              int depth = depthOf(name);
+              return depth == 0
+                  ? -1
+                  : find(SpringNames.ancestors(name).get(depth - 1)).orElseThrow();
+            });
+  }
+
+  /**
+   * Returns the names that both orders have, but at different places within their group.
+   *
+   * @param group empty for a name whose place does not matter
+   */
+  static Set<String> moved(
+      String[] before, String[] after, Function<String, Optional<String>> group) {
+    Map<String, List<String>> later = grouped(after, before, group);
+    Set<String> moved = new HashSet<>();
+    grouped(before, after, group)
+        .forEach(
+            (key, names) -> {
+              for (int index = 0; index < names.size(); index++) {
+                if (!names.get(index).equals(later.get(key).get(index))) {
+                  moved.add(names.get(index));
+                }
+              }
+            });
+    return moved;
+  }
+
+  private static Map<String, List<String>> grouped(
+      String[] names, String[] others, Function<String, Optional<String>> group) {
+    Set<String> common = new HashSet<>(List.of(others));
+    Map<String, List<String>> groups = new HashMap<>();
+    for (String name : names) {
+      if (common.contains(name)) {
+        group
+            .apply(name)
+            .ifPresent(key -> groups.computeIfAbsent(key, first -> new ArrayList<>()).add(name));
+      }
+    }
+    return groups;
+  }
+}
