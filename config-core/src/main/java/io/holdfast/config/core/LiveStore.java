@@ -478,7 +478,7 @@ public abstract class LiveStore implements AutoCloseable {
     List<String> names =
         (overlaid ? former.differences(next) : touched)
             .stream().filter(name -> former.differsIn(name, next)).toList();
-    boolean changed = !names.isEmpty() || otherOverlays;
+    boolean changed = !names.isEmpty() || otherOverlays || former.mayMove(touched, next);
     // The saver first: whoever reads a new value may end the application at once.
     boolean first = loaded.getCount() > 0;
     if (first && former.revision() > 0 && !changed) {
