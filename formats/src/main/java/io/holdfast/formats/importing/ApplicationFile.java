@@ -258,6 +258,17 @@ public final class ApplicationFile {
     return keys;
   }
 
+  /** Returns the notes on what cannot move to the store, each with the file's path. */
+  public List<String> localNotes() {
+    Remedy.Wording ofImport =
+        remedy -> Remedy.FLAGS.of(remedy).map(flag -> "holdfast import " + flag);
+    return LocalProperties.notes(
+            sections, source.profile().equals(LocalProperties.TEST), known, !document)
+        .stream()
+        .map(note -> source.path() + ": " + note.worded(ofImport))
+        .toList();
+  }
+
   List<String> warnings() {
     return warnings.messages().stream().map(one -> one.worded(WORDING)).toList();
   }

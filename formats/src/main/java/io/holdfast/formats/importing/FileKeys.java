@@ -1,9 +1,14 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Remedy;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,5 +54,17 @@ public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredV
 
   boolean hasWholeLists() {
     return kind != Kind.KEYS && kind != Kind.TYPED_KEYS && kind != Kind.CONDITIONAL;
+  }
+
+  /** Returns the properties of the keys, for a format that has no sections of its own. */
+  Section asSection() {
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    keys.forEach(
+        (key, held) ->
+            key.text()
+                .flatMap(PropertyName::of)
+                .ifPresent(
+                    name -> entries.put(name, new Entry(name, held.value(), Position.START))));
+    return new Section(entries);
   }
 }

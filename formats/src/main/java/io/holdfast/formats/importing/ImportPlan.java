@@ -6,13 +6,16 @@ import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.Remedy;
 import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.UnusableFileException;
 import io.holdfast.formats.text.Warnings;
@@ -69,6 +72,7 @@ public final class ImportPlan {
     dialect = reader.dialect();
     dialectKnown = reader.isDialectKnown();
     wanted = new Placement(file, folder, options, warnings).folders();
+    noteLocalProperties(reader);
     superseded.clear();
     if (file.kind() == Kind.CONDITIONAL) {
       String own = folders().get(0);
@@ -89,6 +93,30 @@ public final class ImportPlan {
                     .filter(any -> !profile.isEmpty())
                     .ifPresent(all -> superseded.put(all.folder(profile), units));
               });
+    }
+  }
+
+  private void noteLocalProperties(KeyFileReader reader) {
+    if (options.hasNames(ImportOptions.Names.KEYS)) {
+      return;
+    }
+    boolean whole = options.document() || file.kind() == Kind.CONDITIONAL;
+    boolean test =
+        Layer.hasProfile(wanted.keySet().iterator().next(), LocalProperties.TEST)
+            || (options.document()
+                && StoredDocument.profileOf(options.fileName())
+                    .equals(Optional.of(LocalProperties.TEST)));
+    List<Section> sections =
+        reader.sections().isEmpty() && file.hasWholeLists()
+            ? List.of(file.asSection())
+            : reader.sections();
+    List<Message> notes =
+        LocalProperties.notes(
+            sections, test, Optional.of(dialect).filter(any -> dialectKnown), !whole);
+    notes.forEach(note -> warnings.add(note.text(), note.remedies().toArray(Remedy[]::new)));
+    if (!notes.isEmpty()
+        || (dialectKnown && !reader.sections().isEmpty() && file.kind() != Kind.FLAT_EXPORT)) {
+      warnings.add(LocalProperties.advice(dialect));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
@@ -82,7 +83,9 @@ final class SpringChecks {
               entry ->
                   warnings.add(
                       entry.position(),
-                      "the store activates no profiles and imports no files; keep this property in the application's own file"));
+                      "the store activates no profiles and imports no files; keep "
+                          + ListNames.root(entry.name())
+                          + " in the application's own file"));
       if (syntax == Syntax.PROPERTIES
           && file.charset().equals(StandardCharsets.UTF_8)
           && file.text()

@@ -6,6 +6,7 @@ import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
@@ -19,6 +20,7 @@ import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +45,7 @@ final class PlanReport {
   private final Refusals refusals;
   private final MarkdownPlan markdown = new MarkdownPlan();
   private final Set<String> generalNotes = new LinkedHashSet<>();
+  private final Set<String> givenAdvice = new HashSet<>();
   private int applications;
   private int changed;
   private long keys;
@@ -97,6 +100,9 @@ final class PlanReport {
     if (!one.files().isEmpty()) {
       Notes.print(command, files);
     }
+    if (!changes.isEmpty()) {
+      printLocalNotes(one);
+    }
     List<String> notes = new ArrayList<>(entry.notes());
     Findings.print(findings.stream().filter(any -> !any.refusal()).toList(), notes::add);
     notes.forEach(this::print);
@@ -122,6 +128,17 @@ final class PlanReport {
     applications++;
     changed += changes.isEmpty() ? 0 : 1;
     keys += changes.size();
+  }
+
+  /** These are about the files and not about the change, so they are no part of the plan. */
+  private void printLocalNotes(Comparison one) {
+    List<String> notes = one.files().stream().flatMap(file -> file.localNotes().stream()).toList();
+    notes.forEach(note -> Notes.print(command, note));
+    String advice = LocalProperties.advice(one.merged().dialect());
+    if ((!notes.isEmpty() || one.files().stream().anyMatch(ApplicationFile::isDialectKnown))
+        && givenAdvice.add(advice)) {
+      Notes.print(command, advice);
+    }
   }
 
   /** Prints a refusal, with the application's name if it has no key, and returns the line. */

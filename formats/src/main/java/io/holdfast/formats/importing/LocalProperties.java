@@ -1,0 +1,193 @@
+package io.holdfast.formats.importing;
+
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.text.Message;
+import io.holdfast.formats.text.Remedy;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Names what cannot move from an application's file to the store. No note quotes a value. */
+public final class LocalProperties {
+  private static final int NAMES_MAX = 50;
+
+  /** The profile of tests. */
+  static final String TEST = "test";
+
+  /** {@link SpringChecks} reports the properties that activate profiles and import files. */
+  private static final Pattern EARLY_IN_SPRING =
+      Pattern.compile(
+          "spring\\.(?:application\\.(?:name|json)|main\\.cloudplatform|config\\.(?!import$).+"
+              + "|profiles\\.validate|cloud\\.(?:bootstrap|config(?!\\.server))\\..+)");
+
+  private static final Pattern EARLY_IN_MICROPROFILE =
+      Pattern.compile(
+          "config_ordinal|quarkus\\.profile|(?:quarkus|smallrye|mp)\\.config\\."
+              + "(?:profile(?:\\.parent)?|locations|property\\.expressions\\.enabled)");
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]++)");
+
+  private enum Reason {
+    BUILD("Quarkus fixes these at build time, so they must stay in the application's own file"),
+    PERHAPS_BUILD("Quarkus may fix these at build time; see the reference of their extensions"),
+    EARLY("these are read before the store, so they must stay in the application's own file"),
+    TESTS(
+        "tests without a store need these values of the test profile in the application's own file"),
+    ORDER(
+        "keys do not keep the order of a map's entries, which Spring then takes from the application's own file; keep these maps there, or make them lists");
+
+    private final String text;
+
+    Reason(String text) {
+      this.text = text;
+    }
+  }
+
+  private final Map<Reason, Set<String>> found = new EnumMap<>(Reason.class);
+  private final Dialect dialect;
+
+  private LocalProperties(Dialect dialect) {
+    this.dialect = dialect;
+  }
+
+  /** Returns the advice for every file of an application. */
+  public static String advice(Dialect dialect) {
+    return "keep the application's files as defaults: its build and its tests read them"
+        + (dialect == Dialect.SPRING ? ", and keys take the order of map entries from them" : "")
+        + ". Stored values override all of them, also those of a profile";
+  }
+
+  /**
+   * Returns the notes for one file.
+   *
+   * @param test whether the whole file belongs to the test profile
+   * @param asKeys false if the file is stored as a document
+   */
+  static List<Message> notes(
+      List<Section> sections, boolean test, Optional<Dialect> dialect, boolean asKeys) {
+    LocalProperties local = new LocalProperties(dialect.orElse(Dialect.SMALLRYE));
+    Set<String> names = new HashSet<>();
+    sections.forEach(
+        one -> one.entries().keySet().forEach(name -> names.add(ProfileNames.plain(name))));
+    for (Section section : sections) {
+      boolean ofTests =
+          test
+              || section
+                  .condition()
+                  .filter(one -> local.dialect.layersOf(one).contains(TEST))
+                  .isPresent();
+      section.entries().values().stream()
+          .filter(entry -> !Section.isActivation(entry.name()))
+          .forEach(entry -> local.examine(entry, ofTests, names));
+      if (asKeys && !dialect.equals(Optional.of(Dialect.SMALLRYE))) {
+        local.examineOrder(section);
+      }
+    }
+    return local.found.entrySet().stream().map(one -> note(one.getKey(), one.getValue())).toList();
+  }
+
+  private void examine(Entry entry, boolean ofTests, Set<String> inFile) {
+    String written = ListNames.root(entry.name());
+    if (ofTests || ProfileNames.named(written).contains(TEST)) {
+      add(Reason.TESTS, written);
+    }
+    Optional<Reason> reason = reasonFor(ProfileNames.plain(written));
+    if (reason.isPresent()) {
+      add(reason.get(), written);
+      // A reference is expanded when the property is read.
+      REFERENCE
+          .matcher(entry.value().toString())
+          .results()
+          .map(reference -> reference.group(1))
+          .filter(inFile::contains)
+          .forEach(name -> add(reason.get(), name));
+    }
+  }
+
+  private static Optional<Reason> reasonFor(String name) {
+    String plain = SpringNames.unquoted(name);
+    if (plain.startsWith("holdfast.config.")
+        || EARLY_IN_MICROPROFILE.matcher(plain).matches()
+        || (plain.startsWith("spring.")
+            && EARLY_IN_SPRING.matcher(SpringNames.uniform(plain)).matches())) {
+      return Optional.of(Reason.EARLY);
+    }
+    return switch (QuarkusBuildTime.phaseOf(name.startsWith("\"") ? plain : name)) {
+      case BUILD -> Optional.of(Reason.BUILD);
+      case UNKNOWN -> Optional.of(Reason.PERHAPS_BUILD);
+      case RUN -> Optional.empty();
+    };
+  }
+
+  /**
+   * A file does not show what is bound to a map, so this looks for paths and patterns: as keys, as
+   * in {@code rules[/**]}, or in one member of several entries, as in {@code routes.all.path=/**}.
+   */
+  private void examineOrder(Section section) {
+    Set<String> maps = new HashSet<>();
+    Set<List<String>> members = new HashSet<>();
+    for (Entry entry : section.entries().values()) {
+      String name = SpringNames.unquoted(entry.name());
+      SpringNames.mapOfRules(name).ifPresent(maps::add);
+      if (entry.value().toString().contains("/**")) {
+        List<String> ancestors = SpringNames.ancestors(name);
+        for (int depth = 1; depth < ancestors.size(); depth++) {
+          if (!members.add(
+              List.of(ancestors.get(depth - 1), name.substring(ancestors.get(depth).length())))) {
+            maps.add(ancestors.get(depth - 1));
+          }
+        }
+      }
+    }
+    if (!maps.isEmpty()) {
+      entriesOf(maps, section)
+          .forEach(
+              (map, keys) -> {
+                if (keys.size() > 1) {
+                  add(Reason.ORDER, map);
+                }
+              });
+    }
+  }
+
+  /** Returns the keys of each map , without the indexes of lists. */
+  private static Map<String, Set<String>> entriesOf(Set<String> maps, Section section) {
+    Map<String, Set<String>> entries = new LinkedHashMap<>();
+    for (String written : section.entries().keySet()) {
+      String name = SpringNames.unquoted(written);
+      List<String> ancestors = SpringNames.ancestors(name);
+      List<String> elements = SpringNames.elements(name);
+      for (int depth = 0; depth < ancestors.size(); depth++) {
+        String key = elements.get(depth + 1);
+        if (maps.contains(ancestors.get(depth)) && !SpringNames.isIndex(key)) {
+          entries.computeIfAbsent(ancestors.get(depth), first -> new LinkedHashSet<>()).add(key);
+        }
+      }
+    }
+    return entries;
+  }
+
+  private void add(Reason reason, String name) {
+    found.computeIfAbsent(reason, first -> new LinkedHashSet<>()).add(name);
+  }
+
+  private static Message note(Reason reason, Set<String> names) {
+    String more = names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "";
+    String text =
+        reason.text + names.stream().limit(NAMES_MAX).collect(Collectors.joining(", ", ": ", more));
+    return reason == Reason.ORDER
+        ? new Message(text, Remedy.Option.DOCUMENT.to("store the file with its order"))
+        : new Message(text);
+  }
+}

@@ -1,0 +1,51 @@
+package io.holdfast.server.cli.gitops;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.server.cli.content.ImportCommand;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The commands name what cannot move to the store, on standard error only. */
+@Tag("unit")
+@Tag("slow")
+@Timeout(120)
+class LocalNotesTest extends GitOpsFixture {
+  private static final String OWN_FILE = "own file: quarkus.resteasy.path";
+  private static final String ADVICE = "keep the application's files as defaults";
+
+  private static void assertNotes(Result result, String... notes) {
+    for (String note : notes) {
+      assertTrue(result.exits(0).err().contains(note), result.err());
+      assertFalse(result.out().contains(note), result.out());
+    }
+  }
+
+  @Test
+  void planAndApplyNameThemWhileThereIsSomethingToWrite() throws IOException {
+    file("shop/application.properties", "quarkus.resteasy.path=/api\nholdfast.config.report=true");
+    file("shop/application-test.properties", "db.url=h2");
+    file("gate/application.yaml", "spring.main.lazy: true\nrules: {'[/login]': a, '[/**]': b}");
+    for (Result result : List.of(plan("--write-out=json"), plan("--write-out=markdown"), apply())) {
+      assertNotes(
+          result,
+          OWN_FILE,
+          "own file: holdfast.config.report",
+          "own file: db.url",
+          "rules; use holdfast import --document",
+          ADVICE);
+    }
+    apply().exits(0).omits(OWN_FILE).omits(ADVICE);
+  }
+
+  @Test
+  void importNamesThem() throws IOException {
+    file("application.properties", "quarkus.resteasy.path=/api");
+    String file = folder.resolve("application.properties").toString();
+    assertNotes(run(new ImportCommand(), prefix + "shop", file, ROOT), OWN_FILE, ADVICE);
+  }
+}
