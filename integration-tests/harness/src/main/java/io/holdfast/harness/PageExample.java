@@ -10,7 +10,7 @@ public record PageExample(String command, String output) {
   private static final Pattern FENCE = Pattern.compile("(?s)```console\\n(.*?)```");
   private static final Pattern COMMAND_END = Pattern.compile("(?<!\\\\)\\n");
 
-  /** All examples of a page, in order. */
+  /** All examples of a page, in order. Fails if there are none. */
   public static List<PageExample> allOf(String page) {
     Matcher fences = FENCE.matcher(page);
     List<PageExample> examples = new ArrayList<>();
@@ -21,6 +21,9 @@ public record PageExample(String command, String output) {
           examples.add(new PageExample(part.substring(0, end.start()), part.substring(end.end())));
         }
       }
+    }
+    if (examples.isEmpty()) {
+      throw new AssertionError("the page has no command in a console block");
     }
     return examples;
   }

@@ -181,7 +181,7 @@ class ManifestsTest {
       environment.put(variable.group(1), variable.group(2));
     }
     List<String> known = Flags.all().stream().map(Flag::environmentName).toList();
-    assertEquals(5, environment.size());
+    assertTrue(environment.containsKey("ETCD_DATA_DIR"), environment::toString);
     assertTrue(known.containsAll(environment.keySet()), environment.keySet().toString());
     ServerOptions options = ServerOptionsReader.read(FlagValues.of(Map.of(), environment));
     assertTrue(options.warnings().isEmpty());

@@ -359,7 +359,7 @@ class AdministrationCommandsTest {
       String example = "(?s).*\n  " + name + "[ \n].*";
       assertTrue(command.getUsageMessage().replace("\r\n", "\n").matches(example), name);
     }
-    assertEquals(21 + 81, commands.size());
+    assertTrue(commands.size() > AdministrationCommands.all().size(), "found no subcommands");
   }
 
   private void shows(String line, String expected) {

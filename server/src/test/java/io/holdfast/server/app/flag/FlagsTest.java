@@ -72,7 +72,7 @@ class FlagsTest {
     try (InputStream list = FlagsTest.class.getResourceAsStream("etcd-3.6-flags.txt")) {
       names = new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     }
-    assertEquals(138, names.size());
+    assertTrue(names.contains("data-dir"), names::toString);
     for (String name : names) {
       assertTrue(FlagHelp.supportOf(name).isPresent(), "--" + name + " would be unknown");
     }

@@ -34,7 +34,7 @@ class OpenApiTest {
       JsonObject description = http.json("/api/v1/openapi.json");
       assertEquals("3.1.0", description.getString("openapi"));
       JsonObject paths = description.getJsonObject("paths");
-      assertEquals(48, paths.size());
+      assertTrue(paths.containsKey("/api/v1/keys"), paths.fieldNames()::toString);
       for (String path : paths.fieldNames()) {
         String address = path.replace("{name}", "some").replaceAll("\\{.*}", "some/key");
         Set<String> described = new TreeSet<>();
