@@ -549,6 +549,8 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <!-- The examples are not modules. -->
+              <include>examples/*/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>

@@ -6,6 +6,7 @@ updates:
     directories:
       - /
       # These are not modules of the default build.
+      - /examples/*
       - /packaging
       - /benchmarks
       - /benchmarks/*

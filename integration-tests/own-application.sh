@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Follows docs/java/first-application.md word by word: installs the library, makes the four applications of that page in a
-# temporary folder, and sees each follow a key of a real store.
+# Follows docs/java/first-application.md word by word: installs the library, builds the examples and the other applications of
+# that page in a temporary folder, and sees each follow a key of a real store.
 #
-#   integration-tests/own-application.sh [--repository DIR] [--deployed URL] [maven] [gradle] [plain] [plain-gradle]
+#   integration-tests/own-application.sh [--repository DIR] [--deployed URL] [maven] [spring] [gradle] [plain] [plain-gradle]
 #
 #   --repository DIR   the local Maven repository to use, which may be empty (default: your own)
 #   --deployed URL     install nothing: take the libraries and the server from the Maven repository of a release
@@ -17,12 +17,12 @@ while [ $# -gt 0 ]; do
   case $1 in
     --repository) repository=("-Dmaven.repo.local=$2"); shift ;;
     --deployed) deployed=$2; shift ;;
-    maven | gradle | plain | plain-gradle) parts+=("$1") ;;
+    maven | spring | gradle | plain | plain-gradle) parts+=("$1") ;;
     *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
   shift
 done
-[ "${#parts[@]}" -gt 0 ] || parts=(maven gradle plain plain-gradle)
+[ "${#parts[@]}" -gt 0 ] || parts=(maven spring gradle plain plain-gradle)
 
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-own.XXXXXX")
 started=()
@@ -44,6 +44,12 @@ write_files() { # write_files FOLDER
     /^[^`]/ && !file { name = "" }' "$page"
 }
 
+copy_example() { # copy_example NAME FOLDER
+  mkdir -p "$2"
+  cp -R "$root/examples/$1/pom.xml" "$root/examples/$1/src" "$2"
+  sed -i "s/127.0.0.1:2379/127.0.0.1:$store/" "$2/src/main/resources/application.properties"
+}
+
 expect() { # expect TEXT COMMAND...
   local wanted=$1 seen="" i
   shift
@@ -58,18 +64,18 @@ expect() { # expect TEXT COMMAND...
 
 follows() { # follows COMMAND...: it shows the greeting of the store
   expect hello "$@" || return
-  "$holdfast" put --endpoints "127.0.0.1:$store" config/shop/greeting ahoy >/dev/null
+  "$holdfast" put --endpoints "127.0.0.1:$store" "config/$application/greeting" ahoy >/dev/null
   expect ahoy "$@" || return
-  "$holdfast" del --endpoints "127.0.0.1:$store" config/shop/greeting >/dev/null
+  "$holdfast" del --endpoints "127.0.0.1:$store" "config/$application/greeting" >/dev/null
 }
 
 serve() { # serve JAR
   local port
   port=$(free_port)
   java -Dquarkus.http.port="$port" -Dquarkus.http.host=127.0.0.1 \
-    -Dholdfast.config.url="etcd://127.0.0.1:$store" -jar "$1" >"$work/application.log" 2>&1 &
+    -Dserver.port="$port" -Dserver.address=127.0.0.1 -jar "$1" >"$work/application.log" 2>&1 &
   started+=($!)
-  follows curl -s "127.0.0.1:$port" || { cat "$work/application.log"; return 1; }
+  follows curl -s "127.0.0.1:$port/greeting" || { cat "$work/application.log"; return 1; }
 }
 
 run_plain() { # run_plain COMMAND...
@@ -107,21 +113,27 @@ expect true sh -c "curl -s 127.0.0.1:$store/health | grep -o true"
 
 for part in "${parts[@]}"; do
   echo "$part:"
-  shop=$work/$part/shop plain=$work/$part/plain
-  write_files "$shop"
-  mv "$shop/plain" "$plain"
+  project=$work/$part/shop plain=$work/$part/plain
+  if [ "$part" = spring ]; then example=spring application=orders; else example=quarkus application=shop; fi
+  copy_example "$example" "$project"
+  write_files "$project"
+  mv "$project/plain" "$plain"
   if [ -n "$deployed" ]; then
-    use_deployed "$shop"
+    use_deployed "$project"
     use_deployed "$plain"
   fi
   case $part in
     maven)
-      "$root/mvnw" -B -ntp -q -f "$shop" package "${repository[@]}"
-      serve "$shop/target/quarkus-app/quarkus-run.jar"
+      "$root/mvnw" -B -ntp -q -f "$project" package "${repository[@]}"
+      serve "$project/target/quarkus-app/quarkus-run.jar"
+      ;;
+    spring)
+      "$root/mvnw" -B -ntp -q -f "$project" package "${repository[@]}"
+      serve "$project/target/orders.jar"
       ;;
     gradle)
-      (cd "$shop" && gradle --no-daemon -q "${repository[@]}" build)
-      serve "$shop/build/quarkus-app/quarkus-run.jar"
+      (cd "$project" && gradle --no-daemon -q "${repository[@]}" build)
+      serve "$project/build/quarkus-app/quarkus-run.jar"
       ;;
     plain)
       "$root/mvnw" -B -ntp -q -f "$plain" compile dependency:copy-dependencies "${repository[@]}"

@@ -26,8 +26,18 @@
     <module>config-tck</module>
     <module>schema-verdicts</module>
     <module>rollouts</module>
+    <module>journey</module>
     <module>spring/kotlin</module>
     <module>spring</module>
     <module>releases</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <modules>
+        <module>examples-lint</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

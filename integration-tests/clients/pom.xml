@@ -143,6 +143,14 @@
         </dependency>
         <dependency>
           <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-journey</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
           <artifactId>holdfast-releases</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

@@ -3,15 +3,17 @@
 
 # Needs the network, so it runs before the node starts.
 build_programs() {
-  local boot
+  local example
   if [ ! -f "$cache/debian.tar" ]; then
     mmdebstrap --quiet --variant=essential --include=passwd bookworm "$cache/part.tar"
     mv "$cache/part.tar" "$cache/debian.tar"
   fi
   [ "${HOLDFAST_BUILD:-}" = never ] ||
-    (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server,spring-boot-starter,integration-tests/demo -am package)
-  boot=$(sed -n 's:.*<spring-boot.version>\(.*\)</.*:\1:p' "$root/pom.xml")
-  (cd "$root" && ./mvnw -B -ntp -q -f "$here/spring" dependency:copy-dependencies "-Dspring-boot.version=$boot" "-DoutputDirectory=$work/spring")
+    (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server,config-source,spring-boot-starter -am package)
+  # The pods get Holdfast's settings from their environment.
+  for example in quarkus spring; do
+    "$here/../build-example.sh" "$example" "$work/$example" /dev/null -q -DskipTests package
+  done
 }
 
 load_image() { podman save "$1" | ctr --namespace k8s.io images import -; }
@@ -40,9 +42,8 @@ step_server_image() {
 
 step_application_images() {
   local java='"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"'
-  cp "$root/spring-boot-starter/target/holdfast-spring-boot-starter-$version.jar" spring
-  javac -cp 'spring/*' -d spring "$here/spring/Orders.java"
-  derive_image orders:1 localhost/java spring "[$java, \"-cp\", \"/app:/app/*\", \"orders.Orders\"]"
-  derive_image shop:1 localhost/java "$root/integration-tests/demo/target/quarkus-app" \
-    "[$java, \"-Dquarkus.http.host=0.0.0.0\", \"-jar\", \"/app/quarkus-run.jar\"]"
+  mkdir -p orders
+  cp spring/target/orders.jar orders
+  derive_image orders:1 localhost/java orders "[$java, \"-jar\", \"/app/orders.jar\"]"
+  derive_image shop:1 localhost/java quarkus/target/quarkus-app "[$java, \"-jar\", \"/app/quarkus-run.jar\"]"
 }

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import {execFile} from 'node:child_process';
 import {promisify} from 'node:util';
 import {
-  PASSWORD, button, call, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox, turnUsersOn,
+  PASSWORD, become, button, call, confirm, dialog, link, look, lookAtBothSizes, main, open, page, play, put, requestApproval, see, send,
+  signIn, stored, textbox, turnUsersOn,
 } from './visitor.mjs';
 
 const FILE = `mail:
@@ -29,12 +30,6 @@ const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunt
 const read = async (profile, start) => (await get(`properties?application=payments&profile=${profile}`)).properties
   .filter(({name}) => name.startsWith(start)).map(({value}) => value).join();
 
-async function become(user) {
-  await button(/^Sign out/).click();
-  await signIn(user);
-  await button(`Sign out ${user}`).waitFor();
-}
-
 async function edit(name, value) {
   await button(`Edit ${name}`).click();
   await textbox(name).fill(value);
@@ -48,13 +43,6 @@ async function addUser(name, role) {
   await button(`Roles of ${name}`).click();
   await dialog.getByLabel(role, {exact: true}).check();
   await confirm('Save');
-}
-
-async function requestApproval() {
-  await see('only through an approved draft', dialog);
-  await button('Request approval').click();
-  await button('Send request').click();
-  await see('needs the approval', main);
 }
 
 async function act(verb) {

@@ -18,7 +18,8 @@ const browser = await chromium.launch({
   args: ['--disable-background-networking', '--disable-sync', '--no-first-run', '--disable-gpu',
     `--host-resolver-rules=MAP ${INSECURE_HOST} 127.0.0.1`],
 });
-export const page = await browser.newPage({viewport: DESK, locale: 'en-GB'});
+// The browser does not know the CA that "holdfast init" creates.
+export const page = await browser.newPage({viewport: DESK, locale: 'en-GB', ignoreHTTPSErrors: true});
 page.setDefaultTimeout(Number(process.env.PATIENCE_MILLIS ?? 60_000));
 
 const troubles = [];
@@ -93,6 +94,19 @@ export async function signIn(name, password = PASSWORD) {
   await dialog.getByLabel('User').fill(name);
   await dialog.getByLabel('Password').fill(password);
   await page.keyboard.press('Enter');
+}
+
+export async function become(user, password = PASSWORD) {
+  await button(/^Sign out/).click();
+  await signIn(user, password);
+  await button(`Sign out ${user}`).waitFor();
+}
+
+export async function requestApproval() {
+  await see('only through an approved draft', dialog);
+  await button('Request approval').click();
+  await button('Send request').click();
+  await see('needs the approval', main);
 }
 
 /** Takes a screenshot, and notes what axe-core finds and whether the page is wider than the screen. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.harness.Browser;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
 import io.holdfast.harness.MemberProcess;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -42,28 +42,15 @@ class ConsoleIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   @TempDir static Path directory;
-  private static Optional<Path> browser;
-  private static Path visitor;
+  private static Browser browser;
   private static Cluster cluster;
   private static int proxyPort;
 
   @BeforeAll
   static void start() throws IOException {
-    browser =
-        Stream.of("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
-            .flatMap(name -> Programs.find(name).stream())
-            .findFirst();
-    assumeTrue(browser.isPresent() || Needs.lacking("a browser: chromium"));
-    assumeTrue(Needs.programs("node", "npm"));
+    assumeTrue(Browser.isAvailable());
     Path module = Path.of(System.getProperty("holdfast.clients", ".")).toAbsolutePath();
-    visitor = module.resolve("target/clients/console");
-    Files.createDirectories(visitor);
-    try (Stream<Path> files = Files.list(module.resolve("console"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.write(visitor.resolve(file.getFileName()), Files.readAllBytes(file));
-      }
-    }
-    run("npm", "--prefix", visitor, "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+    browser = Browser.install(module.resolve("target/clients/console"));
     Path key = directory.resolve("key");
     Files.writeString(key, Base64.getEncoder().encodeToString(new byte[32]) + "\n");
     proxyPort = Ports.free(1).get(0);
@@ -131,7 +118,7 @@ class ConsoleIT {
   void itWorksUnderAPathPrefixBehindNginx(@TempDir Path folder) throws Exception {
     assumeTrue(Needs.programs("nginx"));
     try (Nginx proxy = Nginx.start(folder, proxyPort, memberAddress())) {
-      visitAt(proxyUrl(), "proxy");
+      browser.visit(proxyUrl(), "proxy");
     }
   }
 
@@ -154,7 +141,7 @@ class ConsoleIT {
                 .start();
         Nginx proxy = Nginx.start(folder, ports.get(1), address(members.member(1)))) {
       members.awaitLeader(PATIENCE);
-      visitAt("http://" + address(members.member(0)), "sso", issuer, proxied);
+      browser.visit("http://" + address(members.member(0)), "sso", issuer, proxied);
       assertLogged(members.member(0), "rejected an OIDC token: it expired at");
       assertLogged(members.member(0), "an OIDC token grants no role");
       assertLogged(members.member(1), "rejected an OIDC token: aud is");
@@ -171,7 +158,7 @@ class ConsoleIT {
     try (Cluster single = Cluster.prepare(Flavor.HOLDFAST, 1, folder)) {
       single.member(0).runBy(serverWithExampleCheck(folder.resolve("check")));
       single.start().awaitLeader(PATIENCE);
-      visitAt("http://" + address(single.member(0)), "roles");
+      browser.visit("http://" + address(single.member(0)), "roles");
     }
   }
 
@@ -220,13 +207,7 @@ class ConsoleIT {
   }
 
   private static void visit(String script, String... arguments) {
-    visitAt("http://" + memberAddress(), script, arguments);
-  }
-
-  private static void visitAt(String url, String script, String... arguments) {
-    Stream<Object> command =
-        Stream.of("node", visitor.resolve(script + ".mjs"), url, browser.orElseThrow(), visitor);
-    run(Stream.concat(command, Stream.of(arguments)).toArray());
+    browser.visit("http://" + memberAddress(), script, arguments);
   }
 
   private static String memberAddress() {

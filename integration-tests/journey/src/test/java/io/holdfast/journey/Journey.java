@@ -1,0 +1,134 @@
+package io.holdfast.journey;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.holdfast.harness.Browser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The set-up that the manual recommends: three members from {@code holdfast init}, both examples
+ * from {@code application create} with an approval rule for prod, an editor and an approver.
+ */
+final class Journey implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofMinutes(4);
+
+  /** Keeps the logs and screenshots after the test. */
+  static final Path OUTPUT = Path.of("target", "journey").toAbsolutePath();
+
+  /** The password of the editor, erin, and of the approver, avi. */
+  static final String PASSWORD = "for-this-journey-only";
+
+  private static final String AS_ROOT = ". cluster/admin/env.sh";
+  private static final String AS_USER =
+      AS_ROOT + "; export HOLDFAST_PASSWORD_FILE=password HOLDFAST_USER=";
+
+  final User root;
+  final User editor;
+  final User approver;
+  final List<Member> members;
+
+  private final Path folder;
+  private final Map<Example, Application> applications = new EnumMap<>(Example.class);
+  private Browser browser;
+  private int drafts;
+
+  Journey(Path folder) {
+    this.folder = folder;
+    root = new User(folder, AS_ROOT);
+    editor = new User(folder, AS_USER + "erin");
+    approver = new User(folder, AS_USER + "avi");
+    members =
+        Stream.of("n1", "n2", "n3")
+            .map(name -> new Member(folder.resolve("cluster"), name))
+            .toList();
+  }
+
+  void setUp() throws IOException {
+    Files.createDirectories(OUTPUT);
+    String hosts =
+        members.stream().map(one -> one.name() + "=" + one.address()).collect(joining(" "));
+    new User(folder, "").run("holdfast init " + hosts);
+    startMembers();
+    Files.writeString(folder.resolve("password"), PASSWORD + "\n");
+    root.run("for user in erin avi; do holdfast user add $user --new-password-file password; done");
+    for (Example example : Example.values()) {
+      String name = example.application;
+      String lines =
+          root.run(
+              "holdfast application create %s --framework %s --require-approval prod --password-dir secrets"
+                  .formatted(name, example.framework));
+      root.run("holdfast user grant-role erin " + name + "-editors");
+      root.run("holdfast user grant-role avi " + name + "-approvers");
+      applications.put(example, new Application(example, folder.resolve(name), lines));
+      application(example).maven("package", "-DskipTests");
+    }
+  }
+
+  Application application(Example example) {
+    return applications.get(example);
+  }
+
+  Instance instance(Example example) {
+    return application(example).instance();
+  }
+
+  /** Starts the members that are not running, and waits for all. */
+  void startMembers() {
+    start(members);
+  }
+
+  /** Leaves all members running, and the first instance of each example. Stored values stay. */
+  void reset() {
+    startMembers();
+    for (Application application : applications.values()) {
+      application.instances().stream().skip(1).filter(Service::isRunning).forEach(Service::stop);
+    }
+    start(applications.values().stream().map(Application::instance).toList());
+  }
+
+  private static void start(List<? extends Service> services) {
+    services.stream().filter(service -> !service.isRunning()).forEach(Service::start);
+    services.forEach(Service::awaitReady);
+  }
+
+  /** Lets the editor propose NAME=VALUE for prod, and returns the name of the draft. */
+  String propose(Example example, String setting) {
+    String draft = "change-" + ++drafts;
+    editor.run(
+        "holdfast draft create %s --application %s --profile prod --set '%s'"
+            .formatted(draft, example.application, setting));
+    return draft;
+  }
+
+  /**
+   * Lets the approver approve a draft, and the editor start it. Without options, it is published at
+   * once.
+   */
+  void approveAndStart(String draft, String... options) {
+    approver.run("holdfast draft approve " + draft);
+    editor.run("holdfast rollout start " + draft + " " + String.join(" ", options));
+  }
+
+  /** Runs a script of {@code integration-tests/clients/console} in Chromium. */
+  void visit(String script, String... arguments) throws IOException {
+    assumeTrue(Browser.isAvailable());
+    if (browser == null) {
+      browser = Browser.install(OUTPUT.resolve("console"));
+    }
+    browser.visit("https://" + members.get(0).address(), script, arguments);
+  }
+
+  @Override
+  public void close() {
+    applications.values().forEach(application -> application.instances().forEach(Service::kill));
+    members.forEach(Service::kill);
+  }
+}

@@ -1,0 +1,141 @@
+package io.holdfast.journey;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A team uses the recommended set-up. Each method is a step on the same {@link Journey}. A step
+ * writes the values that it expects, so it can also run alone, and it may leave processes stopped.
+ */
+@Tag("process")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class JourneyIT {
+  private static final Predicate<String> RESTART_REQUIRED =
+      Pattern.compile("restart required.* workers").asPredicate();
+
+  @TempDir static Path folder;
+  private static Journey journey;
+
+  @BeforeAll
+  static void setUp() throws IOException {
+    journey = new Journey(folder);
+    journey.setUp();
+  }
+
+  @BeforeEach
+  void reset() {
+    journey.reset();
+  }
+
+  @AfterAll
+  static void close() {
+    journey.close();
+  }
+
+  @Order(10)
+  @ParameterizedTest
+  @EnumSource
+  void anApplicationStartsWithTheDefaultsOfItsFile(Example example) {
+    assertEquals("hello", journey.instance(example).get("/greeting"));
+    assertEquals("2", journey.instance(example).get("/workers"));
+  }
+
+  @Order(20)
+  @ParameterizedTest
+  @EnumSource
+  void aValueOfTheWrongTypeIsRefused(Example example) {
+    journey.instance(example).awaitLog("published the schema");
+    journey.editor.assertRefused(
+        "holdfast draft create typo --profile prod --set times=twice --application "
+            + example.application,
+        "times must be");
+  }
+
+  @Order(30)
+  @ParameterizedTest
+  @EnumSource
+  void productionChangesOnlyWithApproval(Example example) {
+    journey.editor.assertRefused(
+        "holdfast put config/" + example.application + ",prod/greeting unseen", "approv");
+    String draft = journey.propose(example, "greeting=ahoy");
+    journey.editor.assertRefused("holdfast rollout start " + draft, "approv");
+
+    journey.approveAndStart(draft, "--stages 100% --bake 1s --wait");
+
+    journey.instance(example).awaitResponse("/greeting", "ahoy");
+  }
+
+  @Order(40)
+  @ParameterizedTest
+  @EnumSource
+  void anApplicationPassesItsOwnTests(Example example) {
+    journey.application(example).runOwnTests();
+  }
+
+  @Order(50)
+  @Test
+  void aChangeIsProposedAndApprovedInTheConsole() throws IOException {
+    for (Example example : Example.values()) {
+      journey.instance(example).awaitLog("published the schema");
+    }
+    journey.visit("journey", Journey.PASSWORD, "welcome");
+    for (Example example : Example.values()) {
+      journey.instance(example).awaitResponse("/greeting", "welcome");
+    }
+  }
+
+  @Order(60)
+  @ParameterizedTest
+  @EnumSource
+  void aConstructorParameterChangesWithARestart(Example example) {
+    Instance instance = journey.instance(example);
+    String before = instance.get("/workers");
+    journey.approveAndStart(journey.propose(example, "workers=8"));
+    instance.await("ask for a restart", () -> instance.log().lines().anyMatch(RESTART_REQUIRED));
+    assertEquals(before, instance.get("/workers"));
+
+    instance.stop();
+    instance.start();
+    instance.awaitReady();
+
+    assertEquals("8", instance.get("/workers"));
+  }
+
+  @Order(70)
+  @Test
+  void applicationsKeepTheirValuesDuringAnOutageAndFollowChangesAfterIt() {
+    changeGreetings("before");
+
+    journey.members.forEach(Member::kill);
+    for (Example example : Example.values()) {
+      journey.instance(example).awaitLog("unreachable");
+      journey.instance(example).awaitReady();
+      assertEquals("before", journey.instance(example).get("/greeting"));
+    }
+
+    journey.startMembers();
+    changeGreetings("after");
+  }
+
+  private static void changeGreetings(String greeting) {
+    for (Example example : Example.values()) {
+      journey.approveAndStart(journey.propose(example, "greeting=" + greeting));
+      journey.instance(example).awaitResponse("/greeting", greeting);
+    }
+  }
+}
