@@ -7,7 +7,7 @@
 #                                 [quarkus-3.15] [quarkus-3.20] [quarkus-3.27]
 #
 #   --packaged   uses the server that the last build packaged; must come first
-#   next         the one whose turn it is at this commit; quarkus-3.15 takes no turn
+#   next         the one that .ci/turn chooses; quarkus-3.15 takes no turn
 #
 # Without a name all that take turns, some hundred megabytes each. Helidon needs a Java 21 beside the one in use:
 # without it Helidon is skipped, and the last line says so.
@@ -26,7 +26,7 @@ for name in "${@:-all}"; do
   case $name in
     liberty | wildfly | helidon | payara | quarkus-3.15 | quarkus-3.20 | quarkus-3.27) names+=("$name") ;;
     all) names=("${all[@]}") ;;
-    next) names+=("${all[$(($(git -C "$root" rev-list --count HEAD) % ${#all[@]}))]}") ;;
+    next) turn=$(cd "$root" && printf '%s\n' "${all[@]}" | .ci/turn); names+=("$turn") ;;
     *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done

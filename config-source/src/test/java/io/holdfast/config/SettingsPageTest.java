@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Holds the table of {@code docs/java/config-source.md} to the list of settings. Run with {@code
- * -Dholdfast.docs.write=true} to write the table anew.
+ * -Dholdfast.docs.update=true} to write the table anew.
  */
 @Tag("unit")
 class SettingsPageTest {
@@ -23,7 +23,7 @@ class SettingsPageTest {
   @Test
   void thePageTellsWhatTheCodeDoes() throws IOException {
     String page = Files.readString(PAGE);
-    if (Boolean.getBoolean("holdfast.docs.write")) {
+    if (Boolean.getBoolean("holdfast.docs.update")) {
       int start = page.indexOf(HEAD);
       int end = page.indexOf("\n\n", start) + 1;
       page = page.substring(0, start) + table() + page.substring(end);
@@ -31,7 +31,7 @@ class SettingsPageTest {
     }
     assertTrue(
         page.contains(table() + "\n"),
-        "docs/java/config-source.md is out of date; run this test with -Dholdfast.docs.write=true");
+        "docs/java/config-source.md is out of date; run this test with -Dholdfast.docs.update=true");
   }
 
   private static String table() {

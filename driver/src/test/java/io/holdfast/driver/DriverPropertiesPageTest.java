@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Holds {@code docs/java/driver-properties.md} to the list of properties. Run with {@code
- * -Dholdfast.docs.write=true} to write the page anew.
+ * -Dholdfast.docs.update=true} to write the page anew.
  */
 @Tag("unit")
 class DriverPropertiesPageTest {
@@ -22,13 +22,13 @@ class DriverPropertiesPageTest {
 
   @Test
   void thePageTellsWhatTheCodeDoes() throws IOException {
-    if (Boolean.getBoolean("holdfast.docs.write")) {
+    if (Boolean.getBoolean("holdfast.docs.update")) {
       Files.writeString(PAGE, page());
     }
     assertEquals(
         page(),
         Files.readString(PAGE),
-        "docs/java/driver-properties.md is out of date; run this test with -Dholdfast.docs.write=true");
+        "docs/java/driver-properties.md is out of date; run this test with -Dholdfast.docs.update=true");
   }
 
   @Test

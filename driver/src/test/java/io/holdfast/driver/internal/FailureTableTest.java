@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Goes through the table of {@link Failure} on the wire, and holds {@code
- * docs/java/driver-errors.md} to it. Run with {@code -Dholdfast.docs.write=true} to write the page
+ * docs/java/driver-errors.md} to it. Run with {@code -Dholdfast.docs.update=true} to write the page
  * anew.
  */
 @Tag("unit")
@@ -206,13 +206,13 @@ class FailureTableTest {
 
   @Test
   void thePageShowsTheTable() throws IOException {
-    if (Boolean.getBoolean("holdfast.docs.write")) {
+    if (Boolean.getBoolean("holdfast.docs.update")) {
       Files.writeString(PAGE, page());
     }
     assertEquals(
         page(),
         Files.readString(PAGE),
-        "docs/java/driver-errors.md is out of date; run this test with -Dholdfast.docs.write=true");
+        "docs/java/driver-errors.md is out of date; run this test with -Dholdfast.docs.update=true");
   }
 
   private static ErrorState toldOfWrites(Failure failure) {

@@ -15,7 +15,7 @@ final class LongCallsPage {
   private static final Path PAGE =
       Path.of(System.getProperty("holdfast.root", "../.."), "docs/reference/long-running-calls.md");
   private static final String BEGIN =
-      "<!-- long calls: written by LongCallsIT, do not edit -->\n\n";
+      "<!-- long calls: LongCallsIT tests a cluster against this table -->\n\n";
   private static final String END = "\n<!-- long calls: end -->";
 
   private record Column(String title, List<Kind> kinds) {}
@@ -57,21 +57,17 @@ final class LongCallsPage {
     return column.kinds().stream().map(calls::get).distinct().collect(Collectors.joining(" / "));
   }
 
-  /** Fails unless the page has this table, or writes it there with holdfast.docs.update. */
+  /** Fails unless the page has this table. The page is the specification. */
   static void check(String table) {
     try {
       String page = Files.readString(PAGE);
       int from = page.indexOf(BEGIN) + BEGIN.length();
-      if (Boolean.getBoolean("holdfast.docs.update")) {
-        page = page.substring(0, from) + table + page.substring(page.indexOf(END));
-        Files.writeString(PAGE, page);
-      }
       assertEquals(
           table,
           page.substring(from, page.indexOf(END)),
-          "docs/reference/long-running-calls.md is out of step; run this test with -Dholdfast.docs.update=true");
+          "docs/reference/long-running-calls.md differs from what the calls received");
     } catch (IOException e) {
-      throw new AssertionError("docs/reference/long-running-calls.md cannot be read or written", e);
+      throw new AssertionError("docs/reference/long-running-calls.md cannot be read", e);
     }
   }
 }

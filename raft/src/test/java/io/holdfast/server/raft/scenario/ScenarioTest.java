@@ -16,13 +16,12 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Replays the scenarios of {@code src/test/resources/raft/scenario}. Each is a text to be read: a
  * comment says what it shows, lines with "&gt; " are commands, the indented lines below are what
- * the cores did. {@code -Dholdfast.scenario.rewrite=true} writes them anew, to be reviewed as a
- * diff.
+ * the cores did. {@code -Dholdfast.docs.update=true} writes them anew, to be reviewed as a diff.
  */
 @Tag("unit")
 class ScenarioTest {
   private static final Path DIRECTORY = Path.of("src/test/resources/raft/scenario");
-  private static final boolean REWRITE = Boolean.getBoolean("holdfast.scenario.rewrite");
+  private static final boolean REWRITE = Boolean.getBoolean("holdfast.docs.update");
 
   @TestFactory
   Stream<DynamicTest> scenarios() throws IOException {
