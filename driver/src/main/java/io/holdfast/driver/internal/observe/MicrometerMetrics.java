@@ -8,8 +8,18 @@ import java.util.concurrent.TimeUnit;
 
 /** Metrics in the global registry of Micrometer. Loaded only where it is present. */
 final class MicrometerMetrics implements Observer {
+  /**
+   * The metrics of Helidon MP fail on a long task timer, and cause a warning if any meter is
+   * registered before they have added their registry.
+   */
+  private final boolean onHelidon =
+      Observers.isPresent("io.helidon.microprofile.metrics.RegistryFactory");
+
   @Override
   public Ending requestBegins(RequestName name) {
+    if (onHelidon) {
+      return Metrics.globalRegistry.getRegistries().isEmpty() ? null : timed(name);
+    }
     // No gauge: a second copy of the driver, as inside the ConfigSource, could not add to it.
     LongTaskTimer.Sample active =
         LongTaskTimer.builder("holdfast.driver.requests.active")
@@ -17,10 +27,17 @@ final class MicrometerMetrics implements Observer {
             .tag("method", name.toString())
             .register(Metrics.globalRegistry)
             .start();
+    Ending timed = timed(name);
+    return outcome -> {
+      active.stop();
+      timed.ended(outcome);
+    };
+  }
+
+  private static Ending timed(RequestName name) {
     long startNanos = System.nanoTime();
     return outcome -> {
       long nanos = System.nanoTime() - startNanos;
-      active.stop();
       Timer.builder("holdfast.driver.requests")
           .description("Request duration, including retries")
           .tag("method", name.toString())

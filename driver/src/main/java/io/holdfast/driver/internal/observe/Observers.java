@@ -39,12 +39,18 @@ public final class Observers {
 
   private static void add(
       List<Observer> present, String neededClass, String library, Supplier<Observer> observer) {
-    try {
-      Class.forName(neededClass, false, Observers.class.getClassLoader());
-    } catch (ClassNotFoundException | LinkageError absent) {
-      return;
+    if (isPresent(neededClass)) {
+      present.add(new GuardedObserver(library, observer));
     }
-    present.add(new GuardedObserver(library, observer));
+  }
+
+  static boolean isPresent(String className) {
+    try {
+      Class.forName(className, false, Observers.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException | LinkageError absent) {
+      return false;
+    }
   }
 
   /** Begins to observe a request; call it on the caller's thread, before the request is sent. */
