@@ -5,6 +5,7 @@ import io.holdfast.config.core.ChangeApplier;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.rollout.JvmExit;
 import io.holdfast.config.core.rollout.ReadinessCheck;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.status.Outcome;
@@ -170,6 +171,9 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     if (withStores) {
       sources.forEach(HoldfastConfigSource::close);
       stores().forEach(LiveStores::close);
+    } else if (JvmExit.hasBegun()) {
+      // This deletes the report. Other shutdown hooks can still read the last values.
+      stores().forEach(MicroProfileStore::close);
     }
   }
 }

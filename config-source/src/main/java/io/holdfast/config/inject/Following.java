@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -51,6 +52,8 @@ public class Following implements ApplicationStatus {
 
   /** How many startup events have not reached their last observer. */
   private final AtomicInteger startups = new AtomicInteger(1);
+
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   ModuleContexts contexts() {
     return contexts;
@@ -221,8 +224,11 @@ public class Following implements ApplicationStatus {
         .orElse(List.of());
   }
 
-  /** The application ends. */
+  /** The application ends. Only the first call has an effect. */
   void stop() {
+    if (stopped.getAndSet(true)) {
+      return;
+    }
     stores.ifPresent(followed -> followed.close(isDeployed()));
     contexts.stop();
     removeMetrics.run();

@@ -5,6 +5,8 @@ import io.holdfast.config.ConfigRejected;
 import io.holdfast.config.RefreshScoped;
 import io.holdfast.config.internal.Deployment;
 import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.BeforeDestroyed;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.event.Observes;
@@ -148,6 +150,15 @@ public class PortableFollowing implements Extension {
 
   void started(@Observes Startup startup) {
     deployment.ifPresent(Deployment::started);
+  }
+
+  /** Helidon fires no shutdown event. A server fires this one for each module. */
+  void stopping(
+      @Observes @Priority(Integer.MAX_VALUE) @BeforeDestroyed(ApplicationScoped.class)
+          Object event) {
+    if (deployment.isEmpty()) {
+      following.stop();
+    }
   }
 
   /** Unlike the shutdown event, this one also follows a failed deployment. */

@@ -12,7 +12,7 @@ public final class JvmExit {
   private JvmExit() {}
 
   /** True from before the first shutdown hook starts. */
-  static boolean hasBegun() {
+  public static boolean hasBegun() {
     try {
       // The thread is no hook, or already runs as one, so this removes nothing.
       Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
