@@ -113,6 +113,12 @@
       <artifactId>smallrye-config-source-yaml</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A library whose bean declares properties, for the tests of schemas. -->
+    <dependency>
+      <groupId>io.smallrye</groupId>
+      <artifactId>smallrye-jwt</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Where it is present, mappings are checked by the rules of Bean Validation. -->
     <dependency>
       <groupId>io.smallrye.config</groupId>

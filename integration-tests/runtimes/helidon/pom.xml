@@ -31,6 +31,11 @@
       <artifactId>helidon-microprofile-health</artifactId>
       <version>${helidon.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.helidon.microprofile.metrics</groupId>
+      <artifactId>helidon-microprofile-metrics</artifactId>
+      <version>${helidon.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

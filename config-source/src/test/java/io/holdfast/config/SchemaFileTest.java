@@ -20,6 +20,7 @@ import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import io.smallrye.config.WithName;
 import io.smallrye.config.WithParentName;
+import io.smallrye.jwt.config.JWTAuthContextInfoProvider;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Instance;
@@ -258,6 +259,20 @@ class SchemaFileTest {
     ApplicationSchema schema = schema(builder -> {}, Object.class);
     assertEquals(List.of("prod"), schema.profiles());
     assertEquals(List.of("v2", "prod"), schema.runtimeProfiles());
+  }
+
+  @Test
+  void theInjectionPointsOfALibraryGiveTypesButNothingIsRequired() throws IOException {
+    ApplicationSchema schema = schema(builder -> {}, JWTAuthContextInfoProvider.class);
+    assertEquals(
+        Optional.of("mp.jwt.verify.clock.skew int restartRequired\n"),
+        schema.runtime().find("mp.jwt.verify.clock.skew").map(one -> line(one.property())));
+    assertEquals(
+        Optional.of("mp.jwt.verify.token.age long mayBeEmpty restartRequired\n"),
+        schema.runtime().find("mp.jwt.verify.token.age").map(one -> line(one.property())));
+    assertEquals("", lines(schema));
+    assertTrue(
+        schema.unchecked().toString().contains("only looks up"), schema.unchecked()::toString);
   }
 
   private ApplicationSchema schema(Consumer<SmallRyeConfigBuilder> more, Class<?>... beans)

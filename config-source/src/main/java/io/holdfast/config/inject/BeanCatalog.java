@@ -177,6 +177,11 @@ final class BeanCatalog {
     return all;
   }
 
+  /** Returns the classes of the runtime and of frameworks that are injected with configuration. */
+  synchronized List<Class<?>> frameworkClasses() {
+    return injectedClasses.stream().filter(type -> !isOwn(type)).toList();
+  }
+
   /**
    * Whether the container creates instances of a class. A build may have removed an unused bean.
    */

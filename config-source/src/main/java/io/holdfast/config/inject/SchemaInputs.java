@@ -11,25 +11,33 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
-/** Collects what the application's own code reads, for its schema. */
+/** Collects what the application and its libraries read, for its schema. */
 final class SchemaInputs {
   private final ValueReader reader;
   private final Set<ValuePoint> eager = new HashSet<>();
   private final Set<ValuePoint> lazy = new HashSet<>();
+  private final Set<ValuePoint> eagerInLibraries = new HashSet<>();
+  private final Set<ValuePoint> lazyInLibraries = new HashSet<>();
   private final List<Usage> beans = new ArrayList<>();
 
   private SchemaInputs(ValueReader reader) {
     this.reader = reader;
-    reader.mappings().stream()
-        .filter(point -> BeanCatalog.isOwn(((ValuePoint.Group) point).type()))
-        .forEach(eager::add);
+    for (ValuePoint mapping : reader.mappings()) {
+      (BeanCatalog.isOwn(((ValuePoint.Group) mapping).type()) ? eager : eagerInLibraries)
+          .add(mapping);
+    }
   }
 
   /** Returns a description for each Config of the application. */
   static List<Application> of(BeanCatalog catalog, LiveValues values) {
     Map<Config, SchemaInputs> modules = new HashMap<>();
     ValueReader main = values.reader();
-    modules.put(main.config(), new SchemaInputs(main));
+    SchemaInputs ofMain = new SchemaInputs(main);
+    modules.put(main.config(), ofMain);
+    for (Class<?> type : catalog.frameworkClasses()) {
+      ofMain.eagerInLibraries.addAll(LiveClass.of(type).points());
+      LiveClass.addHolders(type, ofMain.eagerInLibraries, ofMain.lazyInLibraries);
+    }
     catalog
         .ownClasses()
         .forEach(
@@ -47,10 +55,20 @@ final class SchemaInputs {
   }
 
   private Application describe(BeanCatalog catalog) {
+    return new Application(
+        reader.config(),
+        !(reader instanceof SpecifiedValues),
+        Stream.concat(beans.stream(), usages(catalog, eager, lazy).stream()).toList(),
+        usages(catalog, eagerInLibraries, lazyInLibraries),
+        reader::isDeclaredSecret,
+        IgnoredProperties.isValidated(reader.config()));
+  }
+
+  private List<Usage> usages(BeanCatalog catalog, Set<ValuePoint> eager, Set<ValuePoint> lazy) {
     lazy.removeAll(eager);
     Set<ValuePoint> readOnce = new HashSet<>();
     catalog.fixedUses().forEach(use -> readOnce.addAll(use.points()));
-    List<Usage> usages = new ArrayList<>(beans);
+    List<Usage> usages = new ArrayList<>();
     for (ValuePoint point : Stream.concat(eager.stream(), lazy.stream()).toList()) {
       boolean restart = readOnce.contains(point);
       if (point instanceof ValuePoint.Property one) {
@@ -61,11 +79,6 @@ final class SchemaInputs {
         usages.add(new Usage.Group(group.type(), group.prefix(), reader.validates(group), restart));
       }
     }
-    return new Application(
-        reader.config(),
-        !(reader instanceof SpecifiedValues),
-        usages,
-        reader::isDeclaredSecret,
-        IgnoredProperties.isValidated(reader.config()));
+    return usages;
   }
 }

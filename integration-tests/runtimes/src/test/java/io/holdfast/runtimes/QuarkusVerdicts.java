@@ -64,6 +64,8 @@ final class QuarkusVerdicts {
         List.copyOf(
             types.keySet().stream()
                 .filter(name -> !overridden.contains(name))
+                // The application judges only the mappings of Quarkus and their aliases.
+                .filter(name -> name.startsWith("quarkus.") || types.get(name).contains("#"))
                 .filter(name -> !types.get(name).matches("(fixed|unchecked).*"))
                 .collect(
                     Collectors.groupingBy(

@@ -14,6 +14,7 @@ import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.schema.UndeclaredNames;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
@@ -123,11 +124,24 @@ public final class ConfigCommand extends Group {
               for (String layer : found.unreadableLayers()) {
                 store.complain("warning: " + layer + " is left out: no permission to read it");
               }
+              noteUndeclared(found, store);
               Instances instances =
                   Instances.read(connection, application, found.layers(), store::complain);
               store.print(answer(found, instances, RivalKeys.read(connection, found, dialect)));
               return 0;
             });
+  }
+
+  /** The table marks the names that are unknown altogether. */
+  private static void noteUndeclared(ApplicationProperties found, StoreOptions store) {
+    if (!found.versions().isEmpty()) {
+      UndeclaredNames.note(
+              found.properties().stream()
+                  .filter(one -> one.declared().isEmpty() && !one.unknown())
+                  .map(Property::name)
+                  .toList())
+          .ifPresent(line -> store.explain("not checked: " + TerminalText.line(line) + "\n"));
+    }
   }
 
   /** Older members do not look at the names themselves. */

@@ -33,9 +33,9 @@ final class Declarations {
     runtime = application.implementation();
   }
 
-  static List<Declaration> of(Application application) {
+  static List<Declaration> of(Application application, List<Usage> usages) {
     Declarations all = new Declarations(application);
-    for (Usage usage : application.usages()) {
+    for (Usage usage : usages) {
       if (usage instanceof Usage.Value value) {
         all.addValue(value);
       } else if (usage instanceof Usage.Group group && !group.type().isInterface()) {

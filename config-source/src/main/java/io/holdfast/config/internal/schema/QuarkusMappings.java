@@ -2,19 +2,15 @@ package io.holdfast.config.internal.schema;
 
 import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
-import io.holdfast.config.internal.schema.PropertyPath.Flag;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.schema.PropertySchema;
-import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
-import io.holdfast.formats.schema.ValueType;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +67,7 @@ final class QuarkusMappings {
       MappingDeclarations.of(root).forEach(one -> mapped.add(one.name()));
       for (Declaration declared : MappingDeclarations.ofRuntime(root)) {
         if (((Enum<?>) phase).name().equals("RUN_TIME") && !hasValueOfBuild(declared.name())) {
-          settings.merge(declared.name(), setting(declared), QuarkusMappings::stricter);
+          settings.merge(declared.name(), setting(declared), LibrarySettings::stricter);
           declared.place().group().ifPresent(group -> inGroups.add(declared.name()));
         } else {
           fixed.add(declared.name());
@@ -108,29 +104,11 @@ final class QuarkusMappings {
   }
 
   private Setting setting(Declaration declared) {
-    String name = declared.name();
-    Conversion conversion = Conversion.of(declared, config);
-    conversion.whyUnchecked().ifPresent(reason -> unchecked.add("the value of", name, reason));
-    Set<Trait> traits = EnumSet.noneOf(Trait.class);
-    if (conversion.list()) {
-      traits.add(Trait.LIST);
-    }
-    // Releases of SmallRye Config differ in whether they skip an empty entry of a map.
-    if (declared.isOptional() || conversion.acceptsEmpty() || name.endsWith("*")) {
-      traits.add(Trait.MAY_BE_EMPTY);
-    }
-    if (!RuntimeSettings.LOG_LEVEL.matcher(name).matches()) {
-      traits.add(Trait.RESTART_REQUIRED);
-    }
-    // An array is read as one value, which the short form of a type cannot say.
-    boolean array = conversion.list() && !declared.is(Flag.LIST);
-    return Setting.of(
-        name, array ? ValueType.UNCHECKED : conversion.type(), traits, conversion.constants(), 0);
-  }
-
-  /** A value must suit all mappings that have its name, so any one of them can refuse it. */
-  private static Setting stricter(Setting one, Setting other) {
-    return one.canRefuse() ? one : other;
+    return LibrarySettings.setting(
+        declared,
+        Conversion.of(declared, config),
+        !RuntimeSettings.isLogLevel(declared.name()),
+        unchecked);
   }
 
   /** Adds the names that relocations and fallbacks read in place of a setting's own. */

@@ -18,6 +18,7 @@ import io.holdfast.formats.schema.ValueType;
 import java.lang.reflect.AnnotatedType;
 import java.net.URI;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -66,7 +67,7 @@ final class SchemaBuilder {
     this.faultTolerance = FaultTolerance.of(application);
     Stream<Declaration> own =
         Stream.concat(
-                Declarations.of(application).stream()
+                Declarations.of(application, application.usages()).stream()
                     .filter(one -> !(one.is(Flag.UNCHECKED) && scheduled.contains(one.name()))),
                 schedules.keySet().stream())
             .filter(one -> !one.name().isEmpty() && !RuntimeSettings.isOne(one.name()));
@@ -193,12 +194,20 @@ final class SchemaBuilder {
   }
 
   private List<Setting> runtimeSettings(Unchecked reasons) {
-    List<Setting> settings =
-        isChecked() ? RuntimeMappings.read(application.config(), reasons) : List.of();
+    if (!isChecked()) {
+      return List.of();
+    }
+    List<Setting> settings = new ArrayList<>(RuntimeMappings.read(application.config(), reasons));
     if (!settings.isEmpty()) {
       reasons.add(
           "missing settings of Quarkus, and what an extension validates after conversion",
           "its config mappings have only the types");
+    }
+    settings.addAll(LibrarySettings.of(application, RuntimeSchema.of(settings), reasons));
+    if (!settings.isEmpty()) {
+      reasons.add(
+          "the settings that the runtime or a library only looks up",
+          "nothing declares their types");
     }
     return settings;
   }

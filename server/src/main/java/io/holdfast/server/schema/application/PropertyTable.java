@@ -8,6 +8,7 @@ import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.UndeclaredNames;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -119,14 +120,30 @@ public record PropertyTable(
       }
       names.forEach(name -> WorkMeter.hold(ROW_BYTES + 2 * COPIES * name.length()));
       Set<String> secrets = resolution.secretsAmong(names);
+      List<Row> rows =
+          names.stream().map(name -> row(name, secrets.contains(config.identity(name)))).toList();
       return new PropertyTable(
           config.layers(),
           config.layers().stream().filter(stored.context().unread()).toList(),
           mode,
           ids,
-          names.stream().map(name -> row(name, secrets.contains(config.identity(name)))).toList(),
-          resolution.versions().stream().findFirst().map(Declarations::unchecked).orElse(List.of()),
+          rows,
+          unchecked(rows),
           Optional.of(config.dialect()).filter(any -> dialectKnown));
+    }
+
+    private List<String> unchecked(List<Row> rows) {
+      if (resolution.versions().isEmpty()) {
+        return List.of();
+      }
+      List<String> lines = new ArrayList<>(resolution.versions().get(0).unchecked());
+      UndeclaredNames.note(
+              rows.stream()
+                  .filter(row -> row.declared().isEmpty() && !row.unknown())
+                  .map(Row::name)
+                  .toList())
+          .ifPresent(lines::add);
+      return lines;
     }
 
     private Row row(String name, boolean secret) {

@@ -3,14 +3,20 @@ package io.holdfast.server.cli.gitops;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.content.ImportCommand;
+import io.holdfast.server.schema.SchemaStore;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The commands name what cannot move to the store, on standard error only. */
+/**
+ * The commands name what cannot move to the store and what it cannot check, on standard error only.
+ */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
@@ -47,5 +53,20 @@ class LocalNotesTest extends GitOpsFixture {
     file("application.properties", "quarkus.resteasy.path=/api");
     String file = folder.resolve("application.properties").toString();
     assertNotes(run(new ImportCommand(), prefix + "shop", file, ROOT), OWN_FILE, ADVICE);
+  }
+
+  @Test
+  void configShowNamesTheStoredSettingsThatNoSchemaChecks() {
+    put("shop/size", "1");
+    put("shop/mp.messaging.incoming.orders.retries", "ten");
+    run(new ConfigCommand(), "show", "shop", "--prefix=" + prefix, ROOT)
+        .exits(0)
+        .omits("not checked");
+    Administration.of(store)
+        .schemas()
+        .set(prefix + "shop/", Bytes.utf8(SchemaStore.shop("", "'name':'size','type':'int'")));
+    assertNotes(
+        run(new ConfigCommand(), "show", "shop", "--prefix=" + prefix, ROOT),
+        "not checked: the value of mp.messaging.incoming.orders.retries: no schema");
   }
 }

@@ -153,5 +153,11 @@ class SchemaResourcesTest {
     assertEquals("5678", pin.getString("value"));
     assertEquals("1234", pin.getJsonArray("hidden").getJsonObject(0).getString("value"));
     json(400, http.send("GET", "/api/v1/properties?application=a/b", ""));
+
+    store.put("config/shop/mp.openapi.scan.disable", "ten");
+    assertEquals(
+        "the value of mp.openapi.scan.disable: no schema declares a type",
+        http.json(address).getJsonArray("unchecked").getString(1));
+    store.connection().delete("config/shop/mp.openapi.scan.disable");
   }
 }

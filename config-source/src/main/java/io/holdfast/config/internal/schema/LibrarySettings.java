@@ -1,0 +1,96 @@
+package io.holdfast.config.internal.schema;
+
+import io.holdfast.config.core.schema.Unchecked;
+import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.schema.PropertyPath.Flag;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.RuntimeSchema;
+import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import io.holdfast.formats.schema.ValueType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Describes the properties that a runtime or a framework declares. They have only a type: the
+ * runtime may supply their values in ways that a schema does not show, so none is required.
+ */
+final class LibrarySettings {
+  private LibrarySettings() {}
+
+  /** Returns the settings of injection points, mappings and metadata that are not yet known. */
+  static Collection<Setting> of(Application application, RuntimeSchema known, Unchecked unchecked) {
+    List<Declaration> all =
+        new ArrayList<>(Declarations.of(application, application.ofLibraries()));
+    Declarations.of(application, application.usages()).stream()
+        .filter(one -> RuntimeSettings.isOne(one.name()))
+        .forEach(all::add);
+    if (application.implementation() == Implementation.HELIDON) {
+      all.addAll(HelidonMetadata.read(application.config(), unchecked));
+    }
+    // Equal instances must choose the same one of several declarations.
+    all.sort(
+        Comparator.comparing(
+            (Declaration one) -> one.declared().getTypeName() + one.place().flags()));
+    Map<String, Setting> settings = new TreeMap<>();
+    for (Declaration one : all) {
+      String name = one.name();
+      if (!name.isEmpty()
+          && !RuntimeSettings.isReadBeforeStore(name)
+          && known.find(name).isEmpty()) {
+        boolean restart = one.is(Flag.RESTART_REQUIRED) || RuntimeSettings.isReserved(name);
+        settings.merge(
+            name,
+            setting(one, conversion(one, application), restart, unchecked),
+            LibrarySettings::stricter);
+      }
+    }
+    return settings.values();
+  }
+
+  /** The short form of a type cannot say how other runtimes read lists and blank values. */
+  private static Conversion conversion(Declaration declared, Application application) {
+    Conversion found = Conversion.of(declared, application.config());
+    if (application.smallRye()) {
+      return found;
+    }
+    boolean mayBeBlank =
+        application.implementation() == Implementation.PAYARA
+            && (declared.isOptionalNumber() || declared.element() == Character.class);
+    return found.list() || mayBeBlank
+        ? Conversion.unknown(declared, "the store does not know how this runtime reads it")
+        : new Conversion(found.type(), false, true, found.constants(), found.whyUnchecked());
+  }
+
+  static Setting setting(
+      Declaration declared, Conversion conversion, boolean restartRequired, Unchecked unchecked) {
+
+    String name = declared.name();
+    conversion.whyUnchecked().ifPresent(reason -> unchecked.add("the value of", name, reason));
+    Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    if (conversion.list()) {
+      traits.add(Trait.LIST);
+    }
+    // Releases of SmallRye Config differ in whether they skip an empty entry of a map.
+    if (declared.isOptional() || conversion.acceptsEmpty() || name.endsWith("*")) {
+      traits.add(Trait.MAY_BE_EMPTY);
+    }
+    if (restartRequired) {
+      traits.add(Trait.RESTART_REQUIRED);
+    }
+    // An array is read as one value, which the short form of a type cannot say.
+    boolean array = conversion.list() && !declared.is(Flag.LIST);
+    return Setting.of(
+        name, array ? ValueType.UNCHECKED : conversion.type(), traits, conversion.constants(), 0);
+  }
+
+  /** A value must suit all declarations that have its name, so any one of them can refuse it. */
+  static Setting stricter(Setting one, Setting other) {
+    return one.canRefuse() ? one : other;
+  }
+}
