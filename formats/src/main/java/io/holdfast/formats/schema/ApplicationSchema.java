@@ -102,7 +102,7 @@ public record ApplicationSchema(
         union(overridden, module.overridden),
         provided.flatMap(own -> module.provided.map(other -> union(own, other))),
         runtimeProfiles,
-        runtime,
+        runtime.with(module.runtime),
         union(unchecked, module.unchecked),
         dialect,
         rules);

@@ -96,6 +96,13 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
     return new RuntimeSchema(sections);
   }
 
+  /** Adds the sections that only another module of the application has. */
+  RuntimeSchema with(RuntimeSchema module) {
+    SortedMap<String, String> all = new TreeMap<>(module.sections);
+    all.putAll(sections);
+    return new RuntimeSchema(all);
+  }
+
   private static final class Node {
     final Map<String, Node> children = new TreeMap<>();
     String type = "";

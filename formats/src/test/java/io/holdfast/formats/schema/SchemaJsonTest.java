@@ -233,4 +233,14 @@ class SchemaJsonTest {
         assertThrows(InvalidFileException.class, () -> SchemaJson.read(json)).getMessage();
     assertTrue(message.contains(cause), message);
   }
+
+  @Test
+  void theSettingsOfLibrariesMayComeFromAnyModule() {
+    ApplicationSchema plain =
+        SchemaJson.read("{\"holdfastSchema\":1,\"application\":\"shop\",\"properties\":[]}")
+            .orElseThrow();
+    RuntimeSchema settings = RuntimeSchema.of(List.of(RuntimeSchema.Setting.fixed("a.b")));
+    assertEquals(settings, plain.withModule(plain.withRuntime(settings)).runtime());
+    assertEquals(settings, plain.withRuntime(settings).withModule(plain).runtime());
+  }
 }
