@@ -17,6 +17,15 @@ class ComparisonTest {
   private static final String STEP = "client get a";
 
   @Test
+  void aStepThatTimesOutIsABreak() {
+    Facts recorded = new Facts();
+    recorded.put("step", Facts.object().put("exit", 0));
+    Facts present = new Facts();
+    present.put("step", Facts.object().put("exit", 0).put(Scenario.TIMED_OUT, true));
+    assertEquals(List.of("step: the result never matched @until"), recorded.brokenIn(present));
+  }
+
+  @Test
   void newFieldsAndColumnsPass() throws IOException {
     assertEquals(
         List.of(), breaks("{\"kvs\":[{\"a\":1}]}", "{\"kvs\":[{\"b\":2,\"a\":1}],\"c\":3}"));

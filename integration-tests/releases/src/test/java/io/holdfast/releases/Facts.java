@@ -94,11 +94,17 @@ final class Facts {
 
   /**
    * What of these facts is lost or changed in the present ones, a line each. New names and new
-   * fields of objects are additions; arrays and all other values have to be equal.
+   * fields of objects are additions; arrays and all other values have to be equal. A step that has
+   * timed out is a break too.
    */
   List<String> brokenIn(Facts present) {
     List<String> breaks = new ArrayList<>();
     values.forEach((name, value) -> compare(name, "", value, present.get(name), breaks));
+    for (String name : present.only(names()).names()) {
+      if (present.get(name).has(Scenario.TIMED_OUT)) {
+        breaks.add(name + ": the result never matched @until");
+      }
+    }
     return breaks;
   }
 

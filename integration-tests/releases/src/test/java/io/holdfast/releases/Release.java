@@ -32,6 +32,7 @@ record Release(Path directory) {
     return new TreeMap<>(
         Map.of(
             "class-paths", ClassPaths::of,
+            "classes", (build, scratch) -> PublicClasses.of(build),
             "flags", (build, scratch) -> Declarations.flags(build),
             "options", (build, scratch) -> Declarations.options(build),
             "settings", (build, scratch) -> Declarations.settings(build),

@@ -91,6 +91,10 @@ class ReleasesIT {
 
   private void addDeclarations(Release release) {
     for (String name : Release.examinations().keySet()) {
+      if (!Files.exists(release.facts(name))) {
+        // The release was recorded before this examination existed.
+        continue;
+      }
       Future<Run> run =
           runs.computeIfAbsent(List.of(name), key -> workers.submit(() -> examine(name)));
       String part = release.part(name);

@@ -53,6 +53,8 @@ final class Results {
     Optional<JsonNode> document = json(text);
     if (document.isPresent()) {
       result.set("json", document.get());
+    } else if (step.has("settings")) {
+      result.set("settings", settings(text));
     } else if (text.startsWith("+-")) {
       result.set("table", table(text));
     } else if (text.isEmpty()) {
@@ -69,6 +71,16 @@ final class Results {
         }
       }
     }
+  }
+
+  /** Lines of the form {@code name=value} or {@code name: value}, without comments. */
+  private static ObjectNode settings(String text) {
+    ObjectNode settings = Facts.object();
+    text.lines()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> line.split("=|: ", 2))
+        .forEach(parts -> settings.put(parts[0], parts.length == 2 ? parts[1] : ""));
+    return settings;
   }
 
   private static JsonNode line(String line) {

@@ -7,6 +7,7 @@ import io.holdfast.releases.Processes.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs the steps of a scenario against a build. The module's README lists them. */
 final class Scenario implements AutoCloseable {
@@ -87,6 +89,9 @@ final class Scenario implements AutoCloseable {
     for (String capture : step.values("id")) {
       variables.keepId(capture.split(":", 2)[0], Long.parseUnsignedLong(find(capture, response)));
     }
+    for (String file : step.values("out")) {
+      Files.writeString(directory.resolve(file), response.text());
+    }
     if (!isAwaited(step, response)) {
       response.outcome().put(TIMED_OUT, true);
     }
@@ -137,8 +142,36 @@ final class Scenario implements AutoCloseable {
       }
       case "read" ->
           new Response(Facts.object(), Processes.read(directory.resolve(arguments.get(0))), "");
+      case "replace" ->
+          replace(directory.resolve(arguments.get(0)), arguments.subList(1, arguments.size()));
+      case "files" -> described(permissions(directory.resolve(arguments.get(0))));
       default -> throw new IllegalArgumentException("unknown step: " + step.verb());
     };
+  }
+
+  private static Response replace(Path file, List<String> replacements) throws IOException {
+    String text = Files.readString(file);
+    for (String replacement : replacements) {
+      String[] oldAndNew = replacement.split("=", 2);
+      if (!text.contains(oldAndNew[0])) {
+        throw new IllegalStateException(file + " does not contain " + oldAndNew[0]);
+      }
+      text = text.replace(oldAndNew[0], oldAndNew[1]);
+    }
+    Files.writeString(file, text);
+    return Response.none();
+  }
+
+  private ObjectNode permissions(Path folder) throws IOException {
+    ObjectNode permissions = Facts.object();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted().toList()) {
+        permissions.put(
+            directory.relativize(file).toString(),
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+      }
+    }
+    return permissions;
   }
 
   private static Response withoutText(Response response) {

@@ -31,7 +31,8 @@ import org.objectweb.asm.TypePath;
 /** The public API of a library, recorded and checked by SigTest. */
 final class Signatures {
   private static final Pattern NOT_PUBLIC =
-      Pattern.compile(".*\\.(internal|shaded)(\\..*)?|io\\.holdfast\\.config\\.inject(\\..*)?");
+      Pattern.compile(
+          ".*\\.(internal|shaded)(\\..*)?|io\\.holdfast\\.config\\.(core|inject)(\\..*)?");
 
   /** It logs the whole class path at each run. */
   private static final Logger TOOL_LOG = Logger.getLogger(SignatureTest.class.getName());
@@ -43,6 +44,11 @@ final class Signatures {
   }
 
   private Signatures() {}
+
+  /** Whether the promise leaves out the package or class with this name. */
+  static boolean isInternal(String name) {
+    return NOT_PUBLIC.matcher(name).matches();
+  }
 
   /** Writes the signature file, unless the library has no public classes. */
   static void record(Build build, Artifact library, Path file) throws IOException {
@@ -211,7 +217,7 @@ final class Signatures {
     classNames.stream()
         .filter(name -> name.startsWith("io.holdfast."))
         .map(name -> name.substring(0, name.lastIndexOf('.')))
-        .filter(name -> !NOT_PUBLIC.matcher(name).matches())
+        .filter(name -> !isInternal(name))
         .forEach(packages::add);
     return packages;
   }
