@@ -29,6 +29,9 @@ public final class Main {
   private static final Set<String> ASKS_FOR_VERSION =
       Set.of("--version", "-V", FamiliarForms.VERSION);
 
+  /** A field keeps the logger, and so its level, from being garbage collected. */
+  private static Logger transportLog;
+
   private Main() {}
 
   public static void main(String... given) throws Exception {
@@ -65,6 +68,9 @@ public final class Main {
     // Until the framework has booted, which it does for a member only, its log takes every level:
     // each frame of each call would be formatted, and kept for nobody.
     Logger.getLogger("").setLevel(Level.INFO);
+    // Frames contain passwords and values, so this logger must not inherit a finer level.
+    transportLog = Logger.getLogger("io.grpc.netty");
+    transportLog.setLevel(Level.INFO);
     Optional<Callable<Integer>> plain = PlainCommand.of(AdministrationCommands::plain, arguments);
     if (plain.isEmpty()) {
       return CommandLineRunner.run(arguments);

@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -33,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * application.properties, so that nothing is written twice or in another form.
  */
 public final class Logs {
+  private static final Logger OWN = LogContext.getLogContext().getLogger("io.holdfast");
+
   private Logs() {}
 
   /**
@@ -60,7 +63,7 @@ public final class Logs {
       root.removeHandler(old);
     }
     handlers.forEach(root::addHandler);
-    root.setLevel(LogWords.level(level));
+    changeLevel(level);
     // Found by two threads at once, as when the framework and the member start, it would complain.
     LoggerFactory.getILoggerFactory();
   }
@@ -71,17 +74,25 @@ public final class Logs {
    * @param level as {@link #install} takes it
    */
   public static void changeLevel(String level) {
-    LogContext.getLogContext().getLogger("").setLevel(LogWords.level(level));
+    LogContext.getLogContext().getLogger("").setLevel(libraryLevel(level));
+    OWN.setLevel(level.equals("debug") ? LogWords.level(level) : null);
+  }
+
+  /** Below INFO, libraries log frames and headers, which contain passwords, tokens and values. */
+  private static Level libraryLevel(String level) {
+    return level.equals("debug") ? Level.INFO : LogWords.level(level);
   }
 
   /** The level in force: debug, info, warn or error. */
   static String level() {
-    return LogWords.level(LogContext.getLogContext().getLogger("").getLevel());
+    return LogWords.level(
+        Objects.requireNonNullElse(
+            OWN.getLevel(), LogContext.getLogContext().getLogger("").getLevel()));
   }
 
   /** The level's word for the framework's own setting, so that it does not undo ours. */
   public static String frameworkLevel(String level) {
-    return LogWords.level(level).getName();
+    return libraryLevel(level).getName();
   }
 
   /** Whether an output of the flags is a path. */

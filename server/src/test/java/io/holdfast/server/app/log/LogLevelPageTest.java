@@ -114,6 +114,7 @@ class LogLevelPageTest {
 
   @AfterEach
   void stop() throws Exception {
+    Logs.changeLevel("info");
     root().setLevel(before);
     vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
@@ -126,6 +127,7 @@ class LogLevelPageTest {
     assertEquals("{\"Level\":\"WARN\"}", get().body());
     assertEquals(204, put("{\"Level\":\"debug\"}").statusCode());
     assertTrue(some.isLoggable(Level.FINE));
+    assertFalse(LogContext.getLogContext().getLogger("some.library").isLoggable(Level.FINE));
     assertEquals("{\"Level\":\"DEBUG\"}", get().body());
   }
 
