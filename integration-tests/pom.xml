@@ -25,6 +25,7 @@
     <module>runtimes</module>
     <module>config-tck</module>
     <module>schema-verdicts</module>
+    <module>logs</module>
     <module>rollouts</module>
     <module>journey</module>
     <module>spring/kotlin</module>

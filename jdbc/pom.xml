@@ -201,6 +201,26 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>patch</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${holdfast.relocated.skip}</skip>
+              <target>
+                <ant antfile="${project.basedir}/../driver/src/build/patch.xml" inheritRefs="true">
+                  <property name="jar" value="${project.build.directory}/${project.build.finalName}-all.jar"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- A plain JVM here: nothing of the server's logging is on the class path. -->

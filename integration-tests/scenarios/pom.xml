@@ -24,6 +24,15 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order of the build: MarkersIT runs this application. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-demo</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The load in the scenarios comes through the driver, as an application's would. -->
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -2,7 +2,8 @@
 <!-- Takes out of a jar with relocated libraries what nothing in it calls, by the rules in shrink.pro.
      Wants "jar", "libraries" as the package that they were moved to, and "folder" for what is made on the way. -->
 <project name="shrink" default="shrink">
-  <target name="shrink">
+  <import file="patch.xml"/>
+  <target name="shrink" depends="patch">
     <!-- What the JDK calls has to stay, so its classes are read too: from its image, as not every JDK has jmods. -->
     <mkdir dir="${folder}"/>
     <dirname property="here" file="${ant.file.shrink}"/>

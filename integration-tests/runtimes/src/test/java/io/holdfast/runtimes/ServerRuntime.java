@@ -1,6 +1,7 @@
 package io.holdfast.runtimes;
 
 import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.JavaHomes;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -126,7 +127,7 @@ enum ServerRuntime implements Launcher {
           List.of(
               TARGET.resolve("classes"), TARGET.resolve("ways/WEB-INF/lib/*"), home().resolve("*"));
       return Stream.of(
-              List.of(JavaHome.ofAtLeast(21).orElseThrow().resolve("bin/java").toString()),
+              List.of(JavaHomes.ofAtLeast(21).orElseThrow().resolve("bin/java").toString()),
               options,
               List.of("-Dserver.host=127.0.0.1", "-Dserver.port=" + ports.http(), "-cp"),
               List.of(

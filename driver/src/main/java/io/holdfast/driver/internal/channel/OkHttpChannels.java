@@ -62,7 +62,7 @@ public final class OkHttpChannels implements ChannelFactory {
         // Responses are handled without blocking, so they need no thread of their own.
         .directExecutor()
         .offloadExecutor(threads.transport())
-        .transportExecutor(threads.transport())
+        .transportExecutor(FrameLogging.disabledOn(threads.transport()))
         .scheduledExecutorService(threads.timer())
         .socketFactory(sockets)
         .keepAliveTime(settings.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)

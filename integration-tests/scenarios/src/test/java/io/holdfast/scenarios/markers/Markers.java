@@ -1,8 +1,8 @@
 package io.holdfast.scenarios.markers;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
 
+import io.holdfast.harness.Encodings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -17,16 +17,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipException;
@@ -41,17 +40,6 @@ final class Markers {
   private static final String ZIP = "PK\u0003\u0004";
   private static final List<String> ZLIB = List.of("x\u0001", "x^", "x\u009c", "x\u00da");
 
-  /** Each maps the start of a text to the start of its encoding. */
-  private static final List<UnaryOperator<String>> ENCODINGS =
-      List.of(
-          text -> text,
-          text -> base64(text, 0),
-          text -> base64(text, 1),
-          text -> base64(text, 2),
-          text -> HexFormat.of().formatHex(text.getBytes(ISO_8859_1)),
-          text -> HexFormat.of().withUpperCase().formatHex(text.getBytes(ISO_8859_1)),
-          text -> new String(text.getBytes(UTF_16BE), ISO_8859_1).substring(1));
-
   /**
    * One unique string.
    *
@@ -61,6 +49,7 @@ final class Markers {
   record Marker(String text, String application, String way, boolean stored) {}
 
   private final Random random;
+  private final Set<String> tokens = new HashSet<>();
   private final List<Marker> all = new ArrayList<>();
   private final Map<String, Marker> byEncoding = new HashMap<>();
 
@@ -73,7 +62,7 @@ final class Markers {
     random.ints(RANDOM_LETTERS, 'a', 'z' + 1).forEach(text::appendCodePoint);
     Marker marker = new Marker(text.toString(), application, way, stored);
     all.add(marker);
-    ENCODINGS.forEach(encoding -> byEncoding.put(encoding.apply(marker.text()), marker));
+    Encodings.ALL.forEach(encoding -> byEncoding.put(encoding.apply(marker.text()), marker));
     return marker;
   }
 
@@ -81,18 +70,26 @@ final class Markers {
     return all;
   }
 
-  /** The characters that depend on the text alone, if other bytes precede it in its group. */
-  private static String base64(String text, int bytesBefore) {
-    byte[] bytes = ("\0".repeat(bytesBefore) + text).getBytes(ISO_8859_1);
-    return Base64.getEncoder()
-        .encodeToString(bytes)
-        .substring((bytesBefore * 4 + 2) / 3, bytes.length * 4 / 3);
+  /** Remembers a token that a member has issued. */
+  void addToken(String token) {
+    tokens.add(token);
+  }
+
+  /** The lines with a token or the start of a marker, because logs truncate what they quote. */
+  List<String> inLog(String log) {
+    return Stream.concat(Stream.of(START), tokens.stream())
+        .flatMap(text -> Encodings.linesWith(text, log).stream())
+        .toList();
+  }
+
+  static String passwordOf(String user) {
+    return START + "-" + user;
   }
 
   Set<Marker> in(byte[] bytes) {
     String text = new String(bytes, 0, usedLength(bytes), ISO_8859_1);
     Set<Marker> found = new HashSet<>();
-    for (UnaryOperator<String> encoding : ENCODINGS) {
+    for (UnaryOperator<String> encoding : Encodings.ALL) {
       int length = encoding.apply(START + "a".repeat(RANDOM_LETTERS)).length();
       for (int at : positions(text, encoding.apply(START))) {
         Marker marker = byEncoding.get(text.substring(at, Math.min(text.length(), at + length)));

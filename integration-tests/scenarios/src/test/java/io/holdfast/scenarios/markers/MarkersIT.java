@@ -14,6 +14,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
+import io.holdfast.harness.JavaProcess;
 import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.Programs;
 import io.holdfast.scenarios.markers.Apis.Transport;
@@ -47,7 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Writes unique markers by every way that text enters an application, and searches for them in all
- * that three members write or return. The requests are in {@code requests.txt}.
+ * that three members write or return, and in the log of an application. All log at their finest
+ * level. The requests are in {@code requests.txt}.
  */
 @Tag("process")
 class MarkersIT {
@@ -65,6 +67,7 @@ class MarkersIT {
   private static final String ENCRYPTED = "orders";
 
   @TempDir Path directory;
+  @TempDir Path applicationDirectory;
   private final Random random = new Random(SEED);
   private final Markers markers = new Markers(random);
   private final Set<String> leaks = new TreeSet<>();
@@ -93,7 +96,11 @@ class MarkersIT {
       eraseAndForbid(PURGED);
 
       asRoot("encryption", "add", "--application", ENCRYPTED);
-      feed(ENCRYPTED);
+      try (JavaProcess application = startApplication(ENCRYPTED)) {
+        application.await("Listening on");
+        feed(ENCRYPTED);
+        forbidInLog("the application's log", application.stop());
+      }
       awaitCopies();
       forbid(directory, of(ENCRYPTED));
 
@@ -104,6 +111,7 @@ class MarkersIT {
       eraseAndForbid(ENCRYPTED_LATER);
       forbid(directory, of(ENCRYPTED));
       forbidInDiagnostics();
+      forbidInLogOfRestart();
 
       assertAll(
           () ->
@@ -145,21 +153,20 @@ class MarkersIT {
         .start();
   }
 
-  /** A user's password is their name. */
   private static Connection enableAuthentication(Cluster cluster) {
     String url =
         "etcd://" + cluster.member(0).endpoint() + "?connectTimeout=60s&requestTimeout=60s";
     try (Connection open = Drivers.connect(url)) {
       Administration admin = Administration.of(open);
       for (String user : Script.USERS) {
-        admin.users().add(user, user.toCharArray());
+        admin.users().add(user, Markers.passwordOf(user).toCharArray());
         admin.roles().add(user);
         admin.users().grantRole(user, user);
       }
       admin.users().enableAuthentication();
     }
     Properties login = new Properties();
-    login.putAll(Map.of("user", "root", "password", "root"));
+    login.putAll(Map.of("user", "root", "password", Markers.passwordOf("root")));
     return Drivers.connect(url, login);
   }
 
@@ -255,11 +262,45 @@ class MarkersIT {
     for (int index = 0; index < 3; index++) {
       MemberProcess member = cluster.member(index);
       forbid(directory.resolve("audit-" + index + ".log"), any -> true);
-      forbid("the server log", markers.in(member.log().getBytes(UTF_8)), any -> true);
+      forbidInLog("the server log", member.log());
       for (String path : List.of("/metrics", "/health", "/readyz?verbose", "/livez?verbose")) {
         forbid(path, markers.in(member.get(path).orElseThrow().getBytes(UTF_8)), any -> true);
       }
     }
+  }
+
+  /** A member catches up with its peers before its framework has configured any logger. */
+  private void forbidInLogOfRestart() {
+    MemberProcess member =
+        cluster.member(cluster.member(2).metric("etcd_server_is_leader") == 1 ? 1 : 2);
+    member.terminate(PATIENCE);
+    forbidInLog("the log of a shutdown", member.log());
+    root.put("missed", markers.next(PURGED, "a write that a member has missed", true).text());
+    member.start().awaitReady(PATIENCE);
+    forbidInLog("the log of a restart", member.log());
+  }
+
+  private void forbidInLog(String name, String log) {
+    markers.inLog(log).forEach(line -> leaks.add(name + " has a secret: " + line));
+    // Frames are truncated, so whether one reveals a marker is a matter of chance.
+    if (log.contains("BOUND DATA")) {
+      leaks.add(name + " has HTTP/2 frames");
+    }
+  }
+
+  /** It only reads, so that the requests find no instance or schema but their own. */
+  private JavaProcess startApplication(String name) throws IOException {
+    return JavaProcess.demo(
+        applicationDirectory,
+        List.of(
+            "-Dquarkus.log.level=ALL",
+            "-Dquarkus.http.port=0",
+            "-Dholdfast.config.url=etcd://root@" + cluster.endpoints(),
+            "-Dholdfast.config.driver.password=" + Markers.passwordOf("root"),
+            "-Dholdfast.config.application=" + name,
+            "-Dholdfast.config.startup-timeout=60s",
+            "-Dholdfast.config.report=false",
+            "-Dholdfast.config.publish-schema=false"));
   }
 
   private static Predicate<Marker> of(String application) {
@@ -303,7 +344,7 @@ class MarkersIT {
     words.addAll(
         List.of(
             "--endpoints=" + cluster.endpoints(),
-            "--user=root:root",
+            "--user=root:" + Markers.passwordOf("root"),
             "--dial-timeout=60s",
             "--command-timeout=60s"));
     run(words);

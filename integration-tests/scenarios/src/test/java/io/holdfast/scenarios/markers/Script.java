@@ -47,9 +47,11 @@ final class Script {
     variables.put("APP", application);
     variables.put("VIA", transport.name().toLowerCase(Locale.ROOT));
     for (String user : USERS) {
-      String request = "Auth/Authenticate name:'%s' password:'%s'".formatted(user, user);
+      String request =
+          "Auth/Authenticate name:'%s' password:'%s'".formatted(user, Markers.passwordOf(user));
       String response = apis.send(endpoint, transport, request, Map.of());
       tokens.put(user, matching("\"token\":\"([^\"]+)", request, response).group(1));
+      markers.addToken(tokens.get(user));
     }
   }
 
