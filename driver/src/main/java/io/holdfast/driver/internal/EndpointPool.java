@@ -3,6 +3,7 @@ package io.holdfast.driver.internal;
 import io.grpc.ManagedChannel;
 import io.holdfast.driver.internal.channel.ChannelFactory;
 import io.holdfast.driver.internal.settings.HostAndPort;
+import io.holdfast.driver.internal.settings.MemberAddresses;
 import io.holdfast.driver.internal.settings.MemberRole;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.settings.SrvRecord;
@@ -19,6 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +48,7 @@ final class EndpointPool {
   private final List<Endpoint> left = new ArrayList<>();
   private List<SrvRecord> given;
   private Set<HostAndPort> members = Set.of();
+  private Consumer<List<String>> memberListener = addresses -> {};
   private boolean closed;
   private volatile List<Candidate> candidates = List.of();
 
@@ -112,8 +115,19 @@ final class EndpointPool {
 
   /** Uses these addresses beside the given ones, and no longer those of before. */
   synchronized void members(Set<HostAndPort> addresses) {
+    if (!members.equals(addresses)) {
+      memberListener.accept(addresses.stream().map(HostAndPort::toString).sorted().toList());
+    }
     members = Set.copyOf(addresses);
     arrange();
+  }
+
+  /** Starts with the members that an earlier connection has found, if members are followed. */
+  synchronized void resume(List<String> earlier, Consumer<List<String>> listener) {
+    if (settings.followMembers()) {
+      members(MemberAddresses.parse(earlier));
+      memberListener = listener;
+    }
   }
 
   private void arrange() {

@@ -36,6 +36,11 @@ final class MemberDiscovery {
   private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int SETTLED = 16;
 
+  /**
+   * Connections with {@code stickyHost} come in thousands, so they ask for the members less often.
+   */
+  private static final long STICKY_PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final Caller caller;
   private final SrvLookup names;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -81,7 +86,15 @@ final class MemberDiscovery {
     inVain = disturbed ? 0 : settled ? SETTLED : Math.min(inVain + 1, SETTLED);
     disturbed = false;
     endedNanos = System.nanoTime();
-    dueNanos = endedNanos + Endpoint.pauseNanos(inVain, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS);
+    Settings settings = caller.settings();
+    boolean rarely =
+        settings.isSticky()
+            && settings.service().isEmpty()
+            && settings.targetServerType() == TargetServerType.ANY;
+    dueNanos =
+        endedNanos
+            + Endpoint.pauseNanos(
+                inVain, PAUSE_MIN_NANOS, rarely ? STICKY_PAUSE_MAX_NANOS : PAUSE_MAX_NANOS);
     busy.set(false);
   }
 
@@ -177,7 +190,11 @@ final class MemberDiscovery {
   private CompletableFuture<Void> askRole(
       Endpoint endpoint, Optional<String> token, long nowNanos) {
     boolean isAnybodyGood = caller.settings().targetServerType() == TargetServerType.ANY;
-    if (isAnybodyGood && (endpoint.hasAnswered() || !caller.settings().followMembers())) {
+    // An endpoint of the URL needs no test, which would cost a sticky client a further connection.
+    boolean trusted =
+        caller.settings().isSticky() && caller.settings().endpoints().contains(endpoint.address());
+    if (isAnybodyGood
+        && (trusted || endpoint.hasAnswered() || !caller.settings().followMembers())) {
       return CompletableFuture.completedFuture(null);
     }
     if (endpoint.waitNanos(nowNanos) > 0) {

@@ -27,6 +27,7 @@ import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.internal.thread.BlockingCalls;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.internal.wire.Wire;
+import io.holdfast.driver.shared.internal.KnownMembers;
 import io.holdfast.driver.shared.internal.StartCalls;
 import java.time.Duration;
 import java.util.Comparator;
@@ -200,6 +201,9 @@ public final class StoreConnection implements Connection {
 
   @Override
   public <T> T unwrap(Class<T> type) {
+    if (type == KnownMembers.class) {
+      return type.cast((KnownMembers) endpoints::resume);
+    }
     if (type == StartCalls.class) {
       return type.cast(
           new StoreStarts(

@@ -130,6 +130,25 @@ class FollowMembersTest {
   }
 
   @Test
+  void aStickyClientTestsOnlyTheAddressesThatItsUrlLacks() throws Exception {
+    tell(listed(0), listed(1), listed(2));
+    try (Connection connection =
+        Drivers.connect(
+            "etcd://"
+                + members.get(0).endpoint()
+                + ","
+                + members.get(1).endpoint()
+                + "?followMembers=true&stickyHost=true")) {
+      await(
+          () -> {
+            connection.get("a");
+            return members.get(2).statuses.get() > 0;
+          });
+    }
+    assertEquals(0, members.get(0).statuses.get() + members.get(1).statuses.get());
+  }
+
+  @Test
   void asksNobodyWithoutBeingTold() {
     tell(listed(1), listed(2));
     try (Connection connection = connect("")) {

@@ -31,6 +31,13 @@ public final class MemberAddresses {
     return usable;
   }
 
+  /** Parses addresses that were usable earlier, and skips the invalid ones. */
+  public static Set<HostAndPort> parse(List<String> addresses) {
+    Set<HostAndPort> usable = new LinkedHashSet<>();
+    addresses.stream().limit(MEMBERS_MAX).forEach(text -> add(text, true, usable));
+    return usable;
+  }
+
   private static void add(String text, boolean local, Set<HostAndPort> usable) {
     try {
       HostAndPort address = ConnectionUrl.readEndpoint(text);
