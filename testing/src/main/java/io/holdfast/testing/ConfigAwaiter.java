@@ -25,6 +25,12 @@ final class ConfigAwaiter {
    */
   static void await(long revision, Map<String, String> properties) {
     Config config = ConfigProvider.getConfig();
+    if (!ConfigWatch.isPossible(config)) {
+      throw new ExtensionConfigurationException(
+          "the application has started without the test store. A @QuarkusTest starts before"
+              + " @HoldfastTest does, so use the dependency io.holdfast:holdfast-quarkus, whose Dev Services"
+              + " provide the store. Elsewhere, check that holdfast.config.enabled is not false");
+    }
     until(() -> has(config, revision), () -> ConfigStatus.of(config));
     properties.forEach((name, value) -> check(config, name, value));
   }

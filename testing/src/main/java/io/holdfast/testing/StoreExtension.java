@@ -47,7 +47,8 @@ final class StoreExtension implements BeforeAllCallback {
   }
 
   /** Closed by JUnit after the last test. */
-  private static final class Running implements ExtensionContext.Store.CloseableResource {
+  private static final class Running
+      implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     Running() {
       start();
     }
