@@ -27,7 +27,7 @@ start_members 1 "${PORT:-25980}" http
 
 run() { # run KIND SETTING EXPECTED_IN_LOG
   if ! "${bin}java" -cp "$work/classes:$path" io.holdfast.benchmarks.spring.Measured --server.address=127.0.0.1 --server.port=0 \
-    --logging.level.root=warn --logging.level.io.holdfast=info --spring.main.banner-mode=off --spring.application.name=shop \
+    --logging.level.root=warn --logging.level.io.holdfast=info --spring.main.banner-mode=off --spring.application.name=shop --holdfast.config.service=true \
     "--spring.config.import=holdfast:etcd://$endpoints" "--holdfast.config.on-failed-start=$2" >"$work/log" || ! grep -q "$3" "$work/log"; then
     tail -40 "$work/log" >&2
     exit 1

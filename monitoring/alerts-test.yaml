@@ -531,14 +531,14 @@ tests:
   - name: an instance falls back, and ten minutes later one starts with the current values
     interval: 1m
     input_series:
-      - {series: 'holdfast_start_fallback{job="holdfast", instance="n1", prefix="config/", application="shop", profiles="prod", properties="workers"}', values: '1x10 stale'}
+      - {series: 'holdfast_start_fallback{job="holdfast", instance="n1", prefix="config/", application="shop", profiles="prod", properties="workers", instances="shop-1"}', values: '1x10 stale'}
     alert_rule_test:
       - eval_time: 1m
         alertname: HoldfastStartFallback
         exp_alerts:
-          - exp_labels: {job: holdfast, prefix: config/, application: shop, profiles: prod, properties: workers, severity: warning}
+          - exp_labels: {job: holdfast, prefix: config/, application: shop, profiles: prod, properties: workers, instances: shop-1, severity: warning}
             exp_annotations:
-              summary: 'shop has started with its last good values; changed since then: workers'
+              summary: 'shop (shop-1) has started with its last good values; changed since then: workers'
               runbook: docs/alerts/HoldfastStartFallback.md
       - {eval_time: 12m, alertname: HoldfastStartFallback}
   - name: two members report the same two drafts, which are approved after ten minutes

@@ -218,10 +218,10 @@ groups:
           runbook: docs/alerts/HoldfastRolloutRolledBack.md
       # Every member reports the same drafts. Route by the label role or prefix to reach the approvers.
       - alert: HoldfastStartFallback
-        expr: max by (job, namespace, prefix, application, profiles, properties) (holdfast_start_fallback) > 0
+        expr: max by (job, namespace, prefix, application, profiles, properties, instances) (holdfast_start_fallback) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.application }} has started with its last good values; changed since then: {{ $labels.properties }}"
+          summary: "{{ $labels.application }}{{ with $labels.instances }} ({{ . }}){{ end }} has started with its last good values; changed since then: {{ $labels.properties }}"
           runbook: docs/alerts/HoldfastStartFallback.md
       - alert: HoldfastApprovalPending
         expr: max by (job, namespace, prefix, role) (holdfast_drafts_awaiting_approval) > 0

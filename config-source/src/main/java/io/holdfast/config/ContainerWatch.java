@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeApplier;
+import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -168,6 +169,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     stores().forEach(store -> store.accepted().release());
     stores().forEach(store -> store.attempt().ifPresent(StartAttempt::stop));
     stores().forEach(store -> store.rollouts().leave(undeployed));
+    stores().forEach(LiveStore::flush);
     if (withStores) {
       sources.forEach(HoldfastConfigSource::close);
       stores().forEach(LiveStores::close);

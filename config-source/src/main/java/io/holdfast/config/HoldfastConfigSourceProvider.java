@@ -5,6 +5,7 @@ import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.NamedSources;
 import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.config.internal.schema.SchemaFile;
 import io.holdfast.formats.keys.Dialect;
@@ -131,17 +132,12 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
         LOG.log(System.Logger.Level.WARNING, line);
       }
     }
-    if (off) {
-      String line =
-          "Holdfast config source is off: "
-              + (reader.given(ConfigSetting.URL.key()).isEmpty()
-                  ? ConfigSetting.URL.key() + " is not set"
-                  : ConfigSetting.ENABLED.key() + " is false")
-              + ", profiles "
-              + others.profiles();
-      if (isFirstTime(loader, line)) {
-        LOG.log(System.Logger.Level.INFO, line);
-      }
+    StoreUse use = StoreUse.of(reader, others.profiles());
+    // An application may have only additional sources.
+    if (off || use.extent() != StoreUse.Extent.NONE) {
+      use.notice()
+          .filter(line -> isFirstTime(loader, line))
+          .ifPresent(line -> LOG.log(use.level(), line));
     }
   }
 

@@ -90,7 +90,16 @@ final class FileJournal implements StartJournal {
   @Override
   public void started() throws IOException {
     StartValues values = currentValues();
-    write(new Version(new StartRecord(values.fingerprint(), 0, List.of()), values));
+    List<String> proven = versions.get(name).record.proven();
+    write(
+        new Version(
+            new StartRecord(values.fingerprint(), 0, List.of(), proven, false).proving(values),
+            values));
+  }
+
+  @Override
+  public void ended() throws IOException {
+    write(new Version(StartRecord.JOB, StartValues.NONE));
   }
 
   private StartValues currentValues() {

@@ -110,10 +110,7 @@ public abstract class LiveStore implements AutoCloseable {
                         this::recentEvidence,
                         () -> hold.between(snapshot)));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
-    this.saver =
-        settings
-            .savedValues()
-            .map(file -> new ValueSaver(new SavedValues(file, settings.layers().toString(), seal)));
+    this.saver = LocalCache.open(settings, seal, connection).map(ValueSaver::new);
   }
 
   /**
@@ -164,19 +161,20 @@ public abstract class LiveStore implements AutoCloseable {
     }
   }
 
-  /** A start with the changes of a rollout says nothing about the stored values. */
   @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the end of the attempt.
   private void beginAttempt(Optional<LiveStore> sameStart) {
     Optional<StartAttempt> attempt = Optional.empty();
-    if (hold.isPending() && rollouts.pendingStart().isDone()) {
+    if (hold.isPending()) {
       boolean ofStore = loaded.getCount() == 0 && snapshot.source().retained().isEmpty();
       attempt =
           sameStart.isPresent()
               ? sameStart.get().attempt()
-              : new StartChooser(connection, settings, seal).begin(snapshot, ofStore);
+              : new StartChooser(connection, settings, seal)
+                  .begin(snapshot, ofStore, !rollouts.pendingStart().isDone());
     }
-    if (attempt.isEmpty()) {
-      hold.end();
+    if (attempt.filter(StartAttempt::holdsValues).isEmpty()) {
+      hold.skip(attempt);
+      given().ifPresent(hold::noticed);
       return;
     }
     synchronized (this) {
@@ -317,27 +315,10 @@ public abstract class LiveStore implements AutoCloseable {
   }
 
   private void absentAtStart(String within) {
-    contact.missingAtStart();
-    String reason =
-        "cannot load values from the configuration store at "
-            + endpoints
-            + within
-            + lastFailure.map(failure -> ": " + failure.getMessage()).orElse("");
     if (!settings.startEmpty()) {
       close();
-      throw new IllegalStateException(
-          reason
-              + advice().orElseGet(() -> StatusTracker.adviceAtStart(lastFailure))
-              + ", or set "
-              + ConfigSetting.ON_ABSENT.key()
-              + "=start-empty to start without it",
-          lastFailure.orElse(null));
     }
-    LOG.log(
-        System.Logger.Level.WARNING,
-        "{0}; starting without them, they will be loaded when the store is available{1}",
-        reason,
-        advice().orElse(""));
+    contact.startWithoutValues(settings, endpoints + within, lastFailure);
   }
 
   /** The remedy, if the store has refused the credentials or denied a layer. */
@@ -376,6 +357,12 @@ public abstract class LiveStore implements AutoCloseable {
 
   public StoreStatus status() {
     return contact.status(endpoints, snapshot, wrongStore.isPresent(), hold.between(snapshot));
+  }
+
+  /** The application ends. A short job may have neither published nor saved anything yet. */
+  public void flush() {
+    publisher.filter(one -> contact.isConnected()).ifPresent(SchemaPublisher::awaitFirstAttempt);
+    saver.ifPresent(ValueSaver::write);
   }
 
   @Override
@@ -494,6 +481,7 @@ public abstract class LiveStore implements AutoCloseable {
     }
     snapshot = next;
     loaded.countDown();
+    hold.noticed(next);
     boolean otherProblems = replaceProblems(present, first ? next : former);
     // At the start there is nobody to tell, and every property is new.
     if ((changed || otherProblems) && readers().findAny().isPresent()) {
@@ -664,16 +652,20 @@ public abstract class LiveStore implements AutoCloseable {
     public void onDisconnected(HoldfastException cause) {
       lastFailure = Optional.of(cause);
       contact.lost(cause, snapshot, loaded.getCount() == 0);
-      if (saved.isPresent() && !isTimeout(cause)) {
+      if (needNotWait(cause)) {
         loadedOrRefused.countDown();
       }
+    }
+
+    private boolean needNotWait(HoldfastException cause) {
+      return (saved.isPresent() || settings.readOnly()) && !isTimeout(cause);
     }
 
     /** A refusal says more than a timeout before or after it. */
     @Override
     public void onRetryFailed(HoldfastException cause) {
       if (StatusTracker.isNewRefusal(cause, lastFailure)
-          || (saved.isPresent() && loadedOrRefused.getCount() > 0 && !isTimeout(cause))) {
+          || (loadedOrRefused.getCount() > 0 && needNotWait(cause))) {
         onDisconnected(cause);
       }
     }

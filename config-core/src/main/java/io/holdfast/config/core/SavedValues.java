@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The last good values in a {@link SavedFile}, for a start without the store, and the values from
@@ -39,11 +40,18 @@ final class SavedValues {
   private final Path file;
   private final String owner;
   private final SavedValuesEnvelope seal;
+  private final boolean shared;
+
+  SavedValues(Path file, String owner, SavedValuesEnvelope seal) {
+    this(file, owner, seal, false);
+  }
 
   /**
    * @param owner whose values they are: those of another application are not used
+   * @param shared whether other instances use the same files
    */
-  SavedValues(Path file, String owner, SavedValuesEnvelope seal) {
+  SavedValues(Path file, String owner, SavedValuesEnvelope seal, boolean shared) {
+    this.shared = shared;
     this.file = file;
     this.owner = owner;
     this.seal = seal;
@@ -79,6 +87,23 @@ final class SavedValues {
 
   /** Keeps the values from before an accident as the newest previous file. */
   void keepPrevious(ConfigSnapshot before, ConfigSnapshot after) throws IOException {
+    if (!shared) {
+      rotate(before, after);
+      return;
+    }
+    // All instances see an accident at once. A JVM may lock a file only once, in any class loader.
+    String lock = (file + ".lock").intern();
+    synchronized (lock) {
+      try (FileChannel channel =
+          PlatformFiles.openPrivate(
+              Path.of(lock), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
+        channel.lock();
+        rotate(before, after);
+      }
+    }
+  }
+
+  private void rotate(ConfigSnapshot before, ConfigSnapshot after) throws IOException {
     if (isAftermath(before.source(), after.source())) {
       return;
     }

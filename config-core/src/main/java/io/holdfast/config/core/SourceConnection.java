@@ -2,6 +2,7 @@ package io.holdfast.config.core;
 
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
@@ -46,7 +47,8 @@ public final class SourceConnection {
               + ConfigSetting.URL.key()
               + ": "
               + unusable.getMessage()
-              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")"),
+              + (ofDriver.isEmpty() ? "" : " (as a setting: " + ofDriver + ")")
+              + StoreUse.adviceForTests(),
           unusable);
     }
   }

@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * A start with untried values, or with those of the last good start. The application keeps them
- * until the attempt has ended, so that its result says something about exactly these values. A
+ * One start of an application. If its values are untried, or those of the last good start, it keeps
+ * them until the attempt has ended, so that its result says something about exactly these values. A
  * thread of its own reports to the journal. Thread-safe.
  */
 public final class StartAttempt {
@@ -38,6 +38,21 @@ public final class StartAttempt {
   private static final long FAREWELL_MILLIS = 3000;
   private static final int NAMES_MAX = 100;
 
+  /** Which values the application starts with. */
+  enum Kind {
+    UNTRIED,
+    FALLBACK,
+    KNOWN_GOOD,
+    /**
+     * They are from a rollout or the cache, so they can be recorded only once the store has them.
+     */
+    UNRECORDED
+  }
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
   private record Condition(BooleanSupplier hasStarted, long notBeforeNanos) {
     boolean holds() {
       return System.nanoTime() - notBeforeNanos >= 0 && hasStarted.getAsBoolean();
@@ -47,7 +62,8 @@ public final class StartAttempt {
   private final StartJournal journal;
   private final StartSettings settings;
   private final ConfigSnapshot values;
-  private final boolean fallsBack;
+  private final Kind kind;
+  private final boolean mayBeJob;
   private final List<String> between;
   private final Thread thread = new Thread(this::run, "holdfast-config-start");
   private final Thread exitHook = new Thread(this::stop, "holdfast-config-start-exit");
@@ -55,29 +71,32 @@ public final class StartAttempt {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> reported = new CompletableFuture<>();
 
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
   /** Whether the application has started. The first result counts. */
   private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Optional<Condition> condition = Optional.empty();
+  private volatile Optional<ConfigSnapshot> stored = Optional.empty();
 
   /**
-   * @param avoided the current values, if the instance falls back
+   * @param current differs from the values only if the instance falls back
    */
   StartAttempt(
       StartJournal journal,
       StartSettings settings,
+      Kind kind,
       ConfigSnapshot values,
-      Optional<ConfigSnapshot> avoided) {
+      ConfigSnapshot current) {
     this.journal = journal;
     this.settings = settings;
     this.values = values;
-    this.fallsBack = avoided.isPresent();
-    ConfigSnapshot current = avoided.orElse(values);
+    this.kind = kind;
+    this.mayBeJob = !settings.service() && MainProgram.className().isPresent();
     this.between =
-        values.differences(current).stream()
+        changed(current).stream()
             .filter(name -> values.isListed(name) || current.isListed(name))
-            .filter(name -> values.differsIn(name, current))
             .sorted()
             .toList();
   }
@@ -94,6 +113,26 @@ public final class StartAttempt {
     thread.setDaemon(true);
     thread.start();
     JvmExit.add(exitHook);
+  }
+
+  /** Whether the application must keep its values until it has started. */
+  boolean holdsValues() {
+    return kind == Kind.UNTRIED || kind == Kind.FALLBACK;
+  }
+
+  /**
+   * Whether the application has earlier values, and gets the current ones as soon as it has
+   * started.
+   */
+  public boolean isBriefFallback() {
+    return kind == Kind.FALLBACK && settings.startedAfter().isEmpty();
+  }
+
+  void noticed(ConfigSnapshot next) {
+    if (kind == Kind.UNRECORDED && !finished.isDone() && next.source().retained().isEmpty()) {
+      stored = Optional.of(next.stored());
+      news.release();
+    }
   }
 
   ConfigSnapshot values() {
@@ -129,7 +168,7 @@ public final class StartAttempt {
   void runsWithoutContainer() {
     if (condition.isEmpty()) {
       LOG.log(
-          System.Logger.Level.INFO,
+          holdsValues() ? Level.INFO : Level.DEBUG,
           "changes and reports wait until this program calls ConfigWatch.started, or"
               + " holdfast.config.started-after has passed; an earlier exit counts as a failed start");
       startedAfter(WITHOUT_CONTAINER, () -> true);
@@ -144,11 +183,37 @@ public final class StartAttempt {
 
   /** The application ends. If it had started, this waits briefly until that is recorded. */
   public void stop() {
+    stop(true);
+  }
+
+  /**
+   * A failure says nothing about whether the program is a job. A second caller waits for the first.
+   */
+  public synchronized void stop(boolean orderly) {
+    if (isStopped()) {
+      return;
+    }
     result.complete(condition.filter(Condition::holds).isPresent());
     stopped.countDown();
     news.release();
-    if (result.join()) {
-      reported.copy().completeOnTimeout(null, FAREWELL_MILLIS, TimeUnit.MILLISECONDS).join();
+    JvmExit.remove(exitHook);
+    if (!result.join()) {
+      return;
+    }
+    finished.copy().completeOnTimeout(null, FAREWELL_MILLIS, TimeUnit.MILLISECONDS).join();
+    if (orderly
+        && mayBeJob
+        && (kind != Kind.UNRECORDED || stored.isPresent())
+        && MainProgram.endsByItself()) {
+      try {
+        journal.ended();
+      } catch (HoldfastException | IOException failure) {
+        LOG.log(
+            Level.WARNING,
+            "cannot record that this program is a job, so a later run may get earlier values; remove"
+                + " holdfast.config.on-failed-start: {0}",
+            failure.toString());
+      }
     }
   }
 
@@ -168,7 +233,10 @@ public final class StartAttempt {
     } finally {
       ended.complete(null);
       reported.complete(null);
-      JvmExit.remove(exitHook);
+      finished.complete(null);
+      if (!mayBeJob) {
+        JvmExit.remove(exitHook);
+      }
     }
   }
 
@@ -183,11 +251,11 @@ public final class StartAttempt {
           > GIVE_UP.toNanos()) {
         result.complete(false);
         LOG.log(
-            Level.WARNING,
+            holdsValues() ? Level.WARNING : Level.DEBUG,
             "the application has not started within {0} minutes, which counts as a failed start; it"
                 + " now gets the current values. Without a container, call ConfigWatch.started",
             GIVE_UP.toMinutes());
-      } else if (!fallsBack
+      } else if (kind == Kind.UNTRIED
           && TimeUnit.NANOSECONDS.toMillis(now - heardNanos) >= HEARTBEAT_MILLIS) {
         heartbeat();
         heardNanos = System.nanoTime();
@@ -213,18 +281,66 @@ public final class StartAttempt {
           "started with the values of the last good start; now applying the current ones as a live"
               + " change. If one of these caused the failure, correct it: {0}",
           describeBetween());
+      retry(() -> journal.fellBack(between.stream().limit(NAMES_MAX).toList()));
+    } else if (kind == Kind.UNTRIED) {
+      retry(
+          () -> {
+            journal.started();
+            logGoodStart(values);
+          });
+    } else if (kind == Kind.UNRECORDED && values.revision() > 0) {
+      reported.complete(null);
+      confirmOnceStored();
     }
+  }
+
+  /** Waits until the store has the values of this start, or at least those of its rollout. */
+  private void confirmOnceStored() throws InterruptedException {
+    List<String> ofRollout = changed(values.stored());
+    Optional<ConfigSnapshot> found = Optional.empty();
+    for (boolean last = false; found.isEmpty() && !last; ) {
+      news.drainPermits();
+      last = isStopped();
+      found =
+          stored.filter(
+              now ->
+                  ofRollout.isEmpty()
+                      ? changed(now).isEmpty()
+                      : ofRollout.stream().noneMatch(name -> values.differsIn(name, now)));
+      if (found.isEmpty() && !last) {
+        news.acquire();
+      }
+    }
+    if (found.isPresent()) {
+      ConfigSnapshot now = found.get();
+      boolean all = changed(now).isEmpty();
+      retry(
+          () -> {
+            journal.confirm(now.revision(), all);
+            if (all) {
+              logGoodStart(now);
+            }
+          });
+    }
+  }
+
+  private List<String> changed(ConfigSnapshot other) {
+    return values.differences(other).stream()
+        .filter(name -> values.differsIn(name, other))
+        .toList();
+  }
+
+  private static void logGoodStart(ConfigSnapshot good) {
+    LOG.log(
+        Level.INFO,
+        "reported a good start with the values of revision {0}",
+        Long.toString(good.revision()));
+  }
+
+  private void retry(Step step) throws InterruptedException {
     for (int retries = 0; retries <= RETRIES_MAX; retries++) {
       try {
-        if (!fallsBack) {
-          journal.started();
-          LOG.log(
-              Level.INFO,
-              "reported a good start with the values of revision {0}",
-              Long.toString(values.revision()));
-        } else if (!between.isEmpty()) {
-          journal.fellBack(between.stream().limit(NAMES_MAX).toList());
-        }
+        step.run();
         return;
       } catch (HoldfastException | IOException failure) {
         LOG.log(

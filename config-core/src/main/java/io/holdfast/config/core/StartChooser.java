@@ -6,6 +6,7 @@ import io.holdfast.config.core.keys.StoredKeys;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.StartSettings;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
@@ -31,16 +32,22 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
    * Blocks. A start never fails because it cannot be recorded.
    *
    * @param ofStore whether the values are those that the store has now
+   * @param inRollout whether they include the changes of a rollout
    * @return empty if the instance starts as it would without the setting
    */
-  Optional<StartAttempt> begin(ConfigSnapshot current, boolean ofStore) {
+  Optional<StartAttempt> begin(ConfigSnapshot current, boolean ofStore, boolean inRollout) {
+    if (inRollout) {
+      return unrecorded(current);
+    }
     try {
       if (ofStore) {
         return beginInStore(current);
       }
-      return hasFile()
-          ? beginInFile(current)
-          : unprotected("the store cannot be read, or has lost the application's values");
+      if (hasFile()) {
+        return beginInFile(current);
+      }
+      unprotected("the store cannot be read, or has lost the application's values");
+      return unrecorded(current);
     } catch (HoldfastException failure) {
       boolean denied = failure.errorState() == ErrorState.PERMISSION_DENIED;
       return unprotected(
@@ -54,21 +61,43 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
     }
   }
 
+  private Optional<StartAttempt> unrecorded(ConfigSnapshot values) {
+    return attempt(storeJournal(), StartAttempt.Kind.UNRECORDED, values, values);
+  }
+
+  private Optional<StartAttempt> attempt(
+      StartJournal journal, StartAttempt.Kind kind, ConfigSnapshot values, ConfigSnapshot current) {
+    StartAttempt attempt =
+        new StartAttempt(journal, settings.lastGoodStart().orElseThrow(), kind, values, current);
+    attempt.begin();
+    return Optional.of(attempt);
+  }
+
+  private StoreJournal storeJournal() {
+    ApplicationKeys own = settings.layers().application();
+    return new StoreJournal(
+        connection.unwrap(StartCalls.class),
+        new StartCalls.Attempt(
+            own.root(),
+            own.application(),
+            settings.layers().profiles(),
+            version(),
+            newId(),
+            MainProgram.className().orElse("")),
+        settings);
+  }
+
   private Optional<StartAttempt> beginInStore(ConfigSnapshot current)
       throws IOException, InterruptedException {
-    StartCalls calls = connection.unwrap(StartCalls.class);
-    ApplicationKeys own = settings.layers().application();
-    StartCalls.Attempt attempt =
-        new StartCalls.Attempt(
-            own.root(), own.application(), settings.layers().profiles(), version(), newId());
+    StoreJournal journal = storeJournal();
     try {
-      return begin(new StoreJournal(calls, attempt), current, true);
+      return begin(journal, current, true);
     } catch (HoldfastException failure) {
       if (failure.errorState() != ErrorState.NOT_SUPPORTED) {
         throw failure;
       }
     }
-    if (calls.canPurge()) {
+    if (journal.calls().canPurge()) {
       deleteFile();
       return unprotected("the store runs an earlier release; upgrade all members");
     }
@@ -95,6 +124,14 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
     }
     if (choice.verdict() == Verdict.KNOWN_GOOD) {
       LOG.log(Level.INFO, "the current values are those of the last good start");
+      return attempt(journal, StartAttempt.Kind.KNOWN_GOOD, current, current);
+    }
+    if (choice.verdict() == Verdict.JOB) {
+      LOG.log(
+          Level.INFO,
+          "this program has ended by itself before, so it counts as a job and always gets the current"
+              + " values; if it is a service, set {0}=true",
+          ConfigSetting.SERVICE.key());
       return Optional.empty();
     }
     boolean fallsBack = choice.verdict() == Verdict.FALL_BACK;
@@ -105,18 +142,15 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
       keys.replaceAll(choice.keys(), List.of(), ConfigSnapshot.EMPTY);
       values = ConfigSnapshot.EMPTY.with(choice.revision(), keys.takeUpdates()).from(source);
     }
-    StartAttempt attempt =
-        new StartAttempt(
-            journal,
-            settings.lastGoodStart().orElseThrow(),
-            values,
-            fallsBack ? Optional.of(current) : Optional.empty());
-    attempt.begin();
-    return Optional.of(attempt);
+    return fallsBack
+        ? attempt(journal, StartAttempt.Kind.FALLBACK, values, current)
+        : attempt(journal, StartAttempt.Kind.UNTRIED, values, values);
   }
 
+  /** A declared service has a record of its own, which no run as a job has marked. */
   private String version() {
-    return settings.lastGoodStart().orElseThrow().version();
+    StartSettings own = settings.lastGoodStart().orElseThrow();
+    return own.version() + (own.service() ? "\nservice" : "");
   }
 
   private static long newId() {

@@ -32,6 +32,17 @@ final class StartHold {
     return withheld;
   }
 
+  /** The application gets changes from the beginning. */
+  void skip(Optional<StartAttempt> withoutHold) {
+    attempt = withoutHold;
+    end();
+  }
+
+  /** The store has given these values. */
+  void noticed(ConfigSnapshot next) {
+    attempt.ifPresent(own -> own.noticed(next));
+  }
+
   /** Returns the values to start with. */
   ConfigSnapshot begin(StartAttempt begun, ConfigSnapshot current) {
     attempt = Optional.of(begun);

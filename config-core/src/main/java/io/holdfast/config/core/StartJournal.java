@@ -20,4 +20,10 @@ interface StartJournal {
 
   /** Records that the attempt with the last good values has succeeded. */
   default void fellBack(List<String> properties) {}
+
+  /** Records that the program has ended by itself, and so is a job. */
+  void ended() throws IOException;
+
+  /** Records a start without an attempt, some or all of whose values are stored at the revision. */
+  default void confirm(long revision, boolean allValues) {}
 }

@@ -4,6 +4,8 @@ import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.ErrorReason;
@@ -79,6 +81,46 @@ final class StatusTracker {
     missingAtStart = true;
   }
 
+  synchronized boolean isConnected() {
+    return there;
+  }
+
+  /**
+   * Neither the store nor a cache has given values.
+   *
+   * @throws IllegalStateException unless the settings allow a start without them
+   */
+  void startWithoutValues(SourceSettings settings, String store, Optional<Throwable> failure) {
+    missingAtStart();
+    String reason =
+        "cannot load values from the configuration store at "
+            + store
+            + failure.map(one -> ": " + one.getMessage()).orElse("");
+    Optional<String> advice = failure.flatMap(one -> advice(one, settings.layers()));
+    if (!settings.startEmpty()) {
+      String cache =
+          settings.localCache() || settings.savedValues().isPresent()
+              ? ". The local cache has no values; it is filled by a start that reaches the store"
+              : ". To restart with the last known values in future outages, set "
+                  + ConfigSetting.LOCAL_CACHE.key()
+                  + "=true";
+      throw new IllegalStateException(
+          reason
+              + advice.orElseGet(() -> adviceAtStart(failure))
+              + StoreUse.adviceForTests()
+              + cache
+              + ". With "
+              + ConfigSetting.ON_ABSENT.key()
+              + "=start-empty, the application starts on its own defaults instead",
+          failure.orElse(null));
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "{0}; starting without them, they will be loaded when the store is available{1}",
+        reason,
+        advice.orElse(""));
+  }
+
   /** The store answers, and its values are in force. */
   synchronized void found(String endpoint, ConfigSnapshot snapshot, Layers layers) {
     if (away) {
@@ -152,7 +194,7 @@ final class StatusTracker {
     if (failure.filter(StatusTracker::isFull).isPresent()) {
       return ". Make room on the members";
     }
-    String url = "correct " + ConfigSetting.URL.key();
+    String url = "or correct " + ConfigSetting.URL.key();
     return failure.filter(StatusTracker::isTimeout).isPresent()
         ? RAISE_TIMEOUT + ", " + url
         : ". Start the store, " + url;

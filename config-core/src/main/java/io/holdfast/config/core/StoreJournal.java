@@ -1,13 +1,19 @@
 package io.holdfast.config.core;
 
+import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.shared.internal.StartCalls;
 import io.holdfast.formats.saved.StartRecord.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Records an attempt in the store, where instances with any name and on any machine find it. */
-record StoreJournal(StartCalls calls, StartCalls.Attempt attempt) implements StartJournal {
+record StoreJournal(StartCalls calls, StartCalls.Attempt attempt, SourceSettings settings)
+    implements StartJournal {
   /** An earlier attempt that is silent for this long has failed. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
@@ -40,5 +46,29 @@ record StoreJournal(StartCalls calls, StartCalls.Attempt attempt) implements Sta
   @Override
   public void fellBack(List<String> properties) {
     calls.fellBack(attempt, properties);
+  }
+
+  @Override
+  public void ended() {
+    later(own -> own.ended(attempt));
+  }
+
+  @Override
+  public void confirm(long revision, boolean allValues) {
+    later(own -> own.confirm(attempt, revision, allValues));
+  }
+
+  /** The runtime may have released the Config of the start, and with it the connection. */
+  private void later(Consumer<StartCalls> step) {
+    try {
+      step.accept(calls);
+    } catch (HoldfastException failure) {
+      if (failure.errorState() != ErrorState.CONNECTION_CLOSED) {
+        throw failure;
+      }
+      try (Connection another = SourceConnection.open(settings)) {
+        step.accept(another.unwrap(StartCalls.class));
+      }
+    }
   }
 }

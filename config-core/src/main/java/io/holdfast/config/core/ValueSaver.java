@@ -199,8 +199,10 @@ public final class ValueSaver implements AutoCloseable {
         failing = true;
         LOG.log(
             System.Logger.Level.WARNING,
-            "cannot save the last known good values to " + file + "; the previous file is kept",
-            unwritable);
+            "cannot save the last known good values to "
+                + file
+                + "; the previous file is kept. Make its directory writable: "
+                + unwritable);
       }
     }
   }

@@ -26,7 +26,10 @@ record StoreStarts(AdministrativeCalls calls, String namespace) implements Start
       keys.add(new KeyValue(name, value, key.getModRevision(), key.getModRevision(), 1, 0));
     }
     return new StartCalls.Advice(
-        response.getVerdict().name(), response.getRound(), response.getRevision(), keys);
+        response.getJob() ? "JOB" : response.getVerdict().name(),
+        response.getRound(),
+        response.getRevision(),
+        keys);
   }
 
   @Override
@@ -42,6 +45,16 @@ record StoreStarts(AdministrativeCalls calls, String namespace) implements Start
   @Override
   public void fellBack(StartCalls.Attempt attempt, List<String> properties) {
     send(request(attempt, Step.FELL_BACK).addAllProperties(properties));
+  }
+
+  @Override
+  public void ended(StartCalls.Attempt attempt) {
+    send(request(attempt, Step.ENDED));
+  }
+
+  @Override
+  public void confirm(StartCalls.Attempt attempt, long revision, boolean allValues) {
+    send(request(attempt, allValues ? Step.CONFIRM : Step.SUPERSEDE).setRevision(revision));
   }
 
   /** Sends an empty request for a history, without loading the classes of that service. */
@@ -71,6 +84,7 @@ record StoreStarts(AdministrativeCalls calls, String namespace) implements Start
         .setApplication(attempt.application())
         .addAllProfiles(attempt.profiles())
         .setVersion(attempt.version())
+        .setProgram(attempt.program())
         .setAttempt(attempt.id());
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What is known about the starts of one version in one environment, and the decision that follows
@@ -24,14 +25,19 @@ import java.util.stream.Collectors;
  * @param good the {@link StartValues#fingerprint} of the last good start; empty if there was none
  * @param round how often attempts have been asked whether they are running
  * @param attempts the unfinished attempts; the one that was heard from last comes last
+ * @param proven the {@link StartValues#contentHash} of recent good starts, the latest first
+ * @param job whether the program has ended by itself, and so must never get earlier values
  */
-public record StartRecord(String good, long round, List<Attempt> attempts) {
-  public static final StartRecord NONE = new StartRecord("", 0, List.of());
+public record StartRecord(
+    String good, long round, List<Attempt> attempts, List<String> proven, boolean job) {
+  public static final StartRecord NONE = new StartRecord("", 0, List.of(), List.of(), false);
+  public static final StartRecord JOB = new StartRecord("", 0, List.of(), List.of(), true);
 
   /** How many versions of an environment keep their last good start. */
   public static final int VERSIONS_MAX = 5;
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
+  private static final int PROVEN_MAX = 100;
   private static final int ATTEMPTS_MAX = 100;
 
   /** Each response is a write, so a new instance does not ask all of its neighbors. */
@@ -55,7 +61,9 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
     TRY_CURRENT,
     /** It gives earlier attempts time to respond, and asks again. */
     WAIT,
-    FALL_BACK
+    FALL_BACK,
+    /** It is a job, and always starts with the current values. */
+    JOB
   }
 
   /** A verdict, which holds once {@code next} is stored, and the round to name after a wait. */
@@ -68,6 +76,9 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
    * @param waited whether the attempts that have not responded count as failed
    */
   public Decision begin(long id, StartValues current, long ownRound, boolean waited) {
+    if (job) {
+      return new Decision(Verdict.JOB, this, 0);
+    }
     String fingerprint = current.fingerprint();
     if (fingerprint.equals(good)) {
       return new Decision(Verdict.KNOWN_GOOD, with(List.of()), 0);
@@ -79,7 +90,7 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
     // The failures of earlier rounds are left to the instances that have asked for them.
     silent.sort(Comparator.comparingLong(Attempt::askedIn).reversed());
     List<Attempt> failures = reasonToFallBack(silent, fingerprint);
-    if (failures.isEmpty()) {
+    if (failures.isEmpty() || proven.contains(current.contentHash())) {
       Attempt own = new Attempt(id, fingerprint, current.revision(), 0);
       return new Decision(Verdict.TRY_CURRENT, others.append(own), 0);
     }
@@ -117,7 +128,9 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
           attempt.askedIn == 0 && counts.merge(attempt.fingerprint, 1, Integer::sum) <= ASKED_MAX;
       next.add(asks ? attempt.asked(round + 1) : attempt);
     }
-    return counts.isEmpty() ? this : new StartRecord(good, round + 1, List.copyOf(next));
+    return counts.isEmpty()
+        ? this
+        : new StartRecord(good, round + 1, List.copyOf(next), proven, job);
   }
 
   /** Notes that an attempt is still running. This changes nothing unless it has been asked. */
@@ -133,7 +146,20 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
     List<Attempt> later =
         select(
             other -> other.revision > own.revision && !other.fingerprint.equals(own.fingerprint));
-    return new StartRecord(own.fingerprint, round, List.copyOf(later));
+    return new StartRecord(own.fingerprint, round, List.copyOf(later), proven, job);
+  }
+
+  /** Notes that the application has started with these values, in case they are stored again. */
+  public StartRecord proving(StartValues values) {
+    return new StartRecord(
+        good,
+        round,
+        attempts,
+        Stream.concat(Stream.of(values.contentHash()), proven.stream())
+            .distinct()
+            .limit(PROVEN_MAX)
+            .toList(),
+        job);
   }
 
   /** Finds nothing for a fallback, or for an attempt that a neighbor's success has overtaken. */
@@ -151,8 +177,9 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
     return with(all.subList(Math.max(0, all.size() - ATTEMPTS_MAX), all.size()));
   }
 
-  private StartRecord with(List<Attempt> others) {
-    return new StartRecord(good, round, List.copyOf(others));
+  /** Returns this record with other attempts. */
+  public StartRecord with(List<Attempt> others) {
+    return new StartRecord(good, round, List.copyOf(others), proven, job);
   }
 
   public void write(DataOutput out) throws IOException {
@@ -166,11 +193,17 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
       out.writeLong(attempt.revision);
       out.writeLong(attempt.askedIn);
     }
+    out.writeInt(proven.size());
+    for (String hash : proven) {
+      out.writeUTF(hash);
+    }
+    out.writeBoolean(job);
   }
 
   /** Throws IOException if the bytes are truncated, or in another format. */
   public static StartRecord read(DataInputStream in) throws IOException {
-    if (in.readByte() != FORMAT) {
+    int format = in.readByte();
+    if (format < 1 || format > FORMAT) {
       throw new IOException("the record of starts has an unsupported format");
     }
     String good = in.readUTF();
@@ -179,6 +212,11 @@ public record StartRecord(String good, long round, List<Attempt> attempts) {
     for (int left = in.readInt(); left > 0; left--) {
       attempts.add(new Attempt(in.readLong(), in.readUTF(), in.readLong(), in.readLong()));
     }
-    return new StartRecord(good, round, List.copyOf(attempts));
+    List<String> proven = new ArrayList<>();
+    for (int left = format > 1 ? in.readInt() : 0; left > 0; left--) {
+      proven.add(in.readUTF());
+    }
+    return new StartRecord(
+        good, round, List.copyOf(attempts), List.copyOf(proven), format > 1 && in.readBoolean());
   }
 }

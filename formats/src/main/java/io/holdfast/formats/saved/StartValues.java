@@ -50,6 +50,13 @@ public record StartValues(long revision, List<Entry> entries) {
     return HexFormat.of().formatHex(digest.digest(), 0, FINGERPRINT_BYTES);
   }
 
+  /** Identifies the keys and their values alone, since a rollback writes them in another order. */
+  public String contentHash() {
+    return new StartValues(
+            0, entries.stream().map(one -> new Entry(one.key, one.value, 0)).toList())
+        .fingerprint();
+  }
+
   public void write(DataOutput out) throws IOException {
     out.writeByte(FORMAT);
     out.writeLong(revision);

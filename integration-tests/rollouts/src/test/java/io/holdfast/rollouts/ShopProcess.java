@@ -95,6 +95,12 @@ final class ShopProcess implements AutoCloseable {
     process.onExit().join();
   }
 
+  /** Closes its input, which ends it, and returns the exit code. */
+  int finish() throws IOException {
+    process.getOutputStream().close();
+    return process.onExit().join().exitValue();
+  }
+
   /** Lets it finish taking over a held mode. */
   void release(String mode) throws IOException {
     Files.writeString(folder.resolve(mode), "");

@@ -17,14 +17,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.CommandLineRunner;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** A value that stops a start, and a failure that has another cause. */
 @Tag("process")
 class LastGoodStartIT extends WithStore {
-  static class Pool implements CommandLineRunner {
+  static class Pool implements InitializingBean {
     final int size;
 
     @Value("${title}")
@@ -38,7 +38,7 @@ class LastGoodStartIT extends WithStore {
     }
 
     @Override
-    public void run(String... arguments) {
+    public void afterPropertiesSet() {
       if (database.equals("down")) {
         throw new IllegalStateException("the database is down");
       }
@@ -63,6 +63,8 @@ class LastGoodStartIT extends WithStore {
   private void attemptsAlternate(Connection store) {
     settings.put("holdfast.config.on-failed-start", "last-good");
     settings.put("holdfast.config.driver.requestTimeout", "1m");
+    // A test may close these contexts on the main thread, as a job does.
+    settings.put("holdfast.config.service", "true");
     settings.put("database", "up");
     String layer = "config/" + name + "/";
     store.put(layer + "size", "4");

@@ -6,6 +6,7 @@ import io.quarkus.deployment.annotations.BuildProducer;
 import io.quarkus.deployment.annotations.BuildStep;
 import io.quarkus.deployment.builditem.DevServicesResultBuildItem;
 import io.quarkus.deployment.builditem.FeatureBuildItem;
+import io.quarkus.deployment.builditem.LaunchModeBuildItem;
 import io.quarkus.deployment.dev.devservices.DevServicesConfig;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +24,11 @@ final class HoldfastProcessor {
 
   /** Where nobody says which store to use, development and tests have one of their own. */
   @BuildStep(onlyIf = {IsDevServicesSupportedByLaunchMode.class, DevServicesConfig.Enabled.class})
-  void offerStore(HoldfastBuildConfig config, BuildProducer<DevServicesResultBuildItem> services) {
-    if (config.devservices().enabled() && namesNoStore()) {
+  void offerStore(
+      HoldfastBuildConfig config,
+      LaunchModeBuildItem mode,
+      BuildProducer<DevServicesResultBuildItem> services) {
+    if (config.devservices().enabled() && (namesNoStore() || (mode.isTest() && keepsTestsAway()))) {
       services.produce(
           DevServicesResultBuildItem.<DevStore>owned()
               .feature(FEATURE)
@@ -34,6 +38,13 @@ final class HoldfastProcessor {
               .configProvider(Map.of(URL, DevStore::getConnectionInfo))
               .build());
     }
+  }
+
+  private static boolean keepsTestsAway() {
+    return ConfigProvider.getConfig()
+        .getOptionalValue("holdfast.config.in-tests", String.class)
+        .filter(value -> value.strip().equalsIgnoreCase("disabled"))
+        .isPresent();
   }
 
   /** After a restart the store of before is still named: it stays. */

@@ -187,6 +187,25 @@ public final class RolloutJson {
             trials(report.path("rollouts"))));
   }
 
+  /** Returns the properties for which the instance has started with their last good values. */
+  public static List<String> startFallback(byte[] report) {
+    // Few reports have the field, so the others are not parsed.
+    if (report.length > REPORT_BYTES_MAX
+        || !new String(report, StandardCharsets.ISO_8859_1).contains("\"startFallback\"")) {
+      return List.of();
+    }
+    try {
+      return JSON.readTree(report)
+          .path("startFallback")
+          .valueStream()
+          .limit(ENTRIES_MAX)
+          .map(name -> text(name.asText()))
+          .toList();
+    } catch (IOException malformed) {
+      return List.of();
+    }
+  }
+
   /** Whether a report has text that the application wrote, such as the message of an exception. */
   public static boolean mayQuoteValues(KeyValue report) {
     try {

@@ -5,12 +5,16 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The instances that share their last good starts, and the keys that hold those:
@@ -73,6 +77,27 @@ public record StartScope(
   public String name(String version) {
     String hash = Hashing.sha256().hashString(version, StandardCharsets.UTF_8).toString();
     return name() + hash.substring(0, VERSION_DIGITS);
+  }
+
+  /** Returns the scope of a key in one of the three folders, unless it was written directly. */
+  public static Optional<StartScope> of(String key) {
+    try {
+      List<String> parts =
+          Stream.of(key.substring(key.lastIndexOf('/') + 1).split("@", -1))
+              .map(part -> URLDecoder.decode(part, StandardCharsets.UTF_8))
+              .toList();
+      if (parts.size() != 5 || !parts.get(0).startsWith(parts.get(3))) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new StartScope(
+              parts.get(3),
+              parts.get(0).substring(parts.get(3).length()),
+              parts.get(1),
+              parts.get(2).isEmpty() ? List.of() : List.of(parts.get(2).split(",", -1))));
+    } catch (IllegalArgumentException | StoreException malformed) {
+      return Optional.empty();
+    }
   }
 
   /** Whether a key belongs to instances that read the layers of an application. */

@@ -16,10 +16,16 @@ import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.shared.internal.StartCalls;
 import io.holdfast.driver.shared.internal.StartCalls.Advice;
 import io.holdfast.driver.shared.internal.StartCalls.Attempt;
+import io.holdfast.formats.saved.StartRecord;
+import io.holdfast.formats.saved.StartValues;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.schema.SchemaStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -179,6 +185,63 @@ class StartsTest {
     succeed();
     calls.fellBack(attempt(), List.of("size"));
     assertFalse(metrics().contains("size"), metrics());
+  }
+
+  @Test
+  void aFallbackIsShownWhileItsInstanceRuns() {
+    put("new");
+    calls.fellBack(attempt(), List.of("secret"));
+    String key = "holdfast/instances/" + application + "/@prod@1";
+    root.put(
+        key,
+        """
+    {"instance": "pod-7", "startFallback": ["secret"], "prefixes":
+    ["config/%1$s,prod/", "config/%1$s/", "config/application,prod/", "config/application/"]}
+    """
+            .formatted(application));
+    succeed();
+    assertTrue(metrics().contains("pod-7") && metrics().contains("secret"), metrics());
+    root.delete(key);
+    assertFalse(metrics().contains("secret"), metrics());
+  }
+
+  @Test
+  void aRollbackToValuesThatHaveStartedIsNotUndone() {
+    put("harmful");
+    succeed();
+    put("good");
+    assertEquals(List.of("good", "good"), List.of(next(), next()));
+  }
+
+  @Test
+  void anInstanceConfirmsOnlyTheCurrentValues() {
+    long rolledOut = put("rolled out");
+    calls.confirm(attempt(), rolledOut, true);
+    long bad = put("bad");
+    calls.confirm(attempt(), rolledOut, true);
+    assertEquals(List.of("bad", "rolled out"), List.of(next(), next()));
+    put("later");
+    calls.confirm(attempt(), bad, true);
+    assertEquals(List.of("later", "later"), List.of(next(), next()));
+  }
+
+  @Test
+  void aRecordInTheFirstFormatStillGivesAFallback() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    out.writeByte(1);
+    out.writeUTF("good");
+    out.writeLong(0);
+    out.writeInt(1);
+    out.writeLong(7);
+    out.writeUTF(StartValues.NONE.fingerprint());
+    out.writeLong(5);
+    out.writeLong(0);
+    StartRecord record =
+        StartRecord.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
+    assertEquals("good", record.good());
+    assertEquals(
+        StartRecord.Verdict.FALL_BACK, record.begin(8, StartValues.NONE, 0, true).verdict());
   }
 
   @Test

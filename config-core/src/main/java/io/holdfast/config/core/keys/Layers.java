@@ -73,7 +73,10 @@ public record Layers(
     return "Grant the user's role read permission on the prefixes "
         + String.join(" ", prefixes.stream().map(Bytes::toString).toList())
         + ", for example with "
-        + grantCommand();
+        + grantCommand()
+        + (profiles.size() > 1
+            ? ". For a group of profiles, `holdfast application create` takes --profiles MAIN+OTHER"
+            : "");
   }
 
   /** The command that grants all that an instance needs. */

@@ -9,6 +9,8 @@ public final class JvmExit {
   /** The JVM runs each signal's handler on a new thread of this name. */
   private static final Pattern SIGNAL_THREAD = Pattern.compile("SIG(TERM|INT|HUP) handler");
 
+  private static final Pattern MAIN_THREAD = Pattern.compile("main|DestroyJavaVM");
+
   private JvmExit() {}
 
   /** True from before the first shutdown hook starts. */
@@ -27,8 +29,17 @@ public final class JvmExit {
    * tells, and a signal handler of a library would replace that of the runtime.
    */
   static boolean isBySignal() {
+    return isBy(SIGNAL_THREAD);
+  }
+
+  /** Whether the main thread has called exit, or the last thread of the program has ended. */
+  public static boolean isByMainThread() {
+    return isBy(MAIN_THREAD);
+  }
+
+  private static boolean isBy(Pattern threadName) {
     return Thread.getAllStackTraces().entrySet().stream()
-        .filter(thread -> SIGNAL_THREAD.matcher(thread.getKey().getName()).matches())
+        .filter(thread -> threadName.matcher(thread.getKey().getName()).matches())
         .flatMap(thread -> Arrays.stream(thread.getValue()))
         .anyMatch(frame -> frame.getClassName().equals("java.lang.ApplicationShutdownHooks"));
   }

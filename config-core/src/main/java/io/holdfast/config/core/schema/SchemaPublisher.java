@@ -11,6 +11,8 @@ import io.holdfast.formats.schema.SchemaKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -26,11 +28,15 @@ public final class SchemaPublisher implements AutoCloseable {
   /** How often it looks for a more recent version that was abandoned. */
   private static final int ABANDONED_TURNS = 600;
 
+  /** How long a program that ends waits for its schema to be published. */
+  private static final long FAREWELL_SECONDS = 10;
+
+  private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
   private final Connection connection;
   private final SchemaTarget target;
   private final LeasedWriter writer;
   private final AtomicBoolean replaced = new AtomicBoolean();
-  private boolean started;
+  private volatile boolean started;
 
   // The writer's own.
   private Optional<StoredSchemas> stored = Optional.empty();
@@ -59,6 +65,15 @@ public final class SchemaPublisher implements AutoCloseable {
       ClassLoader loader = Thread.currentThread().getContextClassLoader();
       writer.execute(() -> derive(derivation, loader));
       writer.repeat(Duration.ZERO, this::turn, this::failed);
+      writer.execute(() -> firstAttempt.complete(true));
+    }
+  }
+
+  /** Waits until the schema has been published, or an attempt has failed. */
+  public void awaitFirstAttempt() {
+    if (started
+        && !firstAttempt.completeOnTimeout(false, FAREWELL_SECONDS, TimeUnit.SECONDS).join()) {
+      LOG.log(System.Logger.Level.WARNING, "the application ends before its schema is published");
     }
   }
 
@@ -156,5 +171,6 @@ public final class SchemaPublisher implements AutoCloseable {
   @Override
   public void close() {
     writer.close();
+    firstAttempt.complete(true);
   }
 }

@@ -17,6 +17,18 @@ public enum ConfigSetting {
           + " it is not set."),
   /** Whether there is a source at all. */
   ENABLED("holdfast.config.enabled", "true", "Set to `false` to disable the ConfigSource."),
+  /** Keeps tests away from a real store. */
+  IN_TESTS(
+      "holdfast.config.in-tests",
+      "enabled",
+      "With `disabled`, the application's [tests](testing.md#keep-tests-away-from-a-real-store) use no"
+          + " store except that of `@HoldfastTest` or Dev Services."),
+  /** Keeps unfinished code from restricting others. */
+  IN_DEV_MODE(
+      "holdfast.config.in-dev-mode",
+      "enabled",
+      "With `read-only`, an application in [dev mode](testing.md#dev-mode) writes nothing to the"
+          + " store, and also starts without it."),
   /** The application's name. */
   APPLICATION(
       "holdfast.config.application",
@@ -71,6 +83,12 @@ public enum ConfigSetting {
       "With `last-good`, how long an application must keep running until it"
           + " [counts as started](../operations/last-good-start.md#what-counts-as-started). The"
           + " default depends on the runtime."),
+  /** Overrides the detection of jobs. */
+  SERVICE(
+      "holdfast.config.service",
+      "false",
+      "With `last-good`, `true` declares that the program is not a"
+          + " [job](../operations/last-good-start.md#jobs), although it may end by itself."),
   /** Pins the store. */
   STORE_NAME(
       "holdfast.config.store-name",
@@ -83,13 +101,19 @@ public enum ConfigSetting {
       "10s",
       "Maximum time to wait for the store at startup, with a unit: `500ms`, `10s`, `1m`"
           + " or `1h`."),
+  /** Chooses the file of the next setting. */
+  LOCAL_CACHE(
+      "holdfast.config.local-cache",
+      "false",
+      "Whether a [local cache](local-cache.md) is kept in the user's cache directory. The"
+          + " application starts from it when the store is unreachable."),
   /** Where the last good values are kept. */
   SAVED_VALUES(
       "holdfast.config.saved-values",
       "",
       "Local cache file for the last known good values, for example"
           + " `/var/lib/shop/config.saved`. The application starts from it when the store is"
-          + " unreachable. Only the file's owner can read it."),
+          + " unreachable. Only the file's owner can read it. This overrides `local-cache`."),
   /** Hides them. */
   SAVED_VALUES_KEY(
       "holdfast.config.saved-values-key",

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * @param retains whether a layer keeps its values if a replaced store has no keys in it
  * @param storeName the name that the store must have, if it is pinned
  * @param lastGoodStart present if an instance may start with the values of the last good start
+ * @param readOnly whether this is dev mode, which must neither write to the store nor depend on it
+ * @param localCache whether the values are kept in the user's cache directory
  * @param savedValues where the last good values are kept, if they are
  * @param savedValuesKey what encrypts them, if they are encrypted
  * @param ordinal the rank among the sources
@@ -46,6 +48,8 @@ public record SourceSettings(
     boolean retains,
     Optional<String> storeName,
     Optional<StartSettings> lastGoodStart,
+    boolean readOnly,
+    boolean localCache,
     Optional<Path> savedValues,
     Optional<String> savedValuesKey,
     int ordinal,
@@ -80,32 +84,39 @@ public record SourceSettings(
 
   public static Optional<SourceSettings> read(
       SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
-    Optional<String> url = settings.given(ConfigSetting.URL.key());
-    if (url.isEmpty() || !settings.flag(ConfigSetting.ENABLED)) {
+    StoreUse.Extent use = StoreUse.of(settings, runtimeProfiles).extent();
+    if (use == StoreUse.Extent.NONE) {
       return Optional.empty();
     }
+    boolean readOnly = use == StoreUse.Extent.READ_ONLY;
+    Optional<Path> savedValues = settings.path(ConfigSetting.SAVED_VALUES);
     Layers layers = layers(settings, runtimeProfiles, Optional.empty()).readAs(dialect);
     return Optional.of(
         new SourceSettings(
-            url.get(),
+            settings.given(ConfigSetting.URL.key()).orElseThrow(),
             driverProperties(settings),
             layers,
             settings.flag(ConfigSetting.DOCUMENTS),
-            settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty"),
+            settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty")
+                || readOnly,
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
             settings.choice(ConfigSetting.ON_REPLACED, "retain", "follow").equals("retain"),
             settings.given(ConfigSetting.STORE_NAME.key()),
-            lastGoodStart(settings, layers),
-            settings.path(ConfigSetting.SAVED_VALUES),
+            lastGoodStart(settings, layers).filter(one -> !readOnly),
+            readOnly,
+            settings.flag(ConfigSetting.LOCAL_CACHE)
+                && savedValues.isEmpty()
+                && use != StoreUse.Extent.TEMPORARY,
+            savedValues,
             settings
                 .given(ConfigSetting.SAVED_VALUES_KEY.key())
                 .or(() -> settings.literally().given(ConfigSetting.SAVED_VALUES_KEY.key())),
             settings.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE),
             settings.number(ConfigSetting.KEYS_MAX, 1),
-            reportedNames(settings),
+            reportedNames(settings).filter(one -> !readOnly),
             settings.flag(ConfigSetting.ROLLOUTS),
             ListedProperties.read(settings, dialect),
-            settings.flag(ConfigSetting.PUBLISH_SCHEMA)
+            settings.flag(ConfigSetting.PUBLISH_SCHEMA) && !readOnly
                 ? schemaTarget(settings, layers)
                 : Optional.empty()));
   }
@@ -142,7 +153,8 @@ public record SourceSettings(
                 String.join(",", layers.runtimeProfiles())),
             settings
                 .given(ConfigSetting.STARTED_AFTER.key())
-                .map(given -> settings.duration(ConfigSetting.STARTED_AFTER))));
+                .map(given -> settings.duration(ConfigSetting.STARTED_AFTER)),
+            settings.flag(ConfigSetting.SERVICE)));
   }
 
   /** Empty without a name: the shared layer belongs to no single application. */
@@ -225,7 +237,7 @@ public record SourceSettings(
     return keys.stream().flatMap(key -> settings.given(key).stream()).findFirst();
   }
 
-  private static Map<String, String> driverProperties(SettingReader settings) {
+  static Map<String, String> driverProperties(SettingReader settings) {
     Map<String, String> properties = new TreeMap<>();
     for (DriverProperty property : DriverProperty.values()) {
       settings

@@ -8,5 +8,6 @@ import java.util.Optional;
  *
  * @param version the application's version, with all else that selects values within its layers
  * @param startedAfter how long a start must last, unless the runtime's default applies
+ * @param service whether the program has declared that it is not a job
  */
-public record StartSettings(String version, Optional<Duration> startedAfter) {}
+public record StartSettings(String version, Optional<Duration> startedAfter, boolean service) {}

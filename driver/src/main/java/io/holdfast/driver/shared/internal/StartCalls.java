@@ -10,7 +10,18 @@ import java.util.List;
 public interface StartCalls {
   /** Identifies an attempt to start. */
   record Attempt(
-      String prefix, String application, List<String> profiles, String version, long id) {}
+      String prefix,
+      String application,
+      List<String> profiles,
+      String version,
+      long id,
+      String program) {
+    /** Creates one for an application without a main class of its own. */
+    public Attempt(
+        String prefix, String application, List<String> profiles, String version, long id) {
+      this(prefix, application, profiles, version, id, "");
+    }
+  }
 
   /** The name of the verdict, and the keys to start with. */
   record Advice(String verdict, long round, long revision, List<KeyValue> keys) {}
@@ -22,6 +33,11 @@ public interface StartCalls {
   void started(Attempt attempt);
 
   void fellBack(Attempt attempt, List<String> properties);
+
+  void ended(Attempt attempt);
+
+  /** Sends CONFIRM if all values of the start were stored at the revision, and else SUPERSEDE. */
+  void confirm(Attempt attempt, long revision, boolean allValues);
 
   /** Whether the store can purge an application's earlier values, which etcd cannot. */
   boolean canPurge();

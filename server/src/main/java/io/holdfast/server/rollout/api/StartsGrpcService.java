@@ -6,6 +6,7 @@ import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.holdfastpb.StartReportRequest;
 import io.holdfast.api.holdfastpb.StartReportResponse;
 import io.holdfast.api.holdfastpb.StartsGrpc;
+import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartValues;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -37,12 +38,19 @@ public final class StartsGrpcService extends StartsGrpc.StartsImplBase {
             request.getProfilesList());
     StartUseCases.Attempt attempt =
         new StartUseCases.Attempt(
-            RolloutsGrpcService.requester(), scope, request.getVersion(), request.getAttempt());
+            RolloutsGrpcService.requester(),
+            scope,
+            request.getVersion(),
+            request.getAttempt(),
+            request.getProgram());
     return switch (request.getStep()) {
       case BEGIN -> starts.begin(attempt, request.getRound(), request.getWaited());
       case STARTING -> starts.starting(attempt);
       case STARTED -> starts.started(attempt);
       case FELL_BACK -> starts.fellBack(attempt, request.getPropertiesList());
+      case ENDED -> starts.ended(attempt);
+      case CONFIRM -> starts.confirm(attempt, request.getRevision(), true);
+      case SUPERSEDE -> starts.confirm(attempt, request.getRevision(), false);
       case UNRECOGNIZED ->
           throw new StoreException(
               EtcdError.INVALID_ROLLOUT, "unknown step of a start; upgrade this member");
@@ -50,10 +58,15 @@ public final class StartsGrpcService extends StartsGrpc.StartsImplBase {
   }
 
   private static StartReportResponse response(ResponseHeader header, StartUseCases.Advice advice) {
+    boolean job = advice.verdict() == StartRecord.Verdict.JOB;
     StartReportResponse.Builder response =
         StartReportResponse.newBuilder()
             .setHeader(header)
-            .setVerdict(StartReportResponse.Verdict.valueOf(advice.verdict().name()))
+            .setJob(job)
+            .setVerdict(
+                job
+                    ? StartReportResponse.Verdict.KNOWN_GOOD
+                    : StartReportResponse.Verdict.valueOf(advice.verdict().name()))
             .setRound(advice.round())
             .setRevision(advice.values().revision());
     for (StartValues.Entry entry : advice.values().entries()) {

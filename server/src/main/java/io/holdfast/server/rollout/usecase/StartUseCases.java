@@ -1,7 +1,5 @@
 package io.holdfast.server.rollout.usecase;
 
-import com.google.common.collect.Lists;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartRecord.Decision;
 import io.holdfast.formats.saved.StartRecord.Verdict;
@@ -12,20 +10,17 @@ import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,25 +28,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Keeps the last good start of applications (docs/adr/0079). An instance sends neither values nor
- * revisions, so it can confirm only what was stored when its attempt began. Thread-safe.
+ * Keeps the last good start of applications (docs/adr/0079). An instance sends no values, so it can
+ * confirm only what is stored now, or was when its attempt began. Thread-safe.
  */
 public final class StartUseCases {
   /** A lost transaction means that another instance has made progress. */
   private static final int TRANSACTIONS_MAX = 200;
 
   private static final int ENTRY_BYTES = 16;
-  private static final int SERIES_MAX = 200;
-  private static final int NAMES_MAX = 10;
-  private static final List<String> LABELS =
-      List.of("prefix", "application", "profiles", "properties");
 
   /** Identifies an attempt to start. */
-  public record Attempt(Requester who, StartScope scope, String version, long id) {}
+  public record Attempt(Requester who, StartScope scope, String version, long id, String program) {}
 
   /** What an instance is to do, and with which values. */
   public record Advice(Verdict verdict, long round, StartValues values) {
@@ -81,7 +70,7 @@ public final class StartUseCases {
           } else if (decision.verdict() != Verdict.TRY_CURRENT) {
             values = StartValues.NONE;
           }
-          if (decision.verdict() == Verdict.KNOWN_GOOD) {
+          if (decision.verdict() == Verdict.KNOWN_GOOD || decision.verdict() == Verdict.JOB) {
             stored.storeFallback(Optional.empty());
           }
           stored.store(decision.next());
@@ -102,39 +91,72 @@ public final class StartUseCases {
           if (own.isEmpty()) {
             return;
           }
-          MvccStore store = steps.member().store();
-          long oldest = Math.max(own.get().revision(), store.compactRevision());
-          StartValues values =
-              valuesIn(
-                  new PinnedView(store, Math.min(oldest, view.revision()), bytes -> {}),
-                  attempt.scope);
+          StartValues values = valuesAt(own.get().revision(), view, attempt.scope);
           StartRecord next = stored.record().started(own.get());
           if (values.fingerprint().equals(next.good())) {
             stored.storeGoodValues(values);
-            stored.store(next);
+            stored.store(next.proving(values));
           } else {
-            stored.store(new StartRecord(stored.record().good(), next.round(), next.attempts()));
+            stored.store(stored.record().with(next.attempts()));
           }
           stored.storeFallback(Optional.empty());
         });
   }
 
+  /** Marks the program as a job, and deletes the values that it could have fallen back to. */
+  public CompletionStage<Response<Advice>> ended(Attempt attempt) {
+    return note(
+        attempt,
+        (view, stored) -> {
+          stored.deleteGoodValues();
+          stored.store(StartRecord.JOB);
+        });
+  }
+
+  /**
+   * Replaces a good start from before the revision, with the current values if the instance has
+   * started with exactly those, and otherwise with nothing.
+   */
+  public CompletionStage<Response<Advice>> confirm(
+      Attempt attempt, long revision, boolean allValues) {
+    return note(
+        attempt,
+        (view, stored) -> {
+          StartRecord record = stored.record();
+          StartValues current = valuesIn(view, attempt.scope);
+          String fingerprint = current.fingerprint();
+          if (record.job()
+              || record.good().equals(fingerprint)
+              || stored.goodValues().filter(good -> good.revision() >= revision).isPresent()) {
+            return;
+          }
+          if (allValues
+              && revision >= steps.member().store().compactRevision()
+              && valuesAt(revision, view, attempt.scope).fingerprint().equals(fingerprint)) {
+            stored.storeGoodValues(current);
+            stored.store(
+                record
+                    .started(new StartRecord.Attempt(attempt.id, fingerprint, revision, 0))
+                    .proving(current));
+          } else {
+            stored.deleteGoodValues();
+            stored.store(record.started(new StartRecord.Attempt(attempt.id, "", revision, 0)));
+          }
+          stored.storeFallback(Optional.empty());
+        });
+  }
+
+  /** Reads the closest revision that is still available. */
+  private StartValues valuesAt(long revision, StoreView view, StartScope scope) {
+    MvccStore store = steps.member().store();
+    long oldest = Math.max(Math.max(1, revision), store.compactRevision());
+    return valuesIn(new PinnedView(store, Math.min(oldest, view.revision()), bytes -> {}), scope);
+  }
+
   /** Raises the alert, unless a neighbor has started with the current values meanwhile. */
   public CompletionStage<Response<Advice>> fellBack(Attempt attempt, List<String> properties) {
     StartScope scope = attempt.scope;
-    String names =
-        properties.stream()
-            .limit(NAMES_MAX)
-            .map(Texts::shortened)
-            .collect(Collectors.joining(", "));
-    String labels =
-        Stream.of(
-                scope.namespace() + scope.prefix(),
-                scope.application(),
-                String.join(",", Lists.reverse(scope.profiles())),
-                properties.size() > NAMES_MAX ? names + " and more" : names)
-            .map(label -> label.replace('\n', ' '))
-            .collect(Collectors.joining("\n"));
+    String labels = String.join("\n", FallbackMetric.labels(scope, properties));
     return note(
         attempt,
         (view, stored) -> {
@@ -165,7 +187,8 @@ public final class StartUseCases {
                   .allMatch(layer -> permissions.may(layer, AccessKind.READ))) {
             throw permissions.denied();
           }
-          StoredStarts stored = new StoredStarts(reader, attempt.scope, attempt.version);
+          StoredStarts stored =
+              new StoredStarts(reader, attempt.scope, attempt.version, attempt.program);
           Advice advice = step.apply(reader.view(), stored);
           if (stored.transaction().build().success().isEmpty()) {
             return steps.nothing(reader, advice);
@@ -207,37 +230,7 @@ public final class StartUseCases {
             .toList());
   }
 
-  /** Adds a series for each environment whose latest start was a fallback. */
   public void addTo(MetricFamilies families) {
-    families
-        .by(LABELS, PinnedView.retrying(this::fallbacks), labels -> labels)
-        .gauge(
-            "holdfast_start_fallback",
-            "1 if the latest instance has started with the values of the last good start.",
-            labels -> 1);
-  }
-
-  private Set<List<String>> fallbacks() {
-    Set<List<String>> series = new LinkedHashSet<>();
-    PinnedView.of(steps.member().store())
-        .forEach(
-            KeyRange.prefix(StartScope.FALLBACKS),
-            true,
-            pair -> {
-              String[] labels = new String(pair.value(), StandardCharsets.UTF_8).split("\n", -1);
-              if (labels.length == LABELS.size() && series.size() < SERIES_MAX) {
-                // The name of a property can be part of an encrypted document.
-                boolean hidden = isEncrypted(new ApplicationKeys(labels[0], labels[1]));
-                series.add(
-                    List.of(labels[0], labels[1], labels[2], hidden ? "(encrypted)" : labels[3]));
-              }
-            });
-    return series;
-  }
-
-  private boolean isEncrypted(ApplicationKeys application) {
-    return application.prefixes().stream()
-        .map(KeyRange::prefix)
-        .anyMatch(steps.member().config().encryption().rules()::cover);
+    new FallbackMetric(steps).addTo(families);
   }
 }

@@ -50,10 +50,12 @@ final class StoredStarts {
   private final Transaction transaction;
   private final StartRecord record;
 
-  StoredStarts(RolloutReader reader, StartScope scope, String version) {
+  StoredStarts(RolloutReader reader, StartScope scope, String version, String program) {
     this.reader = reader;
     this.scope = scope;
-    this.name = scope.name(version);
+    // A record of a library that named no program stays in use.
+    boolean unnamed = program.isEmpty() || reader.pair(recordKey(scope.name(version))).isPresent();
+    this.name = scope.name(unnamed ? version : version + "\n" + program);
     this.transaction = new Transaction(reader).unlessChanged(recordKey(name));
     this.record =
         read(KeyRange.single(recordKey(name)), StartRecord::read).orElse(StartRecord.NONE);
@@ -94,6 +96,10 @@ final class StoredStarts {
               key, Arrays.copyOfRange(all, from, Math.min(all.length, from + PART_BYTES))));
     }
     unused.forEach(transaction::deleteIfPresent);
+  }
+
+  void deleteGoodValues() {
+    keys(parts(name)).forEach(transaction::deleteIfPresent);
   }
 
   /** Notes the latest fallback of the scope, or that there is none any more. */

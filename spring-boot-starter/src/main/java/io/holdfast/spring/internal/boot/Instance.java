@@ -57,6 +57,7 @@ final class Instance {
     updater.source().provenance().allow(allowedExpressions);
     schemaFile = given.schemaFile();
     settings = given.store();
+    given.explain();
     settings.ifPresent(one -> given.check());
     store = settings.map(one -> SpringStore.opened(one, updater));
   }
@@ -168,7 +169,7 @@ final class Instance {
         one ->
             one.started(
                 updater.contexts(),
-                () -> Readiness.checks(updater.contexts()),
+                () -> Readiness.checks(updater.contexts(), this::areAllReady),
                 target ->
                     source.unrecorded(
                         () -> SpringSchema.build(beans, target, source.provenance()))));

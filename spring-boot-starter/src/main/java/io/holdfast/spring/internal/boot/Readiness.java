@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
@@ -26,16 +27,14 @@ final class Readiness {
   private Readiness() {}
 
   /** Each check covers the contexts that exist when it runs. */
-  static List<ReadinessCheck> checks(Contexts contexts) {
+  static List<ReadinessCheck> checks(Contexts contexts, BooleanSupplier started) {
     return List.of(
         new ReadinessCheck(
             "readinessState",
             () ->
                 new ReadinessCheck.Response(
                     "readinessState",
-                    states(contexts)
-                        .allMatch(
-                            one -> one.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC))),
+                    states(contexts).allMatch(one -> isReady(one, started.getAsBoolean())))),
         new ReadinessCheck(
             "liveness",
             "livenessState",
@@ -45,6 +44,12 @@ final class Readiness {
                     states(contexts)
                         .allMatch(one -> one.getLivenessState() == LivenessState.CORRECT))),
         new ReadinessCheck("health", "Actuator", () -> health(contexts)));
+  }
+
+  /** Boot publishes no state while a runner works. */
+  private static boolean isReady(ApplicationAvailability states, boolean started) {
+    ReadinessState state = states.getState(ReadinessState.class);
+    return state == null ? started : state == ReadinessState.ACCEPTING_TRAFFIC;
   }
 
   /** Boot never marks the context of a library as ready. */

@@ -5,6 +5,7 @@ import io.holdfast.config.core.schema.SchemaOutput;
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
@@ -110,6 +111,19 @@ public final class SpringSettings {
   /** Returns the settings of the store, if one is configured. */
   Optional<SourceSettings> store() {
     return SourceSettings.read(reader, profiles, Dialect.SPRING);
+  }
+
+  /**
+   * Logs why the store is not used, or not fully, unless the application has no settings for it.
+   */
+  void explain() {
+    if (reader
+        .given(ConfigSetting.URL.key())
+        .or(() -> find(ConfigSetting.APPLICATION.key()))
+        .isPresent()) {
+      StoreUse use = StoreUse.of(reader, profiles);
+      use.notice().ifPresent(line -> LOG.log(use.level(), line));
+    }
   }
 
   /** Rejects unsupported settings, and warns of unknown ones. */

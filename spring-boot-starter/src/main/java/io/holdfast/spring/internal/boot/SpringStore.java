@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +34,8 @@ import org.springframework.context.ApplicationEventPublisher;
 
 /** The store of a Spring application. Thread-safe. */
 public final class SpringStore extends LiveStore implements HoldfastConfig {
+  private static final Duration CATCH_UP = Duration.ofSeconds(10);
+
   private final SourceSettings settings;
   private final Updater updater;
   private final Applier applier = new Applier();
@@ -91,12 +95,25 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
         change -> updater.notifyListeners(events));
     rollouts().attach(checks);
     publisher().ifPresent(publisher -> publisher.start(schema));
+    // What the runners do is work, and neither its failure nor its duration is that of a start.
+    attempt().ifPresent(own -> own.startedAfter(Duration.ZERO, () -> true));
+    if (attempt().filter(StartAttempt::isBriefFallback).isPresent()) {
+      awaitCurrentValues();
+    }
   }
 
-  /** The application's runners have returned. */
+  /** The wait is bounded, because a setter may wait for the rest of the start. */
+  private void awaitCurrentValues() {
+    long deadlineNanos = System.nanoTime() + CATCH_UP.toNanos();
+    while ((isFallback(snapshot()) || !hasTold() || !applier.hasApplied())
+        && deadlineNanos - System.nanoTime() > 0) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+    }
+  }
+
+  /** The application's runners have returned, or keep running as its work. */
   public void ready() {
     rollouts().started();
-    attempt().ifPresent(own -> own.startedAfter(Duration.ZERO, () -> true));
     // Examines the beans now, so that the first change does not wait for it.
     wake();
   }
@@ -119,8 +136,9 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   public void stop(boolean requested) {
     if (!stopped.getAndSet(true)) {
       following = false;
-      attempt().ifPresent(StartAttempt::stop);
+      attempt().ifPresent(own -> own.stop(requested));
       rollouts().leave(requested);
+      flush();
       close();
     }
   }

@@ -3,8 +3,11 @@ package io.holdfast.spring.internal.boot;
 import io.holdfast.spring.internal.live.ExpressionGuard;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
@@ -22,6 +25,10 @@ import org.springframework.core.env.MutablePropertySources;
 public final class StoreLifecycle implements ApplicationListener<ApplicationEvent> {
   private static final System.Logger LOG = System.getLogger(StoreLifecycle.class.getName());
 
+  /** Without a web server, a runner that lasts longer is taken for the application's work. */
+  private static final long RUNNER_SECONDS = 10;
+
+  private final CompletableFuture<Boolean> isWorker = new CompletableFuture<>();
   private volatile boolean mayOpen;
   private volatile boolean starting;
   private volatile boolean follows;
@@ -81,12 +88,15 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
       isLast = !Hierarchy.hasNextContext();
     } else if (event instanceof ApplicationContextInitializedEvent initialized) {
       prepare(initialized.getApplicationContext(), initialized.getSpringApplication());
-    } else if (event instanceof ApplicationStartedEvent) {
+    } else if (event instanceof ApplicationStartedEvent started) {
       reach(Instance.Phase.REFRESHED);
+      if (started.getSpringApplication().getWebApplicationType() == WebApplicationType.NONE) {
+        watchRunners();
+      }
     } else if (event instanceof AvailabilityChangeEvent<?> change
         && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
-      starting = false;
-      reach(Instance.Phase.READY);
+      isWorker.complete(false);
+      ready();
     } else if (event instanceof ApplicationFailedEvent failed) {
       end(false);
       Hierarchy.parentOf(failed.getSpringApplication()).stream()
@@ -95,6 +105,23 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
     } else if (event instanceof ContextClosedEvent) {
       end(true);
     }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the runners.
+  private void watchRunners() {
+    isWorker
+        .completeOnTimeout(true, RUNNER_SECONDS, TimeUnit.SECONDS)
+        .thenAccept(
+            working -> {
+              if (working) {
+                ready();
+              }
+            });
+  }
+
+  private void ready() {
+    starting = false;
+    reach(Instance.Phase.READY);
   }
 
   /** The events of child contexts arrive here too. */
@@ -139,6 +166,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   }
 
   private void end(boolean requested) {
+    isWorker.complete(false);
     starting = false;
     instance.ifPresent(one -> one.remove(context, requested));
   }

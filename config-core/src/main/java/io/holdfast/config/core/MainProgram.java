@@ -1,0 +1,25 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.rollout.JvmExit;
+import java.util.Optional;
+
+/** Tells a job, which its main method ends, from a service, which is stopped from outside. */
+final class MainProgram {
+  private MainProgram() {}
+
+  /** Returns the class of the innermost main method on this thread; a launcher may have another. */
+  static Optional<String> className() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .filter(frame -> frame.getMethodName().equals("main"))
+                    .map(StackWalker.StackFrame::getClassName)
+                    .findFirst());
+  }
+
+  /** Call this on the thread that stops the application. */
+  static boolean endsByItself() {
+    return JvmExit.hasBegun() ? JvmExit.isByMainThread() : className().isPresent();
+  }
+}

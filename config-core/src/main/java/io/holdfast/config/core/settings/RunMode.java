@@ -1,0 +1,84 @@
+package io.holdfast.config.core.settings;
+
+import java.io.File;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Tells whether the application runs in a test, in dev mode or as a deployment. Only what is
+ * running counts, because test libraries often end up on the class path of a deployment.
+ */
+enum RunMode {
+  TEST,
+  DEV,
+  DEPLOYED;
+
+  private static final List<String> TEST_RUNNERS =
+      List.of(
+          "org.junit.",
+          "org.testng.",
+          "io.cucumber.",
+          "io.kotest.",
+          "org.scalatest.",
+          "org.apache.maven.surefire.",
+          "org.gradle.api.internal.tasks.testing.");
+
+  /** Where Maven, Gradle, IntelliJ IDEA and Eclipse put the classes of a project. */
+  private static final Pattern BUILD_OUTPUT =
+      Pattern.compile(
+          "(.*/)?(target/classes|build/classes/\\w+/main|out/production/[^/]+|bin/main)/?");
+
+  static RunMode current(List<String> profiles) {
+    String quarkus = quarkusLaunchMode();
+    if (quarkus.equals("TEST") || runsTests(Thread.currentThread().getStackTrace())) {
+      return TEST;
+    }
+    // Continuous testing shares the JVM of dev mode, so the other threads say nothing there.
+    if (quarkus.equals("DEVELOPMENT")) {
+      return DEV;
+    }
+    if (isQuarkusIntegrationTest()
+        || Thread.getAllStackTraces().values().stream().anyMatch(RunMode::runsTests)) {
+      return TEST;
+    }
+    // Some platforms build an application where it runs, and start it from the build's output.
+    boolean production = profiles.stream().anyMatch(profile -> profile.startsWith("prod"));
+    return !production && hasBuildOutput(System.getProperty("java.class.path", ""))
+        ? DEV
+        : DEPLOYED;
+  }
+
+  private static boolean runsTests(StackTraceElement[] stack) {
+    return Stream.of(stack)
+        .anyMatch(frame -> TEST_RUNNERS.stream().anyMatch(frame.getClassName()::startsWith));
+  }
+
+  private static boolean hasBuildOutput(String classPath) {
+    return Stream.of(classPath.replace('\\', '/').split(File.pathSeparator, -1))
+        .anyMatch(BUILD_OUTPUT.asMatchPredicate());
+  }
+
+  /** Such a test starts the packaged application with the profile prod, and with these settings. */
+  private static boolean isQuarkusIntegrationTest() {
+    String log = System.getProperty("quarkus.log.file.path", "").replace('\\', '/');
+    return (!log.isEmpty() && System.getProperty("test.url") != null)
+        || log.matches(".*/(target|build)/quarkus\\.log")
+        || (System.getenv("TEST_URL") != null
+            && System.getenv("QUARKUS_LOG_CATEGORY__IO_QUARKUS__LEVEL") != null);
+  }
+
+  /** Returns the name of Quarkus' launch mode, or empty text on other runtimes. */
+  private static String quarkusLaunchMode() {
+    try {
+      return Class.forName("io.quarkus.runtime.LaunchMode")
+          .getMethod("current")
+          .invoke(null)
+          .toString();
+    } catch (ClassNotFoundException otherRuntime) {
+      return "";
+    } catch (ReflectiveOperationException otherRelease) {
+      throw new IllegalStateException("unsupported version of Quarkus", otherRelease);
+    }
+  }
+}

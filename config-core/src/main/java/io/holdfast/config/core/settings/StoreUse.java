@@ -1,0 +1,103 @@
+package io.holdfast.config.core.settings;
+
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.InvalidUrlException;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * How far this process uses the configured store, which depends on its {@link RunMode}.
+ *
+ * @param notice what to log about that, if it is not the usual way
+ */
+public record StoreUse(Extent extent, Level level, Optional<String> notice) {
+  /** The module holdfast-testing sets this property to the endpoint of its store. */
+  private static final String TEST_STORE = "holdfast.testing.store";
+
+  /** What the process does with the store. */
+  public enum Extent {
+    NONE,
+    /** It writes nothing, and starts without the store if necessary. */
+    READ_ONLY,
+    /** The store ends with the process, so its values are not worth a cache. */
+    TEMPORARY,
+    FULL
+  }
+
+  /** The profiles are only named in the notice. */
+  public static StoreUse of(SettingReader settings, List<String> profiles) {
+
+    Optional<String> url = settings.given(ConfigSetting.URL.key());
+    if (url.isEmpty()) {
+      String reason = ConfigSetting.URL.key() + " is not set, profiles " + profiles;
+      boolean unexpected =
+          settings.given(ConfigSetting.APPLICATION.key()).isPresent()
+              && !settings.isOff(ConfigSetting.ENABLED)
+              && RunMode.current(profiles) != RunMode.TEST;
+      return unexpected
+          ? off(
+              Level.WARNING,
+              reason
+                  + ". The application runs without its stored values. Activate a profile that has a URL,"
+                  + " add this one with `holdfast application create --profiles`, or set "
+                  + ConfigSetting.ENABLED.key()
+                  + "=false")
+          : off(Level.INFO, reason);
+    }
+    if (!settings.flag(ConfigSetting.ENABLED)) {
+      return off(Level.INFO, ConfigSetting.ENABLED.key() + " is false, profiles " + profiles);
+    }
+    boolean inTests =
+        settings.choice(ConfigSetting.IN_TESTS, "enabled", "disabled").equals("enabled");
+    boolean inDevMode =
+        settings.choice(ConfigSetting.IN_DEV_MODE, "enabled", "read-only").equals("enabled");
+    if (url.equals(Optional.ofNullable(System.getProperty(TEST_STORE)).map("etcd://"::concat))) {
+      return new StoreUse(Extent.TEMPORARY, Level.INFO, Optional.empty());
+    }
+    RunMode present = inTests && inDevMode ? RunMode.DEPLOYED : RunMode.current(profiles);
+    if (present == RunMode.TEST && !inTests) {
+      return off(
+          Level.INFO,
+          "this is a test. To give it a store, use @HoldfastTest or Quarkus Dev Services, or set "
+              + ConfigSetting.IN_TESTS.key()
+              + "=enabled");
+    }
+    return present == RunMode.DEV && !inDevMode
+        ? readOnly(url.get(), settings)
+        : new StoreUse(Extent.FULL, Level.INFO, Optional.empty());
+  }
+
+  /** A developer may have no credentials. Opening a connection checks them without a request. */
+  private static StoreUse readOnly(String url, SettingReader settings) {
+    Properties properties = new Properties();
+    properties.putAll(SourceSettings.driverProperties(settings));
+    try {
+      Drivers.connect(url, properties).close();
+    } catch (InvalidUrlException unusable) {
+      return off(
+          Level.WARNING,
+          "dev mode continues without the stored values, because " + unusable.getMessage());
+    }
+    return new StoreUse(
+        Extent.READ_ONLY,
+        Level.INFO,
+        Optional.of(
+            "this is dev mode, so the application publishes no schema and joins no rollout; to change that, set "
+                + ConfigSetting.IN_DEV_MODE.key()
+                + "=enabled"));
+  }
+
+  private static StoreUse off(Level level, String reason) {
+    return new StoreUse(
+        Extent.NONE, level, Optional.of("Holdfast config source is off: " + reason));
+  }
+
+  /** Returns a sentence to append to the message of a failed start, if this is a test. */
+  public static String adviceForTests() {
+    return RunMode.current(List.of()) == RunMode.TEST
+        ? ". To run tests without the store, set " + ConfigSetting.IN_TESTS.key() + "=disabled"
+        : "";
+  }
+}

@@ -1,0 +1,52 @@
+package io.holdfast.springtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.harness.Ports;
+import io.holdfast.spring.HoldfastConfig;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An application's own tests use a real store only if they ask to. */
+@Tag("process")
+class InTestsIT extends WithStore {
+  @Test
+  void aTestNeitherReadsNorWritesTheStore() {
+    settings.putAll(
+        Map.of(
+            "holdfast.config.in-tests",
+            "disabled",
+            "holdfast.config.on-failed-start",
+            "last-good",
+            "holdfast.config.report",
+            "true",
+            "db.url",
+            "test"));
+    change("db.url=production");
+    // JUnit runs a test with a timeout on a thread of its own.
+    CompletableFuture.runAsync(this::start, task -> new Thread(task).start()).join();
+    assertEquals("test", property("db.url"));
+    assertEquals(Map.of(), context.getBeansOfType(HoldfastConfig.class));
+
+    arguments.add("--holdfast.config.in-tests=enabled");
+    start();
+    assertEquals("production", property("db.url"));
+  }
+
+  @Test
+  void aTestWithoutAStoreIsGivenTheSettingThatLetsItPass() {
+    settings.put("spring.config.import", "holdfast:etcd://127.0.0.1:" + Ports.consecutive(1));
+    settings.put("holdfast.config.startup-timeout", "100ms");
+    String message = assertThrows(IllegalStateException.class, this::start).getMessage();
+    assertTrue(message.contains("holdfast.config.in-tests=disabled"), message);
+    assertTrue(message.contains("holdfast.config.local-cache=true"), message);
+
+    settings.put("holdfast.config.in-tests", "disabled");
+    start();
+    assertTrue(context.isActive());
+  }
+}
