@@ -83,8 +83,7 @@ step_guide() {
 
 step_spring() {
   member 0 application create orders --framework spring --profiles default --service-account default=shop/orders
-  sed -e 's/shop/orders/g; s/HOLDFAST_CONFIG_APPLICATION/SPRING_APPLICATION_NAME/' \
-    -e 's/HOLDFAST_CONFIG_URL/SPRING_CONFIG_IMPORT/; s|etcd[a-z+]*://|holdfast:&|' shop.yaml | kubectl -n shop apply -f -
+  sed 's/shop/orders/g' shop.yaml | kubectl -n shop apply -f -
   expose orders
   applications_get_a_put
   kubectl -n shop create token orders --audience holdfast >token

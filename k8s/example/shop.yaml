@@ -1,5 +1,4 @@
-# A Quarkus application that signs in with its service account; see docs/operations/kubernetes.md.
-# For Spring Boot, set SPRING_APPLICATION_NAME, and SPRING_CONFIG_IMPORT to "holdfast:" and the URL.
+# A Quarkus or Spring Boot application that signs in with its service account; see docs/operations/kubernetes.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: shop}
@@ -25,12 +24,15 @@ spec:
             - {name: HOLDFAST_CONFIG_INSTANCE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: HOLDFAST_CONFIG_REPORT, value: "true"}
             - {name: HOLDFAST_CONFIG_PUBLISH_SCHEMA, value: "true"}
-            - {name: HOLDFAST_CONFIG_ON_FAILED_START, value: last-good}
+            - {name: HOLDFAST_CONFIG_LOCAL_CACHE, value: "true"}
+            - {name: XDG_CACHE_HOME, value: /var/cache/shop}
           startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, failureThreshold: 150}
           # The pod keeps serving until the Service has stopped routing to it.
           lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
-          volumeMounts: [{name: holdfast, mountPath: /var/run/secrets/holdfast}]
+          volumeMounts: [{name: holdfast, mountPath: /var/run/secrets/holdfast}, {name: cache, mountPath: /var/cache/shop}]
       volumes:
+        # A container can restart from it while the store is unreachable. A new pod begins without values.
+        - {name: cache, emptyDir: {medium: Memory}}
         - name: holdfast
           projected:
             sources:

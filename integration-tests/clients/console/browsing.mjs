@@ -104,7 +104,7 @@ await play({
     await page.getByRole('list', {name: 'Applications'}).getByRole('link', {name: 'crowd-59'}).click();
     await link('Setup').click();
     await page.getByLabel('Framework').selectOption('Spring Boot');
-    await see('spring.application.name=crowd-59');
+    await see(/#---[^]*holdfast\.config\.application=crowd-59/);
     await button('Encrypt').click();
     await see('holdfast encryption rewrite --application crowd-59', dialog);
     await confirm('Encrypt');

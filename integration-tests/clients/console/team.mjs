@@ -61,16 +61,16 @@ async function approveAndStart() {
 }
 
 /** For the application that the console has created, the command must add nothing, and print the same lines. */
-async function compareWithCommand() {
+async function compareWithCommand(name, ...options) {
   const state = async () => {
-    const roles = (await call('auth/role/list')).roles.filter(role => role.startsWith('payments-'));
+    const roles = (await call('auth/role/list')).roles.filter(role => role.startsWith(`${name}-`));
     const permissions = await Promise.all(roles.map(async role => (await call('auth/role/get', {role})).perm));
     return {roles, permissions, layers: await stored('config/')};
   };
   const before = await state();
-  for (const [option, framework, start] of [['spring', 'spring', 'spring.application.name='], ['smallrye', 'microprofile', 'holdfast.config.application=']]) {
+  for (const [option, framework, start] of [['spring', 'spring', 'spring.config.activate.on-profile='], ['smallrye', 'microprofile', '%prod.holdfast.config.url=']]) {
     const {stdout, stderr} = await promisify(execFile)(process.argv.at(-1), [
-      'application', 'create', 'payments', '--require-approval=prod', '--no-encryption', `--framework=${framework}`,
+      'application', 'create', name, ...options, '--no-encryption', `--framework=${framework}`,
       `--endpoints=${process.argv[2]}`, `--user=root:${PASSWORD}`, '--dial-timeout=60s', '--command-timeout=60s']);
     await page.getByLabel('Framework').selectOption(option);
     await see(start, main);
@@ -98,7 +98,7 @@ await play({
     await confirm('Create');
     await see(/%prod\.holdfast\.config\.url=etcd:\/\/payments-prod@127\.0\.0\.1:\d+/);
     await see(/<version>\d+\.\d+/);
-    await compareWithCommand();
+    await compareWithCommand('payments', '--require-approval=prod');
     await button('Create user payments-prod').click();
     await dialog.getByLabel('Password').fill(PASSWORD);
     await confirm('Create');
@@ -281,6 +281,18 @@ await play({
     await link('Applications').click();
     await see('prod', row('payments'));
     await call('auth/authenticate', {name: 'avi', password: 'another'});
+  },
+
+  async 'a group of profiles has one user'() {
+    await become('root');
+    await link('Applications').click();
+    await button('Create application').click();
+    await textbox('Name').fill('warehouse');
+    await dialog.getByLabel('Profiles, separated by commas').fill('dev, prod+mysql');
+    await confirm('Create');
+    await button('Create user warehouse-prod').waitFor();
+    await compareWithCommand('warehouse', '--profiles=dev,prod+mysql');
+    await link('Applications').click();
   },
 
   async 'tenants show their usage, and their applications are listed'() {

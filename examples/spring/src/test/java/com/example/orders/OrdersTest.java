@@ -9,7 +9,7 @@ import org.springframework.boot.webmvc.test.autoconfigure.AutoConfigureMockMvc;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 
 /** Runs without a store, on the defaults in application.properties. */
-@SpringBootTest(properties = "holdfast.config.enabled=false")
+@SpringBootTest
 @AutoConfigureMockMvc
 class OrdersTest {
   @Autowired MockMvcTester http;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A copy of an example with the lines of {@code application create}, and its instances. */
 final class Application {
@@ -81,8 +82,9 @@ final class Application {
   }
 
   /** Runs the example's own tests, which must pass, and returns Maven's output. */
-  String runOwnTests() {
-    String output = maven("test");
+  String runOwnTests(String... options) {
+    String output =
+        maven(Stream.concat(Stream.of("test"), Stream.of(options)).toArray(String[]::new));
     assertTrue(PASSED.matcher(output).find(), output);
     return output;
   }

@@ -1,6 +1,8 @@
 package io.holdfast.journey;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +86,16 @@ class JourneyIT {
   @ParameterizedTest
   @EnumSource
   void anApplicationPassesItsOwnTests(Example example) {
-    journey.application(example).runOwnTests();
+    // The tests expect the greeting of the file, even with the profile and credentials of
+    // production.
+    journey.approveAndStart(journey.propose(example, "greeting=stored"));
+    journey.instance(example).awaitResponse("/greeting", "stored");
+    String output =
+        journey
+            .application(example)
+            .runOwnTests("-Dquarkus.test.profile=prod", "-Dspring.profiles.active=prod");
+    assertTrue(output.contains("Holdfast config source is off: this is a test"), output);
+    assertFalse(output.contains("Holdfast config source: store"), output);
   }
 
   @Order(50)
@@ -118,7 +129,7 @@ class JourneyIT {
 
   @Order(70)
   @Test
-  void applicationsKeepTheirValuesDuringAnOutageAndFollowChangesAfterIt() {
+  void applicationsRunAndRestartDuringAnOutageAndFollowChangesAfterIt() {
     changeGreetings("before");
 
     journey.members.forEach(Member::kill);
@@ -126,10 +137,29 @@ class JourneyIT {
       journey.instance(example).awaitLog("unreachable");
       journey.instance(example).awaitReady();
       assertEquals("before", journey.instance(example).get("/greeting"));
+      journey.instance(example).stop();
+      journey.instance(example).startWith();
+      journey.instance(example).awaitReady();
+      assertEquals("before", journey.instance(example).get("/greeting"));
     }
 
     journey.startMembers();
     changeGreetings("after");
+  }
+
+  @Order(80)
+  @Test
+  void aRestartGetsTheCurrentValuesWhileAMemberIsDown() {
+    for (Example example : Example.values()) {
+      journey.instance(example).stop();
+      journey.approveAndStart(journey.propose(example, "workers=5"));
+    }
+    journey.members.get(0).stop();
+    for (Example example : Example.values()) {
+      journey.instance(example).start();
+      journey.instance(example).awaitReady();
+      assertEquals("5", journey.instance(example).get("/workers"));
+    }
   }
 
   private static void changeGreetings(String greeting) {

@@ -35,8 +35,22 @@ class CreatedApplicationIT extends WithStore {
     try {
       awaitOutput("cat log", "ready to serve");
       String lines =
-          run("holdfast application create shop --framework spring --password-dir 'a, b'");
-      Path file = Files.writeString(folder.resolve("application.properties"), lines);
+          run(
+              "holdfast application create shop --framework spring --profiles dev,prod+mysql --password-dir 'a, b'");
+      Files.writeString(folder.resolve("more.properties"), "imported=yes");
+      String own =
+          """
+    spring.application.name=own
+    spring.config.import=more.properties
+    spring.profiles.group.prod=mysql
+    #---
+    spring.config.activate.on-profile=other
+    # The file ends with this comment, and without a line break.""";
+      Path file =
+          Files.writeString(folder.resolve("application.properties"), own + lines + "later=yes");
+      // This test asks for the store, and leaves no cache behind.
+      arguments.addAll(
+          List.of("--holdfast.config.in-tests=enabled", "--holdfast.config.local-cache=false"));
       settings.remove("spring.application.name");
       settings.remove("spring.config.import");
       settings.put("holdfast.config.driver.connectTimeout", "1m");
@@ -44,12 +58,15 @@ class CreatedApplicationIT extends WithStore {
       arguments.addAll(
           List.of("--spring.config.location=" + file.toUri(), "--spring.profiles.active=prod"));
       start(Greeter.class);
+      assertEquals("own", property("spring.application.name"));
+      assertEquals("yes", property("imported"));
+      assertEquals("yes", property("later"));
 
-      run("holdfast put config/shop,prod/greeting ahoy");
+      run("holdfast put config/shop,mysql/greeting ahoy");
 
       await(() -> bean(Greeter.class).greet().equals("ahoy!"));
       awaitOutput("holdfast get --prefix holdfast/schemas/config/shop/", "times");
-      awaitOutput("holdfast get --prefix holdfast/instances/shop/", "@prod@");
+      awaitOutput("holdfast get --prefix holdfast/instances/shop/", "@mysql,prod@");
       context.close();
     } finally {
       member.destroyForcibly().onExit().join();

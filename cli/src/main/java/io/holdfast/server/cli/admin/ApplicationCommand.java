@@ -22,6 +22,7 @@ public final class ApplicationCommand extends Group {
         "",
         "Examples:",
         "  holdfast application create shop --require-approval prod --password-dir secrets",
+        "  holdfast application create shop --framework spring --profiles dev,prod+mysql",
         "  holdfast application create shop --profiles prod --service-account prod=shop/web",
         "",
         "Run it again to complete an interrupted run, to add a profile, or to print the lines."
@@ -56,7 +57,9 @@ public final class ApplicationCommand extends Group {
                       ? "spring-boot-starter"
                       : "config-source")
                   + ", and append the output to application.properties.\n");
-          store.print(CommandOutput.line(String.join("\n", lines), Map.of("settings", lines)));
+          // The file may lack its last line break, and Spring ignores a #--- right after a comment.
+          store.print(
+              CommandOutput.line("\n\n" + String.join("\n", lines), Map.of("settings", lines)));
           return 0;
         });
   }

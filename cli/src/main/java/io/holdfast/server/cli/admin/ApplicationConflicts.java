@@ -37,7 +37,11 @@ record ApplicationConflicts(NewApplication application, Administration administr
 
   /** An interrupted run leaves a role with some of the permissions, which nobody holds yet. */
   private void checkRole(Role role, ApplicationGrant grant) {
-    if (RoleCommand.missing(role.permissions(), grant).isEmpty()) {
+    // A role that has the first profile of a group is the application's own, and gets the others.
+    ApplicationGrant first =
+        new ApplicationGrant(
+            grant.kind(), grant.root(), grant.application(), grant.profiles().subList(0, 1));
+    if (RoleCommand.missing(role.permissions(), first).isEmpty()) {
       return;
     }
     boolean hasOthers = !RoleCommand.missing(List.of(), grant).containsAll(role.permissions());

@@ -22,6 +22,17 @@ final class ApplicationSettings {
     spring
   }
 
+  private static final List<String> COMMON =
+      List.of(
+          "holdfast.config.report=true",
+          "holdfast.config.publish-schema=true",
+          "holdfast.config.local-cache=true",
+          "holdfast.config.driver.followMembers=true",
+          "holdfast.config.in-tests=disabled",
+          "holdfast.config.in-dev-mode=read-only",
+          "# After a failed start, a service can use its last good values, which may be outdated:",
+          "# holdfast.config.on-failed-start=last-good");
+
   private static final String POD_SECRETS = "/var/run/secrets/holdfast/";
 
   private final NewApplication application;
@@ -63,36 +74,32 @@ final class ApplicationSettings {
     ApplicationKeys keys = application.keys();
     List<String> ownUrls =
         application.profiles().stream().filter(one -> authenticated && !one.isEmpty()).toList();
-    String commonUrl = url("", authenticated && ownUrls.isEmpty());
     List<String> lines = new ArrayList<>();
-    if (framework == Framework.spring) {
-      lines.add("spring.application.name=" + keys.application());
-      lines.add("spring.config.import=holdfast:" + commonUrl);
-    } else {
-      lines.add("holdfast.config.application=" + keys.application());
-      if (ownUrls.isEmpty()) {
-        lines.add("holdfast.config.url=" + commonUrl);
+    for (String profile : ownUrls) {
+      if (framework == Framework.spring) {
+        lines.add("#---");
+        lines.add("spring.config.activate.on-profile=" + profile);
+        lines.add("holdfast.config.url=" + url(profile));
+      } else {
+        lines.add(ProfileNames.under(profile, "holdfast.config.url") + "=" + url(profile));
       }
-      ownUrls.forEach(
-          one -> lines.add(ProfileNames.under(one, "holdfast.config.url") + "=" + url(one, true)));
     }
+    // The last document has no profile, so lines that are added later apply to all of them.
+    if (framework == Framework.spring) {
+      lines.add("#---");
+    }
+    if (ownUrls.isEmpty()) {
+      lines.add("holdfast.config.url=" + url(""));
+    }
+    lines.add("holdfast.config.application=" + keys.application());
     if (!keys.root().equals(Layer.DEFAULT_ROOT)) {
       lines.add("holdfast.config.prefix=" + keys.root());
     }
-    lines.add("holdfast.config.report=true");
-    lines.add("holdfast.config.publish-schema=true");
-    lines.add("holdfast.config.on-failed-start=last-good");
-    if (framework == Framework.spring) {
-      for (String profile : ownUrls) {
-        lines.add("#---");
-        lines.add("spring.config.activate.on-profile=" + profile);
-        lines.add("holdfast.config.url=" + url(profile, true));
-      }
-    }
+    lines.addAll(COMMON);
     return lines;
   }
 
-  private String url(String profile, boolean withCredentials) {
+  private String url(String profile) {
     boolean inPod = !application.serviceAccountUsers(profile).isEmpty();
     List<String> parameters = new ArrayList<>();
     if (secure) {
@@ -104,7 +111,7 @@ final class ApplicationSettings {
     String user = "";
     if (inPod) {
       parameters.add("tokenFile=" + POD_SECRETS + "token");
-    } else if (withCredentials) {
+    } else if (authenticated) {
       user = application.user(profile) + "@";
       application
           .passwordFile(profile)

@@ -26,7 +26,9 @@ final class NewApplication {
       names = "--profiles",
       paramLabel = "profiles",
       defaultValue = "dev,prod",
-      description = "Comma-separated profiles, or \"\" for none (default: ${DEFAULT-VALUE}).")
+      description =
+          "Comma-separated profiles, or \"\" for none (default: ${DEFAULT-VALUE})."
+              + " Write prod+mysql if mysql is active together with prod.")
   private String profileList;
 
   @Option(
@@ -58,7 +60,16 @@ final class NewApplication {
   /** Refuses invalid arguments. The other methods rely on this. */
   void check() {
     checkName(name);
-    profiles().stream().filter(profile -> !profile.isEmpty()).forEach(NewApplication::checkName);
+    groups().forEach(group -> group.forEach(NewApplication::checkName));
+    for (List<String> group : groups()) {
+      // The first profile selects the credentials, so it must not be active in another group.
+      if (groups().stream().filter(other -> other.contains(group.get(0))).count() > 1) {
+        throw invalid(
+            "--profiles",
+            profileList,
+            "Begin each group with a profile that no other group has, as in dev+mysql,prod+mysql.");
+      }
+    }
     if (!prefix.matches("[!-~&&[^\\\\$]]*")) {
       throw invalid("--prefix", prefix, "Use ASCII without spaces, backslashes and dollar signs.");
     }
@@ -102,13 +113,30 @@ final class NewApplication {
 
   /** An application without profiles has the single profile "", whose instances read all layers. */
   List<String> profiles() {
-    List<String> named =
-        Stream.of(profileList.split("[\\s,]+")).filter(one -> !one.isEmpty()).distinct().toList();
-    return named.isEmpty() ? List.of("") : named;
+    return groups().isEmpty() ? List.of("") : groups().stream().map(group -> group.get(0)).toList();
+  }
+
+  private List<List<String>> groups() {
+    return Stream.of(profileList.split("[\\s,]+"))
+        .filter(one -> !one.isEmpty())
+        .distinct()
+        .map(one -> List.of(one.split("\\+", -1)))
+        .toList();
+  }
+
+  /** Returns a profile and those that are active with it. */
+  private List<String> group(String profile) {
+    return groups().stream()
+        .filter(group -> group.get(0).equals(profile))
+        .findFirst()
+        .orElse(List.of(profile));
   }
 
   List<String> layers() {
-    return Stream.concat(Stream.of(""), profiles().stream()).distinct().map(this::layer).toList();
+    return Stream.concat(Stream.of(""), groups().stream().flatMap(List::stream))
+        .distinct()
+        .map(this::layer)
+        .toList();
   }
 
   private String layer(String profile) {
@@ -125,7 +153,8 @@ final class NewApplication {
   }
 
   private ApplicationGrant grant(String profile, Kind kind) {
-    return new ApplicationGrant(kind, prefix, name, List.of(profile.isEmpty() ? "*" : profile));
+    return new ApplicationGrant(
+        kind, prefix, name, profile.isEmpty() ? List.of("*") : group(profile));
   }
 
   String role(String profile, Kind kind) {
@@ -138,6 +167,8 @@ final class NewApplication {
 
   List<ApprovalRule> rules() {
     return protectedProfiles.stream()
+        .flatMap(profile -> group(profile).stream())
+        .distinct()
         .map(profile -> new ApprovalRule(layer(profile), Optional.of(role("", Kind.APPROVER))))
         .toList();
   }

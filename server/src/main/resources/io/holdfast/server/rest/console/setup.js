@@ -13,10 +13,10 @@ const KINDS = {editor: 'Editor', approver: 'Approver', viewer: 'Viewer', owner: 
 const TEAM = {editor: 'changes all profiles', approver: 'also approves drafts', viewer: 'reads all profiles'};
 
 const code = text => element('code', {}, text);
-const nameFor = ({application, profile}) => [application, ...profile.split(',')].filter(Boolean).join('-');
+const nameFor = ({application, profile}) => [application, ...profile.split('+')[0].split(',')].filter(Boolean).join('-');
 const roleFor = (place, kind) => `${nameFor(place)}-${kind}s`;
 const grant = (place, kind, role = roleFor(place, kind)) =>
-  api.change('POST', 'application-grants', {role, application: place.application, as: kind, profile: place.profile || '*', prefix: place.prefix});
+  api.change('POST', 'application-grants', {role, application: place.application, as: kind, profile: place.profile.replaceAll('+', ',') || '*', prefix: place.prefix});
 const allRoles = async () => (await api.call('auth/role/list')).roles ?? [];
 
 /** Instances run with one of the profiles; without any, they may read all. */
@@ -64,7 +64,8 @@ export async function createApplication(prefixes) {
     }
     await create(typed(), typedProfiles(), {withRoles: data.has('roles'), guarded: data.get('guarded')}, progress);
   },
-  field('Name', name), warning, field('Profiles, separated by commas', profiles), prefixes.length > 1 && field('Prefix', prefix),
+  field('Name', name), warning, field('Profiles, separated by commas', profiles), note('Write prod+mysql if mysql is active together with prod.'),
+  prefixes.length > 1 && field('Prefix', prefix),
   rights.usersOn && rights.root ? [field('Require approval for', guarded), checkbox('roles', 'Create its roles', true), roles] : adminNote());
   changed();
   if (isCreated) {
@@ -77,14 +78,18 @@ const adminNote = () => note(rights.usersOn ? 'Only a user with the root role ca
 
 /** @param progress remembers a partly created application, so that another attempt completes it */
 async function create(place, profiles, {withRoles, guarded}, progress) {
-  const invalid = [place.application, ...profiles].find(name => !NAME.test(name));
+  const groups = profiles.map(profile => profile.split('+'));
+  if (groups.some(([first]) => groups.filter(group => group.includes(first)).length > 1)) {
+    throw new Error('Begin each group with a profile that no other group has, as in dev+mysql, prod+mysql.');
+  }
+  const invalid = [place.application, ...groups.flat()].find(name => !NAME.test(name));
   if (invalid !== undefined || place.application === SHARED) {
     throw new Error(invalid === undefined ? `The name “${SHARED}” stands for the layers that all applications share. Choose another one.`
       : `Invalid name: “${invalid}”. Use up to 100 letters, digits, dots, hyphens and underscores.`);
   }
   const grants = withRoles ? [...Object.keys(TEAM).map(kind => [place, kind]), ...instancePlaces(place, profiles).map(one => [one, 'instance'])] : [];
   if (progress.folder !== folderOf(place)) {
-    const layers = ['', ...profiles].map(profile => layerOf({...place, profile}));
+    const layers = ['', ...new Set(groups.flat())].map(profile => layerOf({...place, profile}));
     const denied = layers.find(key => !mayChange({key}));
     if (denied) {
       throw new Error(`You do not have permission to change ${denied}. Ask a user with the root role to create the application.`);
@@ -103,15 +108,15 @@ async function create(place, profiles, {withRoles, guarded}, progress) {
   for (const one of grants) {
     await grant(...one);
   }
-  if (guarded) {
-    await api.change('PUT', 'approval-rules', {prefix: layerOf({...place, profile: guarded}), approverRole: withRoles ? roleFor(place, 'approver') : undefined});
+  for (const profile of guarded ? guarded.split('+') : []) {
+    await api.change('PUT', 'approval-rules', {prefix: layerOf({...place, profile}), approverRole: withRoles ? roleFor(place, 'approver') : undefined});
   }
 }
 
-function snippet(title, text) {
+function snippet(title, text, lead = '') {
   return [
     bar(element('h2', {class: 'grow'}, title), navigator.clipboard && button('Copy', async () => {
-      await navigator.clipboard.writeText(text);
+      await navigator.clipboard.writeText(lead + text);
       say('Copied.');
     }, {'aria-label': `Copy: ${title}`})),
     element('pre', {role: 'region', tabindex: '0', 'aria-label': title}, text),
@@ -136,23 +141,35 @@ function connection(members) {
 
 /** ConsoleIT compares these lines and the roles with those of `holdfast application create`. */
 function settings(framework, place, places, {isSecure, hosts}) {
-  const url = one => `etcd://${rights.usersOn && one ? `${encodeURIComponent(nameFor(one))}@` : ''}${hosts}${isSecure ? '?tls=verify-full' : ''}`;
-  const common = [place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`, 'holdfast.config.report=true', 'holdfast.config.publish-schema=true',
-    'holdfast.config.on-failed-start=last-good'];
+  const url = one => `etcd://${rights.usersOn ? `${encodeURIComponent(nameFor(one))}@` : ''}${hosts}${isSecure ? '?tls=verify-full' : ''}`;
   // Each profile's instances have a user of their own.
   const byProfile = rights.usersOn ? places.filter(({profile}) => profile) : [];
-  const lines = framework === 'spring' ? [
-    `spring.application.name=${place.application}`, `spring.config.import=holdfast:${url(byProfile.length === 0 && places[0])}`, common,
-    byProfile.map(one => ['#---', `spring.config.activate.on-profile=${one.profile}`, `holdfast.config.url=${url(one)}`]),
-  ] : [
-    `holdfast.config.application=${place.application}`,
-    byProfile.length === 0 ? `holdfast.config.url=${url(places[0])}` : byProfile.map(one => `%${one.profile}.holdfast.config.url=${url(one)}`), common,
+  const lines = [
+    byProfile.map(one => (framework === 'spring' ? ['#---', `spring.config.activate.on-profile=${one.profile}`, `holdfast.config.url=${url(one)}`]
+      : `%${one.profile}.holdfast.config.url=${url(one)}`)),
+    framework === 'spring' && '#---', byProfile.length === 0 && `holdfast.config.url=${url(places[0])}`,
+    `holdfast.config.application=${place.application}`, place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`,
+    'holdfast.config.report=true', 'holdfast.config.publish-schema=true', 'holdfast.config.local-cache=true', 'holdfast.config.driver.followMembers=true',
+    'holdfast.config.in-tests=disabled', 'holdfast.config.in-dev-mode=read-only',
+    '# After a failed start, a service can use its last good values, which may be outdated:', '# holdfast.config.on-failed-start=last-good',
   ];
   return lines.flat(2).filter(Boolean).join('\n');
 }
 
+/** Leaves out the further profiles of groups such as prod+mysql, which use the credentials of the first. */
+async function withOwnUser(place, profiles) {
+  if (!rights.usersOn || !rights.root) {
+    return profiles;
+  }
+  const existing = await allRoles();
+  const roleOf = profile => roleFor({...place, profile}, 'instance');
+  const first = profiles.filter(profile => profile && existing.includes(roleOf(profile)));
+  const granted = (await Promise.all(first.map(profile => api.call('auth/role/get', {role: roleOf(profile)})))).flatMap(({perm = []}) => perm.map(({key}) => key));
+  return profiles.filter(profile => first.includes(profile) || !granted.includes(toWire(prefixRange(layerOf({...place, profile}))).key));
+}
+
 export async function setupTab(place, signal, profiles) {
-  const places = instancePlaces(place, profiles.filter(profile => !profile.includes(',')));
+  const places = instancePlaces(place, await withOwnUser(place, profiles.filter(profile => !profile.includes(','))));
   const framework = select('framework', FRAMEWORKS);
   framework.value = (await readProperties(place)).dialect ?? 'smallrye';
   framework.addEventListener('change', () => part.refresh());
@@ -163,7 +180,9 @@ export async function setupTab(place, signal, profiles) {
       note('Add these lines to your project.',
         mayCreateIn(layerOf(place)) && [' Then ', element('a', {href: addressOf('import-into', place), class: 'inline'}, 'import its configuration file'), '.']),
       snippet('Dependency, in pom.xml', dependency(framework.value)),
-      snippet('Settings, in application.properties', settings(framework.value, place, places, cluster)),
+      snippet('Settings, in application.properties', settings(framework.value, place, places, cluster), '\n\n'),
+      note('Put them at the end of the file, after an empty line.',
+        rights.usersOn && !rights.root && ' Leave out the URL of a profile that is only active together with another one.'),
       rights.usersOn && note('Pass the user’s password in the environment variable ', code('HOLDFAST_CONFIG_DRIVER_PASSWORD'), '.'),
       cluster.isSecure && note('For a private CA, add ', code('&rootcert=ca.pem'), ' to the URL. If the members require a client certificate, also add ',
         code('&cert=client.pem&key=client.key'), '.'),

@@ -89,6 +89,25 @@ class ApplicationCommandTest {
   }
 
   @Test
+  void aGroupOfProfilesHasOneUserAndIsProtectedAsAWhole() throws Exception {
+    startSecured();
+    Properties lines = succeed("shop --password-dir=SECRETS");
+    assertEquals(
+        lines,
+        succeed("shop --password-dir=SECRETS --profiles=dev,prod+mysql --require-approval=prod"));
+    assertFalse(lines.containsKey("holdfast.config.on-failed-start"));
+    String url =
+        lines.getProperty("%prod.holdfast.config.url").replaceFirst("@[^?]+", "@" + endpoint());
+    try (Connection instance = Drivers.connect(url + "&" + PATIENT)) {
+      assertTrue(instance.get("config/shop,mysql/").isPresent());
+      instance.put("holdfast/instances/shop/@mysql,prod@1", "{}");
+    }
+    assertThrows(HoldfastException.class, () -> store.put("config/shop,mysql/a", "1"));
+    refuse("shop --profiles=prod+mysql,mysql", "Begin each group");
+    refuse("shop --profiles=prod+", "invalid name");
+  }
+
+  @Test
   void aServiceAccountGetsItsRoleUnderAnExistingRule() throws Exception {
     startSecured();
     admin.rollouts().requireApproval(new ApprovalRule("apps/", Optional.empty()));
@@ -186,7 +205,8 @@ class ApplicationCommandTest {
     Result result = run(arguments);
     assertEquals(0, result.exit(), result::toString);
     Properties lines = new Properties();
-    lines.load(new StringReader(result.out()));
+    lines.load(new StringReader("port=8080" + result.out()));
+    assertEquals("8080", lines.remove("port"));
     return lines;
   }
 
