@@ -50,7 +50,10 @@ final class StoreExtension implements BeforeAllCallback {
   private static final class Running
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     Running() {
-      start();
+      // The application of a Quarkus test already uses the store of Dev Services.
+      if (TestStore.running().isEmpty()) {
+        start();
+      }
     }
 
     @Override
