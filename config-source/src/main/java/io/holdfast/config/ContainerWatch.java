@@ -55,6 +55,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     configs.addAll(ofModules);
     for (HoldfastConfigSource source : sources) {
       MicroProfileStore store = source.store();
+      HiddenSources.warn(config, source);
       store.reads().starting();
       source.setReaders(follower.readers());
       store.saver().ifPresent(ValueSaver::leaveToFollower);

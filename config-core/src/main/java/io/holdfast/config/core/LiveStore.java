@@ -295,7 +295,9 @@ public abstract class LiveStore implements AutoCloseable {
 
   /** Uses the values of an earlier run, if there are any and the store has not come meanwhile. */
   private synchronized boolean startsFromSaved() {
-    if (saved.isEmpty() || loaded.getCount() == 0) {
+    // A refusal does not pass like an outage, so a job would work with old values for good.
+    boolean refused = settings.localCache() && !settings.startEmpty() && advice().isPresent();
+    if (saved.isEmpty() || refused || loaded.getCount() == 0) {
       return loaded.getCount() == 0;
     }
     snapshot = saved.get().snapshot();

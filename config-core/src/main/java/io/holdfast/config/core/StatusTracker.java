@@ -104,6 +104,12 @@ final class StatusTracker {
               : ". To restart with the last known values in future outages, set "
                   + ConfigSetting.LOCAL_CACHE.key()
                   + "=true";
+      if (settings.localCache() && advice.isPresent()) {
+        cache =
+            ". After a refusal, the local cache is used only if "
+                + ConfigSetting.SAVED_VALUES.key()
+                + " names its file";
+      }
       throw new IllegalStateException(
           reason
               + advice.orElseGet(() -> adviceAtStart(failure))

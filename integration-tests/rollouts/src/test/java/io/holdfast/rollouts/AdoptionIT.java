@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
@@ -20,8 +21,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,6 +156,57 @@ class AdoptionIT {
     startStore(1);
     variables.putAll(Map.of("HOLDFAST_CONFIG_URL", "", "MODE", "local"));
     runs("WARNING: Holdfast config source is off");
+  }
+
+  @Test
+  void refusedCredentialsAreNotAnOutage() throws IOException {
+    startStore(1);
+    runs(Shop.MODE_LINE + "first");
+    Administration all = Administration.of(store);
+    all.users().add("root", "new".toCharArray());
+    all.users().grantRole("root", "root");
+    all.users().enableAuthentication();
+    variables.putAll(
+        Map.of(
+            "HOLDFAST_CONFIG_DRIVER_USER",
+            "root",
+            "HOLDFAST_CONFIG_DRIVER_PASSWORD",
+            "old",
+            "STAGE",
+            "started"));
+    try (ShopProcess job = start(PlainJob.class)) {
+      assertEquals(1, job.finish(), job::log);
+      assertTrue(job.log().contains("After a refusal"), job::log);
+    }
+  }
+
+  /** It ranks between the files and the store. */
+  public static final class OwnSource implements ConfigSource {
+    private final Map<String, String> values =
+        Map.of("mode", "own", "workers", "4", CONFIG_ORDINAL, "150");
+
+    @Override
+    public Set<String> getPropertyNames() {
+      return values.keySet();
+    }
+
+    @Override
+    public String getValue(String name) {
+      return values.get(name);
+    }
+
+    @Override
+    public String getName() {
+      return "own";
+    }
+  }
+
+  @Test
+  void hidingASourceOfTheApplicationGivesAWarning() throws IOException {
+    startStore(1);
+    Path services = Files.createDirectories(folder.resolve("1/target/classes/META-INF/services"));
+    Files.writeString(services.resolve(ConfigSource.class.getName()), OwnSource.class.getName());
+    assertTrue(runs("OwnSource, such as mode. ").contains("holdfast.config.ordinal=149"));
   }
 
   /** Runs a container that ends as soon as it has started, and returns its log. */

@@ -56,7 +56,7 @@ public final class ApplicationCommand extends Group {
                   + (framework == ApplicationSettings.Framework.spring
                       ? "spring-boot-starter"
                       : "config-source")
-                  + ", and append the output to application.properties.\n");
+                  + ", and append the output to application.properties, in place of any earlier lines.\n");
           // The file may lack its last line break, and Spring ignores a #--- right after a comment.
           store.print(
               CommandOutput.line("\n\n" + String.join("\n", lines), Map.of("settings", lines)));
