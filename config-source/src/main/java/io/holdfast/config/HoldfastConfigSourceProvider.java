@@ -147,8 +147,11 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
 
   private static HoldfastConfigSource source(ClassLoader loader, SourceSettings settings) {
     MicroProfileStore store = LiveStores.acquire(loader, settings);
-    return RuntimeKind.hasSmallRye()
-        ? ProvenanceConfigSource.of(store, settings.ordinal())
+    if (RuntimeKind.hasSmallRye()) {
+      return ProvenanceConfigSource.of(store, settings.ordinal());
+    }
+    return RuntimeKind.isHelidon()
+        ? new HelidonConfigSource(store, settings.ordinal())
         : new HoldfastConfigSource(store, settings.ordinal());
   }
 

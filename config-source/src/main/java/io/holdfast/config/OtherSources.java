@@ -98,7 +98,7 @@ final class OtherSources implements SettingSources {
 
   /** Helidon discovers its {@code application.yaml} as if it were a source of a third party. */
   private static List<ConfigSource> ofHelidon(ClassLoader loader) {
-    if (!ConfigProviderResolver.instance().getClass().getName().startsWith("io.helidon.")) {
+    if (!RuntimeKind.isHelidon()) {
       return List.of();
     }
     return ServiceLoader.load(ConfigSourceProvider.class, loader).stream()

@@ -56,6 +56,10 @@ final class RuntimeKind {
     return false;
   }
 
+  static boolean isHelidon() {
+    return ConfigProviderResolver.instance().getClass().getName().startsWith("io.helidon.");
+  }
+
   static boolean isQuarkus() {
     return find(LAUNCH_MODE).isPresent();
   }

@@ -59,6 +59,21 @@ class OnHelidonIT extends PortableCases {
             .toList());
   }
 
+  @Test
+  @Order(RESTARTS)
+  void aStoredListOfSocketsIsRead() throws IOException {
+    put(OWN + "server.sockets[0].name", "extra");
+    put(OWN + "server.sockets[0].host", "127.0.0.1");
+    try {
+      restartApplication();
+      assertFalse(application.logLines("socket 'extra'").isEmpty(), application.log());
+    } finally {
+      connection.delete(OWN + "server.sockets[0].name");
+      connection.delete(OWN + "server.sockets[0].host");
+      restartApplication();
+    }
+  }
+
   @Override
   void checkWrites(JsonObject schema) {
     for (String write :
