@@ -111,7 +111,7 @@ class TlsFilesTest {
         Files.writeString(directory.resolve("own.password"), TestKeys.PASSWORD + "\r\n");
     Files.copy(directory.resolve("stranger.p12"), own);
     String files = "rootcert=server.pem&cert=own.p12&keyPasswordFile=own.password";
-    try (Connection connection = connect(member, "", files)) {
+    try (Connection connection = connect(member, "", files + "&requestTimeout=10s")) {
       assertThrows(HoldfastException.class, () -> connection.get("a"));
       Files.writeString(password, "another");
       Files.write(own, encrypted("client", "another"));
