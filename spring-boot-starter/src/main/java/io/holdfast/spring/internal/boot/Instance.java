@@ -169,7 +169,7 @@ final class Instance {
         one ->
             one.started(
                 updater.contexts(),
-                () -> Readiness.checks(updater.contexts(), this::areAllReady),
+                () -> Readiness.checks(updater.contexts()),
                 target ->
                     source.unrecorded(
                         () -> SpringSchema.build(beans, target, source.provenance()))));

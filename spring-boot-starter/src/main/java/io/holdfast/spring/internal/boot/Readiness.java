@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
@@ -27,14 +26,13 @@ final class Readiness {
   private Readiness() {}
 
   /** Each check covers the contexts that exist when it runs. */
-  static List<ReadinessCheck> checks(Contexts contexts, BooleanSupplier started) {
+  static List<ReadinessCheck> checks(Contexts contexts) {
     return List.of(
         new ReadinessCheck(
             "readinessState",
             () ->
                 new ReadinessCheck.Response(
-                    "readinessState",
-                    states(contexts).allMatch(one -> isReady(one, started.getAsBoolean())))),
+                    "readinessState", states(contexts).allMatch(Readiness::isReady))),
         new ReadinessCheck(
             "liveness",
             "livenessState",
@@ -47,9 +45,9 @@ final class Readiness {
   }
 
   /** Boot publishes no state while a runner works. */
-  private static boolean isReady(ApplicationAvailability states, boolean started) {
+  private static boolean isReady(ApplicationAvailability states) {
     ReadinessState state = states.getState(ReadinessState.class);
-    return state == null ? started : state == ReadinessState.ACCEPTING_TRAFFIC;
+    return state == null || state == ReadinessState.ACCEPTING_TRAFFIC;
   }
 
   /** Boot never marks the context of a library as ready. */
