@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Holds the table of {@code docs/java/config-source.md} to the list of settings. Run with {@code
- * -Dholdfast.docs.update=true} to write the table anew.
+ * -Dholdfast.docs.update=true} to regenerate the table.
  */
 @Tag("unit")
 class SettingsPageTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Holds {@code docs/java/driver-properties.md} to the list of properties. Run with {@code
- * -Dholdfast.docs.update=true} to write the page anew.
+ * -Dholdfast.docs.update=true} to regenerate the page.
  */
 @Tag("unit")
 class DriverPropertiesPageTest {

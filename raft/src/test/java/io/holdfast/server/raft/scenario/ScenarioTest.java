@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Replays the scenarios of {@code src/test/resources/raft/scenario}. Each is a text to be read: a
  * comment says what it shows, lines with "&gt; " are commands, the indented lines below are what
- * the cores did. {@code -Dholdfast.docs.update=true} writes them anew, to be reviewed as a diff.
+ * the cores did. {@code -Dholdfast.docs.update=true} regenerates them, to be reviewed as a diff.
  */
 @Tag("unit")
 class ScenarioTest {
