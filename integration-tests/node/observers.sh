@@ -54,7 +54,7 @@ await_members() {
 pods_return() { # pods_return APPLICATION PATH TEXT
   local address addresses
   addresses=$(kubectl -n shop get pods -l "app=$1" -o 'jsonpath={.items[*].status.podIP}')
-  expect '^[0-9.]+ [0-9.]+$' "$addresses" || return
+  expect '^[0-9.]+( [0-9.]+)+$' "$addresses" || return
   for address in $addresses; do expect "^$3\$" "$(fetch -H 'Accept: text/plain' "$address:8080/$2")" || return; done
 }
 

@@ -2,18 +2,18 @@
 # The steps of the node drill. Those from "doctor" to "secrets" need "guide" and "spring" first, and can be repeated.
 
 steps=(base_images server_image application_images guide spring doctor console rolling_update killed_leader lost_volume
-  rollouts restore doctor secrets own_secrets kustomize)
+  rollouts restarts restore doctor secrets own_secrets kustomize)
 
 # The variables of the guide.
 export REGISTRY=localhost CHART=$root/target/packages/holdfast-$version.tgz BACKUP_CLASS=shared
 
-block() { # block HEADING LANGUAGE: the first such code block under a heading of the manual
+block() { # block HEADING LANGUAGE [PAGE]: the first such code block under a heading of the manual
   awk -v heading="$1" -v fence="\`\`\`$2" '
     copying && /^```/ { exit }
     copying { print }
     !copying && sub(/^#+ /, "") { inside = $0 == heading }
     inside && $0 == fence { copying = 1 }
-    END { exit !copying }' "$root/docs/operations/kubernetes.md"
+    END { exit !copying }' "$root/docs/operations/${3:-kubernetes}.md"
 }
 
 run_block() {
@@ -175,6 +175,45 @@ roll_out_to_both() {
 step_rollouts() {
   forward_port
   observed roll_out_to_both
+}
+
+restart_counts() { kubectl -n shop get pods -l "app=$1" -o json | jq -r '[.items[].status.containerStatuses[0].restartCount] | sort | join(" ")'; }
+has_restart_counts() { expect "^$2\$" "$(restart_counts "$1")"; }
+
+# The command that starts the rollout returns at once, and the one that waits only reads.
+roll_out_by_exits() { # roll_out_by_exits APPLICATION PROPERTY=VALUE
+  local draft=$1-$EPOCHSECONDS
+  "$root/holdfast" draft create "$draft" --application "$1" --set "$2" &&
+    "$root/holdfast" rollout start "$draft" --stages 1,100% --bake 5s --restart &&
+    timeout 15m "$root/holdfast" rollout status "$draft" --wait
+}
+
+restart_both() {
+  local application number=$((EPOCHSECONDS % 10000 + 2))
+  for application in shop orders; do
+    roll_out_by_exits "$application" "workers=$number"
+    pods_return "$application" workers "$number"
+    await has_restart_counts "$application" '1 1 1'
+    refused 'rolled back.*failed to start' roll_out_by_exits "$application" workers=0
+    pods_return "$application" workers "$number"
+    await has_restart_counts "$application" '1 1 3'
+  done
+}
+
+step_restarts() {
+  local application
+  block Kubernetes yaml restarts >shop.patch
+  sed 's/shop/orders/; s:/q/health/ready:/actuator/health/readiness:' shop.patch >orders.patch
+  for application in shop orders; do
+    # New pods have no restarts to count.
+    kubectl -n shop scale "deployment/$application" --replicas 0
+    await has_restart_counts "$application" ''
+    kubectl -n shop patch "deployment/$application" --patch-file "$application.patch"
+    kubectl -n shop rollout status "deployment/$application" --timeout 10m
+    await has_restart_counts "$application" '0 0 0'
+  done
+  forward_port
+  observed restart_both
 }
 
 is_archived() { expect '^holdfast_archive_pending_bytes 0(\.0)?$' "$(metrics "$1")"; }

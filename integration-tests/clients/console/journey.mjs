@@ -2,7 +2,7 @@
 import {become, button, confirm, dialog, link, look, main, open, page, play, requestApproval, see, signIn} from './visitor.mjs';
 
 const APPLICATIONS = ['shop', 'orders'];
-const [password, greeting] = process.argv.slice(-2);
+const [password, greeting, restartDraft] = process.argv.slice(-3);
 
 await play({
   async 'the editor proposes a change for each application'() {
@@ -31,11 +31,21 @@ await play({
       await confirm('Approve');
       await see('Approved by');
       await button('Start', main).click();
+      await dialog.getByRole('checkbox', {name: 'Restart', checked: false}).waitFor();
       await dialog.getByLabel('Bake time per stage').fill('0');
       await confirm('Start');
       await see('completed', main.locator('.title'));
       await see('Passed', main.getByRole('list', {name: 'Stages'}));
       await look(`${application}-rollout`);
     }
+  },
+
+  async 'a property that is read at startup gets a rollout with restarts'() {
+    await link('Rollouts').first().click();
+    await link(restartDraft).click();
+    await see(/take effect only when an instance starts/, main);
+    await button('Start', main).click();
+    await dialog.getByRole('checkbox', {name: 'Restart', checked: true}).waitFor();
+    await look('restart-proposed');
   },
 });

@@ -18,6 +18,7 @@ import io.holdfast.server.cli.access.Terminal;
 import io.holdfast.server.cli.content.ExpandedSecrets;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -177,6 +178,7 @@ public final class PutCommand implements Callable<Integer>, Step {
   private int put(Connection store, PutRequest request) {
     PutResult result = literal ? putIn(store.txn(withLiteralType(request))) : store.put(request);
     warn(store, request.value());
+    RestartAdvice.afterPut(store, key, result.revision()).ifPresent(this::note);
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));

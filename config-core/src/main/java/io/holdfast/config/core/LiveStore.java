@@ -240,7 +240,7 @@ public abstract class LiveStore implements AutoCloseable {
   private Optional<Participant> newParticipant() {
     return report
         .filter(instance -> settings.rollouts())
-        .map(instance -> new Participant(connection, instance, new Overlaid()));
+        .map(own -> new Participant(connection, own, new Overlaid(), settings.restart()));
   }
 
   public RolloutMembership rollouts() {

@@ -1,6 +1,7 @@
 package io.holdfast.config.core;
 
 import io.holdfast.config.core.rollout.JvmExit;
+import io.holdfast.config.core.rollout.RequestedExit;
 import java.util.Optional;
 
 /** Tells a job, which its main method ends, from a service, which is stopped from outside. */
@@ -20,6 +21,7 @@ final class MainProgram {
 
   /** Call this on the thread that stops the application. */
   static boolean endsByItself() {
-    return JvmExit.hasBegun() ? JvmExit.isByMainThread() : className().isPresent();
+    return !RequestedExit.hasBegun()
+        && (JvmExit.hasBegun() ? JvmExit.isByMainThread() : className().isPresent());
   }
 }

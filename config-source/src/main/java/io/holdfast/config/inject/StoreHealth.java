@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.rollout.RequestedExit;
 import io.holdfast.config.core.status.HealthData;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
@@ -10,9 +11,9 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Tells how old the configuration may be, what has rejected a change, and what needs a restart.
- * Always up: an application that runs with the last good values must not be taken out of service
- * for it.
+ * Tells how old the configuration may be, what has rejected a change, and what needs a restart. It
+ * is down only before a restart by a rollout: an application that runs with the last good values
+ * must not be taken out of service for it.
  *
  * <p>Made a bean only where MicroProfile Health is present.
  */
@@ -37,7 +38,8 @@ public class StoreHealth implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    HealthCheckResponseBuilder response = HealthCheckResponse.named("holdfast-config").up();
+    HealthCheckResponseBuilder response =
+        HealthCheckResponse.named("holdfast-config").status(!RequestedExit.hasBegun());
     HealthData.of(following)
         .forEach(
             (name, value) -> {

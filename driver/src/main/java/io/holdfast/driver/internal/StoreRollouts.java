@@ -201,6 +201,18 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Rollout start(String name, Plan plan) {
+    return start(name, plan, RolloutOptionsRequest.newBuilder());
+  }
+
+  @Override
+  public Rollout startAndRestart(String name, Plan plan, boolean allowDowntime) {
+    return start(
+        name,
+        plan.withRestart(plan.startTimeout()),
+        RolloutOptionsRequest.newBuilder().setAutomatic(true).setAllowDowntime(allowDowntime));
+  }
+
+  private Rollout start(String name, Plan plan, RolloutOptionsRequest.Builder options) {
     RolloutStartRequest start =
         RolloutStartRequest.newBuilder()
             .setName(name)
@@ -215,7 +227,7 @@ final class StoreRollouts implements Rollouts {
     return change(
         "start",
         RolloutsGrpc.getStartWithOptionsMethod(),
-        RolloutOptionsRequest.newBuilder()
+        options
             .setStart(start)
             .setRestart(plan.restart())
             .setRequireTried(plan.requireTried())

@@ -167,7 +167,8 @@ public record Rollout(
    * Rollouts#get} has it. Property names require read permission on the changed layers, and on the
    * instances' reports or layers.
    *
-   * @param waitingFor while it is in progress: for people, such as "a report from shop-1"
+   * @param waitingFor while it is in progress or still restarts instances: for people, such as "a
+   *     report from shop-1"
    * @param evidence only from {@link Rollouts#get}: up to 100 entries, the applied ones last; 20
    *     once it has ended
    * @param unread the changed properties that no chosen instance has read

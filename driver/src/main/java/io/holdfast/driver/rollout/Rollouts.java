@@ -102,6 +102,17 @@ public interface Rollouts {
   /** Publishes a draft, or one that was rolled back. Does not wait for the stages. */
   Rollout start(String name, Plan plan);
 
+  /**
+   * Starts a plan with {@link Plan#restart}, and has the leader restart the instances that run with
+   * {@code holdfast.config.restart=exit}. A member of an earlier release restarts none.
+   *
+   * @param allowDowntime whether the last ready instance may be restarted too
+   */
+  default Rollout startAndRestart(String name, Plan plan, boolean allowDowntime) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
+  }
+
   /** Stops the bake time and further stages. A failure still rolls it back. */
   Rollout pause(String name);
 

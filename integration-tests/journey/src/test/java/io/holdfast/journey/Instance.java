@@ -17,7 +17,7 @@ final class Instance extends Service {
   static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   /** Beside other tests, a first handshake and sign-in can outlast the default timeouts. */
-  private static final List<String> LONG_TIMEOUTS =
+  static final List<String> LONG_TIMEOUTS =
       List.of(
           "-Dholdfast.config.startup-timeout=2m",
           "-Dholdfast.config.driver.connectTimeout=1m",

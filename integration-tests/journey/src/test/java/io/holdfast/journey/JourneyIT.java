@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -104,7 +105,10 @@ class JourneyIT {
     for (Example example : Example.values()) {
       journey.instance(example).awaitLog("published the schema");
     }
-    journey.visit("journey", Journey.PASSWORD, "welcome");
+    String draft = journey.propose(Example.SPRING, "workers=3");
+    journey.approver.run("holdfast draft approve " + draft);
+    journey.visit("journey", Journey.PASSWORD, "welcome", draft);
+    journey.editor.run("holdfast draft delete " + draft);
     for (Example example : Example.values()) {
       journey.instance(example).awaitResponse("/greeting", "welcome");
     }
@@ -160,6 +164,37 @@ class JourneyIT {
       journey.instance(example).awaitReady();
       assertEquals("5", journey.instance(example).get("/workers"));
     }
+  }
+
+  @Order(900)
+  @ParameterizedTest
+  @EnumSource
+  void aRolloutRestartsTheInstancesAndAFailedStartReachesOnlyOne(Example example) {
+    Supervisor supervisor = new Supervisor(journey.application(example));
+    String good = journey.propose(example, "workers=12");
+    journey.editor.run(
+        "until [ $(holdfast rollout status %s | grep -c '^supervised.* waiting') = 3 ]; do sleep 1; done"
+            .formatted(good));
+    String options = "--restart --stages 1,100% --bake 1s";
+    assertEquals(
+        List.of(75, 75, 75),
+        supervisor.during(
+            () -> {
+              journey.approveAndStart(good, options);
+              journey.editor.run("holdfast rollout status --wait " + good);
+            }));
+    assertEquals(List.of("12", "12", "12"), supervisor.responses("/workers"));
+
+    String bad = journey.propose(example, "workers=0");
+    assertEquals(
+        List.of(75, 1),
+        supervisor.during(
+            () -> {
+              journey.approveAndStart(bad, options);
+              assertEquals(
+                  7, journey.editor.attempt("holdfast rollout status --wait " + bad).exitCode());
+            }));
+    assertEquals(List.of("12", "12", "12"), supervisor.responses("/workers"));
   }
 
   private static void changeGreetings(String greeting) {

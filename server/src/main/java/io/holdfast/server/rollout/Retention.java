@@ -36,7 +36,7 @@ public final class Retention {
     String scope = added.scope();
     int ofScope = 0;
     for (Summary other : others) {
-      if (!other.hasEnded()) {
+      if (!other.hasEnded() || other.restarting()) {
         continue;
       }
       boolean own = sameAuthor(added, other);

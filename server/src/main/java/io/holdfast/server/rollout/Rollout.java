@@ -5,6 +5,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
+import io.holdfast.server.rollout.machine.Turn;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
@@ -90,6 +91,14 @@ public record Rollout(
 
   public boolean isActive() {
     return state == State.ACTIVE;
+  }
+
+  /** Whether the leader may restart an instance for it, or still waits for a replacement. */
+  public boolean isRestarting() {
+    Turn.Phase phase = run.turn().phase();
+    return run.isAutomatic()
+        && phase != Turn.Phase.ENDED
+        && (state != State.COMPLETED || phase != Turn.Phase.IDLE);
   }
 
   public boolean hasEnded() {

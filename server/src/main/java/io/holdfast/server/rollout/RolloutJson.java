@@ -11,12 +11,14 @@ import com.google.common.collect.Maps;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.rollout.RestartConsent;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
+import io.holdfast.server.rollout.machine.Turn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,9 @@ public final class RolloutJson {
 
   /** For a run with options. A release that would ignore them does not read it. */
   private static final int FORMAT_WITH_OPTIONS = 2;
+
+  /** For a run whose instances the leader restarts. */
+  private static final int FORMAT_WITH_EXITS = 3;
 
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int ENTRIES_MAX = 64;
@@ -65,7 +70,8 @@ public final class RolloutJson {
 
   public static byte[] write(Rollout rollout, long decidedRevision) {
     boolean plain = rollout.run().options().equals(Run.Options.NONE);
-    return bytes(new Versioned(plain ? FORMAT : FORMAT_WITH_OPTIONS, rollout, decidedRevision));
+    int format = rollout.run().isAutomatic() ? FORMAT_WITH_EXITS : FORMAT_WITH_OPTIONS;
+    return bytes(new Versioned(plain ? FORMAT : format, rollout, decidedRevision));
   }
 
   /** The report of an instance that has joined, until it writes its own. */
@@ -94,10 +100,14 @@ public final class RolloutJson {
     }
   }
 
-  /** Turns the record of a rollout in progress into that of its draft, without parsing it. */
+  /**
+   * Turns the record of a rollout in progress into that of its draft, without parsing it. A
+   * rollback loses its restarts.
+   */
   public static byte[] notStarted(byte[] record) {
     return new String(record, StandardCharsets.ISO_8859_1)
         .replace("\"state\":\"ACTIVE\"", "\"state\":\"DRAFT\"")
+        .replaceFirst("\"exits\":\"\\w+\"", "\"exits\":\"NONE\"")
         .getBytes(StandardCharsets.ISO_8859_1);
   }
 
@@ -116,11 +126,14 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/start/signature"), "subject", "");
       addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);
       addDefault(tree.at("/rollout/run"), "places", Run.Places.NONE);
+      addDefault(tree.at("/rollout/run"), "turn", Turn.NONE);
+      addDefault(tree.at("/rollout/run/options"), "exits", Run.Exits.NONE);
       addDefault(tree.at("/rollout"), "findings", Findings.NONE);
       addDefault(tree, "decidedRevision", pair.modRevision() - 1);
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
       return stored != null
-              && (stored.format() == FORMAT || stored.format() == FORMAT_WITH_OPTIONS)
+              && stored.format() >= FORMAT
+              && stored.format() <= FORMAT_WITH_EXITS
               && isUsable(stored.rollout())
           ? Optional.of(pausedIfRestored(stored, restoredRevision))
           : unreadable(Key.of(pair.key()));
@@ -131,9 +144,12 @@ public final class RolloutJson {
 
   private static Rollout pausedIfRestored(Versioned stored, long restoredRevision) {
     Rollout rollout = stored.rollout();
-    return rollout.isActive() && stored.decidedRevision() < restoredRevision
-        ? rollout.at(rollout.run().withPaused(true), rollout.updatedMillis())
-        : rollout;
+    if (stored.decidedRevision() >= restoredRevision) {
+      return rollout;
+    }
+    Run run = rollout.isActive() ? rollout.run().withPaused(true) : rollout.run();
+    return rollout.at(
+        run.with(run.turn().withRestored(rollout.isRestarting())), rollout.updatedMillis());
   }
 
   /** For a field that earlier releases ignore, and do not write. */
@@ -184,7 +200,21 @@ public final class RolloutJson {
                 .toList(),
             report.path("starting").asBoolean(),
             report.path("stopping").asBoolean(),
-            trials(report.path("rollouts"))));
+            trials(report.path("rollouts")),
+            Optional.of(report.path("restart"))
+                .filter(JsonNode::isObject)
+                .map(RolloutJson::answer)));
+  }
+
+  private static RestartConsent.Answer answer(JsonNode answer) {
+    String consent = answer.path("consent").asText();
+    return Assignment.ID.matcher(consent).matches()
+        ? new RestartConsent.Answer(
+            text(answer.path("run").asText()),
+            answer.path("check").asInt(),
+            answer.path("ready").asBoolean(),
+            consent)
+        : RestartConsent.Answer.NONE;
   }
 
   /** Returns the properties for which the instance has started with their last good values. */

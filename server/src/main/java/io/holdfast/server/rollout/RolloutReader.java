@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout;
 
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
@@ -200,6 +201,17 @@ public record RolloutReader(StoreView view) {
                 .filter(wanted)
                 .ifPresent(assignments::add));
     return assignments;
+  }
+
+  public List<RestartRequest> restartRequests(Rollout rollout) {
+    List<RestartRequest> requests = new ArrayList<>();
+    forEach(
+        Assignment.PREFIX + rollout.place().readers(),
+        pair ->
+            RestartRequest.parse(text(pair.key()), text(pair.value()))
+                .filter(one -> one.run().equals(rollout.run().id()))
+                .ifPresent(requests::add));
+    return requests;
   }
 
   /** The IDs of the instances that have started with a draft's changes. */

@@ -14,6 +14,7 @@ public record Summary(
     Rollout.State state,
     boolean paused,
     boolean restart,
+    boolean restarting,
     long updatedMillis) {
   public static final Comparator<Summary> NEWEST_FIRST =
       Comparator.comparingLong(Summary::modRevision).reversed();
@@ -32,11 +33,17 @@ public record Summary(
         one.state(),
         one.run().paused(),
         one.run().options().restart(),
+        one.isRestarting(),
         one.updatedMillis());
   }
 
   public boolean isActive() {
     return state == Rollout.State.ACTIVE;
+  }
+
+  /** Whether the leader has steps to take for it. */
+  public boolean isDriven() {
+    return isActive() || restarting;
   }
 
   public boolean hasEnded() {

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout;
 
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
@@ -116,6 +117,12 @@ public final class Transaction {
 
   private static Key startedWith(Rollout rollout, Instance instance) {
     return Key.of(RolloutKeys.startedWith(rollout.draft().id()) + instance.id());
+  }
+
+  public Transaction request(List<RestartRequest> written, List<RestartRequest> deleted) {
+    written.forEach(one -> put(Key.of(one.key()), utf8(one.value())));
+    deleted.forEach(one -> deleteIfPresent(Key.of(one.key())));
+    return this;
   }
 
   public Transaction unassign(Rollout rollout) {

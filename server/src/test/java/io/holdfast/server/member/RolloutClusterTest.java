@@ -4,6 +4,7 @@ import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static io.holdfast.server.member.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,6 +93,30 @@ class RolloutClusterTest {
       String refusal =
           assertThrows(StoreException.class, () -> createDraft(cluster.member(0))).getMessage();
       assertTrue(refusal.contains("for drafts and rollouts, member m2 ("), refusal);
+    }
+  }
+
+  @Test
+  void automaticRestartsWaitForTheLastMemberToBeUpgraded() throws Exception {
+    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
+      cluster.startMember(0);
+      cluster.startMember(1);
+      cluster.startMember(2, Environments.atLevel(FeatureLevel.RESERVE));
+      cluster.awaitJoined();
+      Member member = cluster.member(0);
+      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.RESERVE);
+      createDraft(member);
+      Run.Options automatic = new Run.Options(true, false, 0, Run.Exits.ANY);
+      Callable<?> start =
+          () -> await(rollouts(member).start(NOBODY, NAME, Stage.parse("1", 0), 0, automatic));
+      String report = "{\"id\":\"1\",\"prefixes\":[\"config/shop/\"]";
+      cluster.put(0, "holdfast/instances/shop/1", report + ",\"restart\":{}}");
+      String refusal = assertThrows(StoreException.class, start::call).getMessage();
+      assertTrue(refusal.contains("for automatic restarts, member m2 ("), refusal);
+
+      cluster.put(0, "holdfast/instances/shop/1", report + "}");
+      start.call();
+      assertFalse(await(rollouts(member).get(NOBODY, NAME)).body().rollout().run().isAutomatic());
     }
   }
 

@@ -8,6 +8,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.RestartRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +21,20 @@ public record Reports(Connection store, String application) {
   /** An instance that runs with the stored values. */
   public void announce(String id) {
     write(id, "", "");
+  }
+
+  /** An instance with holdfast.config.restart=exit that has not been asked anything. */
+  public void offerExit(String id) {
+    write(id, "'restart':{},", "");
+  }
+
+  /** Answers that it is ready, with its ID as the consent. */
+  public void answerCheck(RestartRequest check) {
+    write(
+        check.instance(),
+        "'restart':{'run':'%s','check':%d,'ready':true,'consent':'%s'},"
+            .formatted(check.run(), check.check(), check.instance()),
+        "");
   }
 
   /** Answers an assignment; an empty failure means that the instance is ready. */

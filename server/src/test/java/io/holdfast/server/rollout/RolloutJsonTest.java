@@ -74,6 +74,32 @@ class RolloutJsonTest {
   }
 
   @Test
+  void aRestartOfFormatTwoOpensAndAsksNoInstanceToExit() {
+    String options =
+        "\"options\":{\"restart\":true,\"requireTried\":false,\"startTimeoutMillis\":9},";
+    Rollout rollout =
+        read(
+            EARLIER
+                .replace("\"format\":1", "\"format\":2")
+                .replace("\"paused\"", options + "\"paused\""));
+    assertEquals(new Run.Options(true, false, 9), rollout.run().options());
+    assertFalse(rollout.isRestarting());
+  }
+
+  @Test
+  void automaticRestartsHaveFormatThreeAndSurviveNeitherAMirrorNorARestore() {
+    Run run = Run.of("1", Stage.parse("1", 0), 1, new Run.Options(true, false, 1, Run.Exits.ANY));
+    Rollout rollout = read(EARLIER).at(run, 1).ended(Rollout.State.ROLLED_BACK, "aborted", 1);
+    byte[] record = RolloutJson.write(rollout, 1);
+    assertTrue(new String(record, UTF_8).startsWith("{\"format\":3,"));
+    assertEquals(rollout, read(new String(record, UTF_8)));
+    assertTrue(rollout.isRestarting());
+    assertFalse(read(new String(RolloutJson.notStarted(record), UTF_8)).isRestarting());
+    KeyValue pair = new KeyValue(RolloutKeys.record("pool").bytes(), 1, 2, 1, record, 0);
+    assertTrue(RolloutJson.rollout(pair, 10).orElseThrow().run().turn().restored());
+  }
+
+  @Test
   void aRunWithOptionsHasFormatTwo() {
     Run run = Run.of("1", List.of(new Stage("50%", 0)), 1, new Run.Options(true, true, 1)).begun(4);
     Rollout rollout = read(EARLIER).at(run, 1);

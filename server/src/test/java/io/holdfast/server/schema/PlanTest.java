@@ -12,6 +12,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.Previewer;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +110,19 @@ class PlanTest {
             set("shop/quarkus.a.kind", "h2"),
             set("shop/quarkus.a.level", "INFO"),
             set("shop/quarkus.a.port", "80")));
+    assertEquals(Optional.empty(), adviceAfterPut("shop/quarkus.a.level", "INFO"));
+    for (String port : List.of("80", "81")) {
+      assertTrue(
+          adviceAfterPut("shop/quarkus.a.port", port)
+              .orElseThrow()
+              .contains("quarkus.a.port is read only at startup; restart"));
+    }
+    assertEquals(Optional.empty(), adviceAfterPut("shop/quarkus.a.port", "81"));
+  }
+
+  private Optional<String> adviceAfterPut(String key, String value) {
+    long revision = store.connection().put(root + key, value).revision();
+    return RestartAdvice.afterPut(store.connection(), root + key, revision);
   }
 
   @Test

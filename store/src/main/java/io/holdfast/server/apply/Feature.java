@@ -21,7 +21,9 @@ public enum Feature {
   /** Members below the level cannot read the commands. */
   SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features()),
   /** A purge on a member below the level would leave the values of starts. */
-  STARTS(FeatureLevel.RESERVE, "the last good start");
+  STARTS(FeatureLevel.RESERVE, "the last good start"),
+  /** A member below the level cannot read the record of such a rollout. */
+  RESTARTS(FeatureLevel.RESTARTS, "automatic restarts");
 
   private final FeatureLevel level;
   private final String title;

@@ -30,10 +30,12 @@ public enum FeatureLevel {
   /** Encrypted applications, purges that reach drafts, and an undo log that evicts by owner. */
   SECRETS(7, "+7+seal+roles+companions", "encrypted applications and complete purges"),
   /** Log entries that are applied although the NOSPACE alarm is active. */
-  RESERVE(8, "+8+seal+roles+companions", "rollbacks in a full store");
+  RESERVE(8, "+8+seal+roles+companions", "rollbacks in a full store"),
+  /** Rollouts whose leader asks instances to exit. */
+  RESTARTS(9, "+9+seal+roles+companions", "automatic restarts");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = RESERVE;
+  public static final FeatureLevel LATEST = RESTARTS;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");

@@ -18,6 +18,7 @@ import io.holdfast.server.cli.content.DraftSource;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Previewer;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,9 @@ public final class DraftCommand extends Group {
             connection, reference, keys, Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal));
     Optional<Plan> plan = Optional.of(preview).filter(Previewer::hasPlan).map(Preview::plan);
     plan.ifPresent(one -> store.explain(PlanText.of(one) + "\n"));
+    plan.filter(one -> draft.state() == Rollout.State.DRAFT)
+        .flatMap(one -> RestartAdvice.forDraft(one, draft.name()))
+        .ifPresent(store::complain);
     if (findings) {
       // The output has the approval and the conflicts, and a reviewer need not be able to publish.
       Findings.print(

@@ -3,11 +3,11 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Health;
 import io.holdfast.driver.rollout.Rollout.Instance;
+import io.holdfast.formats.rollout.RestartOrder;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
  */
 final class Restarter {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
-  private static final int FUTILE_RESTARTS_MAX = 3;
 
   /** The rollout in the store, and the time that passes while it is polled. */
   interface Store {
@@ -109,7 +108,7 @@ final class Restarter {
         poll();
       } else if (InstanceHosts.isShared(rollout, next.get())) {
         awaitAlone(next.get());
-      } else if (futileRestarts >= FUTILE_RESTARTS_MAX) {
+      } else if (futileRestarts >= RestartOrder.FUTILE_MAX) {
         throw failure(
             futileRestarts + " replacements in a row started without the change",
             "Check their logs, and that they match the stage.");
@@ -127,16 +126,18 @@ final class Restarter {
     if (running.stream().filter(one -> one.health() == Health.HEALTHY).count() < chosen()) {
       return Optional.empty();
     }
-    return running.stream()
-        .filter(one -> one.health() == Health.WAITING)
-        .filter(one -> rollout.findings().restartCandidates().names().contains(one.name()))
-        .min(Comparator.comparing(one -> !runs(first, one)));
+    List<Instance> wanted =
+        running.stream()
+            .filter(one -> one.health() == Health.WAITING)
+            .filter(one -> rollout.findings().restartCandidates().names().contains(one.name()))
+            .toList();
+    return order(rollout).next(wanted, one -> !runs(first, one));
   }
 
   private void restartCanaries() {
     if (restarting.isPresent()
         && !runs(rollout, restarting.get())
-        && !hasReplacement()
+        && !isReplaced(restarting.get())
         && !hasNewCanary()) {
       throw failure(
           restarting.get().name() + " has stopped and has no replacement",
@@ -144,10 +145,8 @@ final class Restarter {
     }
     while (!canaries.isEmpty()) {
       InstanceHosts.checkComplete(rollout);
-      // Those that serve no requests come first, so that no capacity is lost.
-      Instance next =
-          canaries.values().stream().min(Comparator.comparing(this::serves)).orElseThrow();
-      if (serves(next)) {
+      Instance next = order(rollout).next(canaries.values(), one -> false).orElseThrow();
+      if (order(rollout).serves(next)) {
         awaitStarts();
       }
       awaitAlone(next);
@@ -162,8 +161,18 @@ final class Restarter {
     }
   }
 
-  private boolean serves(Instance canary) {
-    return canary.health() == Health.HEALTHY && runs(rollout, canary);
+  private static RestartOrder<Instance> order(Rollout status) {
+    return new RestartOrder<>(status.instances(), Restarter::id, Restarter::condition);
+  }
+
+  /** An instance with the stored values runs no readiness checks, and is taken to be ready. */
+  private static RestartOrder.Condition condition(Instance instance) {
+    return switch (instance.health()) {
+      case HEALTHY, WAITING -> RestartOrder.Condition.READY;
+      case PENDING -> RestartOrder.Condition.STARTING;
+      case NOT_READY, FAILED -> RestartOrder.Condition.NOT_READY;
+      case INELIGIBLE -> RestartOrder.Condition.STOPPING;
+    };
   }
 
   /** The platform may have restarted a crashed canary by itself. */
@@ -176,9 +185,7 @@ final class Restarter {
   }
 
   private Optional<Instance> stillStarting() {
-    return rollout.instances().stream()
-        .filter(one -> one.health() == Health.PENDING && !canaries.containsKey(id(one)))
-        .findFirst();
+    return order(rollout).awaitedStart(canaries.keySet());
   }
 
   private void requireStarted() {
@@ -255,13 +262,11 @@ final class Restarter {
 
   private boolean isOver(Instance restarted) {
     return (rollout.state() == Rollout.State.ROLLED_BACK && hasNewCanary())
-        || (!runs(rollout, restarted) && hasReplacement());
+        || isReplaced(restarted);
   }
 
-  private boolean hasReplacement() {
-    return rollout.instances().stream()
-        .filter(one -> one.health() == Health.HEALTHY || one.health() == Health.WAITING)
-        .anyMatch(one -> !known.contains(id(one)));
+  private boolean isReplaced(Instance restarted) {
+    return order(rollout).replacement(id(restarted), known).isPresent();
   }
 
   private boolean hasNewCanary() {
@@ -304,7 +309,7 @@ final class Restarter {
   }
 
   private static boolean runs(Rollout status, Instance instance) {
-    return InstanceHosts.running(status).stream().anyMatch(one -> one.id().equals(instance.id()));
+    return order(status).runs(id(instance));
   }
 
   private static String id(Instance instance) {

@@ -14,6 +14,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.coordination.CleanupStack;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
 import java.util.List;
@@ -52,10 +53,11 @@ public final class RolloutCommand extends Group {
         "Examples:",
         "  holdfast rollout start bigger-pool --stages 1,50%%,100%% --bake 5m --wait",
         "  holdfast rollout start bigger-pool --stages zone=a@10m,100%%@30m",
+        "  holdfast rollout start more-workers --restart --stages 1,100%%",
         "  holdfast rollout start new-port --restart --restart-with ./restart.sh --stages 1",
         "  holdfast rollout start bigger-pool      # at once",
         "",
-        "The rollout continues if this command is interrupted, but the restarts do not."
+        "The rollout continues if this command is interrupted, but --restart-with does not."
       })
   int start(
       @Mixin StoreOptions store,
@@ -103,6 +105,9 @@ public final class RolloutCommand extends Group {
             return startAndRestart(store, all, name, trial, plan, program.get());
           }
           Rollout started = trial.start(all, name, plan);
+          if (stages == null) {
+            RestartAdvice.afterRollout(all, withId(started)).ifPresent(store::complain);
+          }
           if (wait) {
             return await(store, all, started);
           }
@@ -167,7 +172,7 @@ public final class RolloutCommand extends Group {
   private static int await(StoreOptions store, Rollouts all, Rollout first) {
     RolloutPoller poller = new RolloutPoller(store, all, first);
     Rollout rollout = first;
-    while (rollout.state().isActive()) {
+    while (RolloutFindings.isUnfinished(rollout)) {
       rollout = poller.next();
     }
     return result(store, first, rollout);
@@ -291,7 +296,7 @@ public final class RolloutCommand extends Group {
           store.print(RolloutAnswers.brief(ended));
           if (ended.run().filter(Rollout.Run::restart).isPresent()) {
             store.explain(
-                "Instances that started with the change keep what they read at startup;"
+                "Instances that started with the change keep what they read at startup until they restart;"
                     + " holdfast rollout status names them.\n");
           }
           return 0;
@@ -332,6 +337,7 @@ public final class RolloutCommand extends Group {
                 "Have someone else run holdfast draft approve, then run holdfast rollout start;"
                     + " or use --emergency.");
           }
+          RestartAdvice.afterRollout(all, withId(undo)).ifPresent(store::complain);
           return RolloutAnswers.brief(undo);
         });
   }

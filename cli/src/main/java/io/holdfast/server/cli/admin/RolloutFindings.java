@@ -15,6 +15,11 @@ final class RolloutFindings {
 
   private RolloutFindings() {}
 
+  /** After a rollback, the leader may still restart instances. */
+  static boolean isUnfinished(Rollout rollout) {
+    return rollout.state().isActive() || rollout.findings().waitingFor().isPresent();
+  }
+
   /** Empty without evidence. */
   static String table(Rollout rollout) {
     List<List<String>> rows =
@@ -33,7 +38,7 @@ final class RolloutFindings {
   /** For a command that waits. It leaves out what changes with each report of a large stage. */
   static String progress(Rollout rollout) {
     Rollout.Run run = rollout.run().orElseThrow();
-    if (run.phase() == Rollout.Phase.CHOOSING) {
+    if (run.phase() == Rollout.Phase.CHOOSING || !rollout.state().isActive()) {
       return run.restart() ? waiting(rollout) : "";
     }
     if (run.phase() != Rollout.Phase.BAKING) {
@@ -79,7 +84,9 @@ final class RolloutFindings {
             "Instances without evidence, because their ConfigSource is of an earlier release",
             found.withoutEvidence())
         + remark(
-            "Restart these instances, which still run with what they read from the draft at startup",
+            !rollout.state().isActive() && isUnfinished(rollout)
+                ? "Instances that still run with what they read from the draft at startup"
+                : "Restart these instances, which still run with what they read from the draft at startup",
             found.stillRunning());
   }
 

@@ -61,7 +61,7 @@ final class RolloutPoller implements Restarter.Store {
   }
 
   private void print(Rollout rollout) {
-    if (!rollout.state().isActive()) {
+    if (!RolloutFindings.isUnfinished(rollout)) {
       return;
     }
     String line = RolloutAnswers.summary(rollout);

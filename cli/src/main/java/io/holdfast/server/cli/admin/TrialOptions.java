@@ -17,8 +17,14 @@ final class TrialOptions {
       names = "--restart",
       description =
           "Give the change only to instances that start during a stage, for properties that are"
-              + " read at startup. Restart them yourself, or add --restart-with.")
+              + " read at startup. Those with holdfast.config.restart=exit restart by themselves."
+              + " Restart others yourself, or add --restart-with.")
   private boolean restart;
+
+  @Option(
+      names = "--allow-downtime",
+      description = "With --restart, let even the last ready instance restart by itself.")
+  private boolean allowDowntime;
 
   @Option(
       names = "--restart-with",
@@ -48,6 +54,10 @@ final class TrialOptions {
   private boolean ignoreAlerts;
 
   Plan addedTo(Plan plan) {
+    if (allowDowntime && (!restart || restartWith != null)) {
+      throw CommandFailure.usage(
+          "--allow-downtime requires --restart, and does not apply to --restart-with", "");
+    }
     if (startTimeout != null && !restart) {
       throw CommandFailure.usage("--start-timeout requires --restart", "");
     }
@@ -81,7 +91,9 @@ final class TrialOptions {
 
   Rollout start(Rollouts all, String name, Plan plan) {
     try {
-      return all.start(name, plan);
+      return restart && restartWith == null
+          ? all.startAndRestart(name, plan, allowDowntime)
+          : all.start(name, plan);
     } catch (HoldfastException failed) {
       if ((restart || requireTried) && failed.errorState() == ErrorState.NOT_SUPPORTED) {
         throw new CommandFailure(

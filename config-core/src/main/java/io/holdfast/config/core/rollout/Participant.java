@@ -1,6 +1,7 @@
 package io.holdfast.config.core.rollout;
 
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.RestartSettings;
 import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.config.core.status.InstanceReport.Phase;
 import io.holdfast.driver.Bytes;
@@ -17,6 +18,8 @@ import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.RestartConsent;
+import io.holdfast.formats.rollout.RestartRequest;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +51,7 @@ public final class Participant {
   private final Connection connection;
   private final InstanceReport report;
   private final Trial.Context context;
+  private final Optional<RestartResponder> restarts;
   private final Thread exitHook = new Thread(() -> stop(false), "holdfast-config-exit");
 
   /** Held while stopping, and taken before this object's own lock. */
@@ -74,7 +78,11 @@ public final class Participant {
   private boolean closed;
 
   /** Does nothing yet. */
-  public Participant(Connection connection, InstanceReport report, Candidate candidate) {
+  public Participant(
+      Connection connection,
+      InstanceReport report,
+      Candidate candidate,
+      Optional<RestartSettings> restart) {
     this.connection = connection;
     this.report = report;
     this.context =
@@ -83,6 +91,14 @@ public final class Participant {
             candidate,
             new ReadinessProbe(CHECK_TIMEOUT),
             this::report);
+    this.restarts = restart.filter(RestartResponder::isAllowed).map(this::responder);
+  }
+
+  private RestartResponder responder(RestartSettings settings) {
+    return new RestartResponder(
+        context.probe(),
+        this::report,
+        rollout -> RequestedExit.run(rollout, settings.drain(), () -> stop(true)));
   }
 
   private static String newId() {
@@ -152,6 +168,7 @@ public final class Participant {
     join(patience);
     report.flush();
     former.close();
+    report();
   }
 
   /** Not done while this instance has started with a change, and has not been attached. */
@@ -227,12 +244,15 @@ public final class Participant {
       return;
     }
     if (replace) {
+      restarts.ifPresent(RestartResponder::withdraw);
       assignments.clear();
     }
     deletes.forEach(assignments::remove);
     for (KeyValue put : puts) {
       Assignment.parse(put.key().asUtf8(), put.value().asUtf8())
           .ifPresent(assignment -> assignments.put(put.key(), assignment));
+      RestartRequest.parse(put.key().asUtf8(), put.value().asUtf8())
+          .ifPresent(request -> restarts.ifPresent(own -> own.received(request)));
     }
     reconcile();
   }
@@ -273,16 +293,22 @@ public final class Participant {
           trials.isEmpty()
               ? watching && !started
               : trials.values().stream().anyMatch(Trial::isStarting);
-      boolean eligible = watching && (context.probe().isAttached() || !trials.isEmpty());
+      Optional<RestartConsent.Answer> restart =
+          restarts.filter(own -> watching).flatMap(RestartResponder::offer);
+      // A rollback must be able to restart an instance whose start hangs.
+      boolean eligible =
+          watching && (context.probe().isAttached() || !trials.isEmpty() || restart.isPresent());
       report.takesPart(
           eligible ? Optional.of(id) : Optional.empty(),
           orderly ? Phase.STOPPING : starting ? Phase.STARTING : Phase.RUNNING,
-          trials.values().stream().flatMap(trial -> trial.result().stream()).toList());
+          trials.values().stream().flatMap(trial -> trial.result().stream()).toList(),
+          restart);
     }
   }
 
   /** The ID stays while the watch reconnects: the leader takes its loss for a failure. */
   private synchronized void connected() {
+    restarts.ifPresent(RestartResponder::withdraw);
     watching = true;
     report();
   }
@@ -321,7 +347,8 @@ public final class Participant {
    * The application ends: reports whether that counts against the changes that it tries, and waits
    * up to three seconds for the leader to take notice. A second caller waits for the first.
    *
-   * @param undeployed whether a server has asked for it; if the JVM exits, only a signal counts
+   * @param undeployed whether a server has asked for it; if the JVM exits, only a signal or a
+   *     rollout counts
    */
   public void stop(boolean undeployed) {
     synchronized (stopLock) {
@@ -345,7 +372,8 @@ public final class Participant {
     if (closed || !watching) {
       return false;
     }
-    boolean requested = JvmExit.hasBegun() ? JvmExit.isBySignal() : undeployed;
+    boolean requested =
+        RequestedExit.hasBegun() || (JvmExit.hasBegun() ? JvmExit.isBySignal() : undeployed);
     stopping = true;
     // Without a trial there is nothing to blame, and it only must not be chosen any more.
     orderly = requested || (trials.isEmpty() && JvmExit.hasBegun());
@@ -378,6 +406,7 @@ public final class Participant {
     leave();
     closed = true;
     retry.complete(false);
+    restarts.ifPresent(RestartResponder::close);
     watch.ifPresent(Watch::close);
     JvmExit.remove(exitHook);
   }
@@ -404,6 +433,11 @@ public final class Participant {
     @Override
     public void onConnected(String endpoint) {
       connected();
+    }
+
+    @Override
+    public void onDisconnected(HoldfastException cause) {
+      restarts.ifPresent(RestartResponder::withdraw);
     }
 
     @Override

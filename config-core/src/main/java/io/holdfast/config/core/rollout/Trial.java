@@ -346,7 +346,7 @@ final class Trial {
       // Before the checks: their result answers no number that arrives while they run.
       Check wanted = check;
       Map<ReadinessCheck, Optional<String>> problems = context.probe().run();
-      if (stopping || JvmExit.hasBegun()) {
+      if (stopping || JvmExit.hasBegun() || RequestedExit.hasBegun()) {
         // A graceful shutdown takes checks down, which says nothing about the change.
         return;
       }

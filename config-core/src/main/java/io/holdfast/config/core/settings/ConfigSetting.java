@@ -181,6 +181,17 @@ public enum ConfigSetting {
       "true",
       "Whether an instance that reports takes part in [staged rollouts](../getting-started/rollouts.md). If"
           + " `false`, it receives a change when the rollout completes."),
+  /** Whether a rollout may end the process. */
+  RESTART(
+      "holdfast.config.restart",
+      "never",
+      "With `exit`, the instance exits with code 75 when a rollout [asks it to restart](../operations/restarts.md)."
+          + " Set it only where a supervisor starts the process again."),
+  /** How long load balancers get to notice that. */
+  RESTART_DRAIN(
+      "holdfast.config.restart-drain",
+      "35s",
+      "How long the instance keeps serving between reporting not ready and that exit."),
   /** Whether the store is told what the application reads. */
   PUBLISH_SCHEMA(
       "holdfast.config.publish-schema",

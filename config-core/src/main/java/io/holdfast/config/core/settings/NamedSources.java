@@ -43,12 +43,15 @@ public final class NamedSources {
         : first.givenOrEmpty(key);
   }
 
-  /** Two sources need two ranks and two files. */
+  /** Two sources need two ranks and two files, and only the first restarts the process. */
   private static Optional<String> inherited(
       String key, String name, int position, SettingReader first) {
     if (key.equals(ConfigSetting.ORDINAL.key())) {
       int ordinal = first.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE);
       return Optional.of(Integer.toString(ordinal - position));
+    }
+    if (key.equals(ConfigSetting.RESTART.key())) {
+      return Optional.empty();
     }
     Optional<String> same = first.givenOrEmpty(key);
     return key.equals(ConfigSetting.SAVED_VALUES.key())

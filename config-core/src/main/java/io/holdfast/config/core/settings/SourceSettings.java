@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param keysMax how many keys may be held
  * @param report under which names the revision in force is reported, if it is
  * @param rollouts whether an instance that reports takes part in rollouts
+ * @param restart present if a rollout may ask the instance to exit
  * @param listed the properties that the application lists as live or as requiring a restart
  * @param schema what the schema is published for, if it is
  */
@@ -56,6 +57,7 @@ public record SourceSettings(
     int keysMax,
     Optional<InstanceReport.Names> report,
     boolean rollouts,
+    Optional<RestartSettings> restart,
     ListedProperties listed,
     Optional<SchemaTarget> schema) {
   public static final String QUARKUS_APPLICATION = "quarkus.application.name";
@@ -115,6 +117,7 @@ public record SourceSettings(
             settings.number(ConfigSetting.KEYS_MAX, 1),
             reportedNames(settings).filter(one -> !readOnly),
             settings.flag(ConfigSetting.ROLLOUTS),
+            RestartSettings.read(settings, layers.profiles()),
             ListedProperties.read(settings, dialect),
             settings.flag(ConfigSetting.PUBLISH_SCHEMA) && !readOnly
                 ? schemaTarget(settings, layers)

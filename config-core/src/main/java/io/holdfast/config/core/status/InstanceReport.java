@@ -16,6 +16,7 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.rollout.RestartConsent;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +93,11 @@ public final class InstanceReport implements AutoCloseable {
     STOPPING
   }
 
-  private record Participation(Optional<String> id, Phase phase, List<RunResult> results) {}
+  private record Participation(
+      Optional<String> id,
+      Phase phase,
+      List<RunResult> results,
+      Optional<RestartConsent.Answer> restart) {}
 
   private record Running(long revision, Instant since) {}
 
@@ -114,7 +119,7 @@ public final class InstanceReport implements AutoCloseable {
   private volatile Optional<Running> running = Optional.empty();
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
   private volatile Participation participation =
-      new Participation(Optional.empty(), Phase.RUNNING, List.of());
+      new Participation(Optional.empty(), Phase.RUNNING, List.of(), Optional.empty());
   private final BooleanSupplier settled;
   private final Supplier<List<String>> startFallback;
   private final Supplier<List<Evidence>> evidence;
@@ -199,10 +204,18 @@ public final class InstanceReport implements AutoCloseable {
    * once, and retried every second.
    *
    * @param id empty while the instance cannot be chosen
+   * @param restart present if it exits when the leader asks it to
    */
-  public synchronized void takesPart(Optional<String> id, Phase phase, List<RunResult> results) {
-    boolean news = phase != participation.phase() || !participation.results().containsAll(results);
-    participation = new Participation(id, phase, results);
+  public synchronized void takesPart(
+      Optional<String> id,
+      Phase phase,
+      List<RunResult> results,
+      Optional<RestartConsent.Answer> restart) {
+    boolean news =
+        phase != participation.phase()
+            || !participation.results().containsAll(results)
+            || !restart.equals(participation.restart());
+    participation = new Participation(id, phase, results, restart);
     writer.setUrgent(phase != Phase.RUNNING || !results.isEmpty());
     if (news) {
       writer.hurry(this::turn, this::failed);
@@ -230,7 +243,7 @@ public final class InstanceReport implements AutoCloseable {
                   writer.leaseId());
           Map<String, String> places = join(joining);
           if (!places.isEmpty()) {
-            takesPart(Optional.of(id), Phase.STARTING, List.of());
+            takesPart(Optional.of(id), Phase.STARTING, List.of(), Optional.empty());
           }
           return places;
         });
@@ -376,7 +389,22 @@ public final class InstanceReport implements AutoCloseable {
       json.put("labels", names.labels());
     }
     putArray(json, "rollouts", content.participation().results(), InstanceReport::result);
+    content.participation().restart().ifPresent(answer -> json.put("restart", restart(answer)));
     return JsonText.of(json);
+  }
+
+  private static Object restart(RestartConsent.Answer answer) {
+    return answer.equals(RestartConsent.Answer.NONE)
+        ? Map.of()
+        : JsonText.object(
+            "run",
+            answer.run(),
+            "check",
+            answer.check(),
+            "ready",
+            answer.ready(),
+            "consent",
+            answer.consent());
   }
 
   private String instanceName() {

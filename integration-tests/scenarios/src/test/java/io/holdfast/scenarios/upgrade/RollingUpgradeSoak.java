@@ -40,7 +40,7 @@ class RollingUpgradeSoak {
   private static final String RELEASES = "aa925a8,7829aab4";
   private static final String KEY_FLAG = "--encryption-key-file";
   private static final String LEVEL = "holdfast_cluster_feature_level";
-  private static final int LATEST_LEVEL = 8;
+  private static final int LATEST_LEVEL = 9;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir private Path directory;

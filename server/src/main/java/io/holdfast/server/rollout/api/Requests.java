@@ -66,8 +66,12 @@ public final class Requests {
       @Schema(description = "For the stages without a bake time of their own.") double bakeSeconds,
       @Schema(description = "How long a chosen instance may take to report. The default is 30.")
           double reportTimeoutSeconds,
-      @Schema(description = "The stages take only instances that start during them.")
+      @Schema(
+              description =
+                  "The stages take only instances that start during them. The leader restarts those with holdfast.config.restart=exit.")
           boolean restart,
+      @Schema(description = "With restart: the last ready instance may be restarted too.")
+          boolean allowDowntime,
       @Schema(description = "Roll back if no instance of a stage has read a changed property.")
           boolean requireTried,
       @Schema(

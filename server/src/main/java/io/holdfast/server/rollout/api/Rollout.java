@@ -53,7 +53,7 @@ public record Rollout(
         Boolean requireTried,
     @Schema(
             description =
-                "Only after a get, while it is in progress: for people, such as: a report from shop-1.")
+                "Only after a get, while it is in progress or still restarts instances: for people, such as: a report from shop-1.")
         String waitingFor,
     @Schema(
             description =

@@ -161,10 +161,14 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   @Override
   public void startWithOptions(
       RolloutOptionsRequest request, StreamObserver<RolloutResponse> observer) {
+    Run.Exits exits = request.getAllowDowntime() ? Run.Exits.ANY : Run.Exits.EXCEPT_LAST_READY;
     start(
         request.getStart(),
         new Run.Options(
-            request.getRestart(), request.getRequireTried(), request.getStartTimeoutMillis()),
+            request.getRestart(),
+            request.getRequireTried(),
+            request.getStartTimeoutMillis(),
+            request.getAutomatic() ? exits : Run.Exits.NONE),
         observer);
   }
 

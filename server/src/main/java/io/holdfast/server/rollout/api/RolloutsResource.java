@@ -232,7 +232,8 @@ public class RolloutsResource {
                 Requests.millis("reportTimeoutSeconds", plan.reportTimeoutSeconds()))
             .setIgnoreAlerts(plan.ignoreAlerts())
             .build();
-    if (!plan.restart() && !plan.requireTried() && plan.startTimeoutSeconds() == 0) {
+    boolean automatic = plan.restart() || plan.allowDowntime();
+    if (!automatic && !plan.requireTried() && plan.startTimeoutSeconds() == 0) {
       return change(RolloutsGrpc.getStartMethod(), start);
     }
     return change(
@@ -240,6 +241,8 @@ public class RolloutsResource {
         RolloutOptionsRequest.newBuilder()
             .setStart(start)
             .setRestart(plan.restart())
+            .setAutomatic(automatic)
+            .setAllowDowntime(plan.allowDowntime())
             .setRequireTried(plan.requireTried())
             .setStartTimeoutMillis(
                 Requests.millis("startTimeoutSeconds", plan.startTimeoutSeconds()))

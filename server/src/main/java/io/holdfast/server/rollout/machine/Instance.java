@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.machine;
 
 import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.RestartConsent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param starting whether it is starting; one that has joined a rollout does until it is ready
  * @param stopping whether it is shutting down in an orderly way
  * @param trials by the ID of the run
+ * @param restart present if it exits when the leader asks it to
  */
 public record Instance(
     String id,
@@ -24,7 +26,15 @@ public record Instance(
     List<String> prefixes,
     boolean starting,
     boolean stopping,
-    Map<String, Trial> trials) {
+    Map<String, Trial> trials,
+    Optional<RestartConsent.Answer> restart) {
+
+  /**
+   * Identifies the instances that can serve in its place: those of its application and profiles.
+   */
+  String group() {
+    return application + prefixes;
+  }
 
   /**
    * What it has made of a change.

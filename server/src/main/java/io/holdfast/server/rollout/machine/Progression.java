@@ -84,8 +84,8 @@ public final class Progression {
         .waitingFor(some -> named ? Names.ofInstances(some).listed() : instances(some.size()));
   }
 
-  /** The names of the instances whose restart would advance the run; none if it needs no start. */
-  public static List<String> restartCandidates(
+  /** The instances whose restart would advance the run; none if it needs no start. */
+  public static List<Instance> restartCandidates(
       Run run, List<Instance> eligible, Map<String, String> assigned) {
     Progression now = new Progression(run, eligible, assigned, Elapsed.NONE);
     boolean awaitsStart =
@@ -93,10 +93,16 @@ public final class Progression {
             && !run.paused()
             && run.phase() == Run.Phase.CHOOSING
             && now.startsMissing() > 0;
-    return awaitsStart ? now.unchosen().stream().map(Instance::name).toList() : List.of();
+    return awaitsStart ? now.unchosen() : List.of();
   }
 
-  private static List<Instance> those(List<Instance> all, Predicate<Instance> wanted) {
+  /** Returns a rollback with the stage and the findings. */
+  static Step failed(
+      Run run, List<Instance> eligible, Map<String, String> assigned, String reason) {
+    return new Progression(run, eligible, assigned, Elapsed.NONE).rollBack(reason);
+  }
+
+  static List<Instance> those(List<Instance> all, Predicate<Instance> wanted) {
     return all.stream().filter(wanted).toList();
   }
 

@@ -23,7 +23,8 @@ public record Run(
     int check,
     long bakedMillis,
     int chosen,
-    Places places) {
+    Places places,
+    Turn turn) {
   private static final long SPREAD_MILLIS_EACH = 3;
 
   /** What a stage waits for, in this order. */
@@ -45,8 +46,25 @@ public record Run(
    * @param requireTried whether a property that no instance of a stage has read rolls it back
    * @param startTimeoutMillis how long an instance that has joined may take to become ready
    */
-  public record Options(boolean restart, boolean requireTried, long startTimeoutMillis) {
+  public record Options(
+      boolean restart, boolean requireTried, long startTimeoutMillis, Exits exits) {
     public static final Options NONE = new Options(false, false, 0);
+
+    /** Creates options with which the leader restarts no instance. */
+    public Options(boolean restart, boolean requireTried, long startTimeoutMillis) {
+      this(restart, requireTried, startTimeoutMillis, Exits.NONE);
+    }
+
+    public Options with(Exits other) {
+      return new Options(restart, requireTried, startTimeoutMillis, other);
+    }
+  }
+
+  /** Which instances the leader may ask to exit. */
+  public enum Exits {
+    NONE,
+    EXCEPT_LAST_READY,
+    ANY
   }
 
   /**
@@ -70,7 +88,18 @@ public record Run(
   /** Before the first stage. */
   public static Run of(String id, List<Stage> stages, long reportTimeoutMillis, Options options) {
     return new Run(
-        id, stages, reportTimeoutMillis, options, false, 0, Phase.CHOOSING, 0, 0, 0, Places.NONE);
+        id,
+        stages,
+        reportTimeoutMillis,
+        options,
+        false,
+        0,
+        Phase.CHOOSING,
+        0,
+        0,
+        0,
+        Places.NONE,
+        Turn.NONE);
   }
 
   /** At the start of the first stage, when so many instances report. */
@@ -109,7 +138,29 @@ public record Run(
         check,
         bakedMillis,
         chosen,
-        places);
+        places,
+        now ? turn : turn.withRestored(false));
+  }
+
+  public Run with(Turn next) {
+    return new Run(
+        id,
+        stages,
+        reportTimeoutMillis,
+        options,
+        paused,
+        stage,
+        phase,
+        check,
+        bakedMillis,
+        chosen,
+        places,
+        next);
+  }
+
+  /** Whether the leader restarts its instances. */
+  public boolean isAutomatic() {
+    return options.exits() != Exits.NONE;
   }
 
   /** Gives a starting instance a place, and bakes again; empty if the stage has none for it. */
@@ -174,6 +225,7 @@ public record Run(
         newCheck,
         baked,
         newChosen,
-        newPlaces);
+        newPlaces,
+        turn);
   }
 }

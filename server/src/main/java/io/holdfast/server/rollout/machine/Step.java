@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.machine;
 
+import io.holdfast.formats.rollout.RestartRequest;
 import java.util.List;
 
 /** What to do next. Each step is written in one transaction, if the run is still the same. */
@@ -14,6 +15,13 @@ public sealed interface Step {
    * @param released give up their places
    */
   record Proceed(Run run, List<Instance> assigned, List<Instance> released) implements Step {}
+
+  /** Stores the run's turn, and writes and deletes requests to instances. */
+  record Restart(Turn turn, List<RestartRequest> written, List<RestartRequest> deleted)
+      implements Step {}
+
+  /** Ends the restarts of a rollout that has ended; the failure is empty if all are done. */
+  record EndRestarts(String failure) implements Step {}
 
   /** Writes the changes to their keys. */
   record Promote(Findings findings) implements Step {}

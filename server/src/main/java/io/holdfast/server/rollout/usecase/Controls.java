@@ -39,12 +39,8 @@ record Controls(StepRunner steps) {
       List<Stage> stages,
       long timeoutMillis,
       Run.Options options) {
-    Run run =
-        Run.of(
-            steps.newId(),
-            stages,
-            timeout("report", timeoutMillis, DEFAULT_REPORT_TIMEOUT_MILLIS),
-            checked(options, stages));
+    long reportMillis = timeout("report", timeoutMillis, DEFAULT_REPORT_TIMEOUT_MILLIS);
+    Run.Options wanted = checked(options, stages);
     Permissions permissions = steps.permissions(who.caller());
     Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
     Rollout draft = stored.rollout();
@@ -53,16 +49,14 @@ record Controls(StepRunner steps) {
     }
     List<Change> changes = reader.changes(draft.draft());
     permissions.checkChanges(changes);
-    if (draft.draft().isRejected()) {
-      throw new StoreException(
-          EtcdError.ROLLOUT_STATE,
-          draft.title()
-              + " was rejected by "
-              + Texts.shortened(draft.draft().rejection().user())
-              + ": "
-              + Texts.shortened(draft.draft().rejection().message())
-              + "; replace it, or have it approved");
-    }
+    requireNotRejected(draft);
+    AutomaticRestarts.requireEnded(draft);
+    Run run =
+        Run.of(
+            steps.newId(),
+            stages,
+            reportMillis,
+            new AutomaticRestarts(steps, reader).effective(wanted, draft));
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
@@ -103,6 +97,19 @@ record Controls(StepRunner steps) {
         who, checked, writer.write(StepRunner.publishing(elevated, started), transaction, started));
   }
 
+  private static void requireNotRejected(Rollout draft) {
+    if (draft.draft().isRejected()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          draft.title()
+              + " was rejected by "
+              + Texts.shortened(draft.draft().rejection().user())
+              + ": "
+              + Texts.shortened(draft.draft().rejection().message())
+              + "; replace it, or have it approved");
+    }
+  }
+
   /**
    * Takes the leader's first step, which saves reading all reports again. The response to the start
    * shows the rollout before it.
@@ -110,6 +117,9 @@ record Controls(StepRunner steps) {
   private Rollout withFirstInstances(
       RolloutReader reader, Rollout started, Transaction transaction) {
     List<Instance> eligible = eligibleInstances(reader, started);
+    if (started.run().options().restart()) {
+      new AutomaticRestarts(steps, reader).admit(started, eligible, transaction);
+    }
     Run begun = started.run().begun(Instance.countStaying(eligible));
     if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
         instanceof Step.Proceed first) {
@@ -157,11 +167,15 @@ record Controls(StepRunner steps) {
     if (!given.restart() && given.startTimeoutMillis() != 0) {
       throw StepRunner.invalid("a start timeout applies only with --restart");
     }
+    if (!given.restart() && given.exits() != Run.Exits.NONE) {
+      throw StepRunner.invalid("automatic restarts and --allow-downtime apply only with --restart");
+    }
     long defaultMillis = given.restart() ? DEFAULT_START_TIMEOUT_MILLIS : 0;
     return new Run.Options(
         given.restart(),
         given.requireTried(),
-        timeout("start", given.startTimeoutMillis(), defaultMillis));
+        timeout("start", given.startTimeoutMillis(), defaultMillis),
+        given.exits());
   }
 
   /** Fails unless every stage has an instance, or waits for instances to start. */

@@ -317,6 +317,7 @@ record Drafts(StepRunner steps) {
     if (old.state() == Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(old, "abort it first");
     }
+    AutomaticRestarts.requireEnded(old);
   }
 
   /** The undoing is a draft like any other, so that it cannot be used to avoid an approval. */
@@ -417,6 +418,7 @@ record Drafts(StepRunner steps) {
     if (stored.rollout().state() == Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(stored.rollout(), "abort it first");
     }
+    AutomaticRestarts.requireEnded(stored.rollout());
     return steps.write(
         permissions.elevated(false),
         new Transaction(reader).deleteWhole(Summary.of(stored)),

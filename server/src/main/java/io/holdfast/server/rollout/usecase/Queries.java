@@ -22,6 +22,7 @@ import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Names;
 import io.holdfast.server.rollout.machine.Progression;
+import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Diff;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.KeyDiff;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -59,7 +60,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     boolean named = instances.size() == reporting.size();
     List<String> candidates =
         active
-            ? Progression.restartCandidates(rollout.run(), all.eligible(), all.assigned())
+            ? Progression.restartCandidates(rollout.run(), all.eligible(), all.assigned()).stream()
+                .map(Instance::name)
+                .toList()
             : List.of();
     Status review =
         review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, changes);
@@ -70,9 +73,22 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         instances,
         all.assigned().keySet(),
         conflicts,
-        active ? Progression.waitingFor(rollout.run(), all.eligible(), all.assigned(), named) : "",
+        waitingFor(rollout, all, named),
         Names.of(stillRunning(rollout, all), named ? NAMES_MAX : 0),
         Names.of(candidates, named ? NAMES_MAX : 0));
+  }
+
+  private String waitingFor(Rollout rollout, Participants all, boolean named) {
+    Optional<Restarts.Inputs> inputs =
+        new AutomaticRestarts(steps, reader).inputs(rollout, all.eligible());
+    if (inputs.isPresent()) {
+      return new Restarts(
+              rollout.run(), all.eligible(), all.assigned(), inputs.get(), Progression.Elapsed.NONE)
+          .waitingFor(named);
+    }
+    return rollout.isActive()
+        ? Progression.waitingFor(rollout.run(), all.eligible(), all.assigned(), named)
+        : "";
   }
 
   /** Those that started with the changes in a run that was rolled back. */

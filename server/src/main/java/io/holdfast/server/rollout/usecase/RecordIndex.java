@@ -39,7 +39,7 @@ final class RecordIndex implements AppliedListener {
   private final Supplier<MvccStore> store;
   private final NavigableMap<String, Summary> byName = new ConcurrentSkipListMap<>();
   private final NavigableMap<String, Map<String, Summary>> byTarget = new ConcurrentSkipListMap<>();
-  private final Map<String, Summary> active = new ConcurrentSkipListMap<>();
+  private final Map<String, Summary> driven = new ConcurrentSkipListMap<>();
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean anyChanged = new AtomicBoolean(true);
   private final AtomicLong heapBytes = new AtomicLong();
@@ -75,8 +75,12 @@ final class RecordIndex implements AppliedListener {
   }
 
   List<Summary> active(RolloutReader reader) {
+    return driven(reader).stream().filter(Summary::isActive).toList();
+  }
+
+  List<Summary> driven(RolloutReader reader) {
     catchUp(reader);
-    return List.copyOf(active.values());
+    return List.copyOf(driven.values());
   }
 
   /** Those that have this name in any application or environment. */
@@ -155,7 +159,7 @@ final class RecordIndex implements AppliedListener {
   private void replace(String name, Optional<Summary> next) {
     Summary former = next.isPresent() ? byName.put(name, next.get()) : byName.remove(name);
     heapBytes.addAndGet(SUMMARY_BYTES * Boolean.compare(next.isPresent(), former != null));
-    active.compute(name, (same, old) -> next.filter(Summary::isActive).orElse(null));
+    driven.compute(name, (same, old) -> next.filter(Summary::isDriven).orElse(null));
     next.ifPresent(
         one ->
             byTarget

@@ -3,6 +3,7 @@ package io.holdfast.server.rollout.usecase;
 import com.google.common.collect.Maps;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
@@ -23,6 +24,7 @@ import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Progression;
+import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Requester;
@@ -69,12 +71,16 @@ final class RolloutDriver {
           EtcdError.NO_SPACE,
           EtcdError.ROLLOUT_STATE);
 
+  /** What a step is decided on. */
+  private record Inputs(Participants all, Optional<Restarts.Inputs> restarts) {}
+
   /** One rollout in progress, as this leader knows it. Guarded by the driver. */
   private static final class Tracked {
     final ChangeNotifier.Counter reports;
     final ChangeNotifier.Counter keys;
     Stored stored;
     long sinceNanos;
+    long turnNanos;
     long notBeforeNanos;
     long conflictCheckNanos;
     long rereadNanos;
@@ -88,7 +94,7 @@ final class RolloutDriver {
     long changesNotBeforeNanos;
 
     /** What the last look found; until something changes, only time can make a step due. */
-    Optional<Participants> inputs = Optional.empty();
+    Optional<Inputs> inputs = Optional.empty();
 
     /** When a look first found each assignment, by the instance's ID. Replaced as a whole. */
     Map<String, Long> assignedNanos = Map.of();
@@ -180,7 +186,7 @@ final class RolloutDriver {
    * Reads only the records that have changed. A follower just updates the index, for its metrics.
    */
   private List<Stored> toDrive(RolloutReader reader, boolean leading, Map<String, Stored> known) {
-    return steps.index().active(reader).stream()
+    return steps.index().driven(reader).stream()
         .filter(one -> leading)
         .flatMap(
             one ->
@@ -188,7 +194,7 @@ final class RolloutDriver {
                     .filter(same -> same.modRevision() == one.modRevision())
                     .or(() -> reader.find(one.name()))
                     .stream())
-        .filter(one -> one.rollout().isActive())
+        .filter(one -> one.rollout().isActive() || one.rollout().isRestarting())
         .toList();
   }
 
@@ -214,6 +220,13 @@ final class RolloutDriver {
         // A look at the previous revision may have found nothing, so it is repeated.
         one.seenChanges = -1;
       }
+      if (stored.rollout().isRestarting()) {
+        // Another rollout may have released its instances.
+        one.seenChanges = -1;
+        if (one.stored == null || !isSameTurn(one.stored.rollout(), stored.rollout())) {
+          one.turnNanos = now;
+        }
+      }
       // A record that was only re-encrypted keeps its timers.
       boolean changed = one.stored == null || !one.stored.rollout().equals(stored.rollout());
       one.stored = stored;
@@ -231,6 +244,11 @@ final class RolloutDriver {
     List.copyOf(tracked.values()).forEach(one -> stepIfDue(one, now));
   }
 
+  private static boolean isSameTurn(Rollout before, Rollout now) {
+    return before.state() == now.state()
+        && before.run().turn().number() == now.run().turn().number();
+  }
+
   /** Each look reads every report, so with many instances it is not taken at every tick. */
   private static long pauseNanos(int instances) {
     return Math.min(REREAD_NANOS_MAX, instances * REREAD_NANOS_EACH);
@@ -243,9 +261,11 @@ final class RolloutDriver {
     long changes = one.reports.changes().get();
     Stored stored = one.stored;
     Progression.Elapsed elapsed = one.elapsed(nowNanos, lessor.graceNanos(nowNanos));
-    Optional<Step> due = one.inputs.map(inputs -> next(stored, inputs, elapsed));
+    Optional<Step> due = one.inputs.map(inputs -> next(stored, inputs, elapsed, one.turnNanos));
     boolean promotes = due.filter(Step.Promote.class::isInstance).isPresent();
-    readChangesIfDue(one, promotes, elapsed, nowNanos);
+    if (stored.rollout().isActive()) {
+      readChangesIfDue(one, promotes, elapsed, nowNanos);
+    }
     boolean changed = changes != one.seenChanges && nowNanos - one.rereadNanos >= 0;
     if (!changed && (promotes || due.filter(Step.Wait.class::isInstance).isPresent())) {
       return;
@@ -264,31 +284,41 @@ final class RolloutDriver {
                   return;
                 }
                 one.seenChanges = changes;
-                int reports = one.inputs.map(inputs -> inputs.eligible().size()).orElse(0);
+                int reports = one.inputs.map(inputs -> inputs.all().eligible().size()).orElse(0);
                 one.rereadNanos = member.nanoTime() + pauseNanos(reports);
               }
             });
   }
 
   private Step look(RolloutReader reader, Tracked one, Stored stored, Progression.Elapsed elapsed) {
-    Participants inputs = Participants.of(reader, stored.rollout());
+    Participants all = Participants.of(reader, stored.rollout());
+    Inputs inputs =
+        new Inputs(
+            all, new AutomaticRestarts(steps, reader).inputs(stored.rollout(), all.eligible()));
+    long turnNanos;
     synchronized (this) {
       if (stored.rollout().run().options().restart()) {
         long now = member.nanoTime();
         one.assignedNanos =
-            Maps.toMap(inputs.assigned().keySet(), id -> one.assignedNanos.getOrDefault(id, now));
+            Maps.toMap(all.assigned().keySet(), id -> one.assignedNanos.getOrDefault(id, now));
         one.absentNanos =
-            stored.rollout().run().absent(inputs.eligible()) > 0
+            stored.rollout().run().absent(all.eligible()) > 0
                 ? Optional.of(one.absentNanos.orElse(now))
                 : Optional.empty();
       }
       one.inputs = Optional.of(inputs).filter(known -> one.stored.equals(stored));
+      turnNanos = one.turnNanos;
     }
-    return next(stored, inputs, elapsed);
+    return next(stored, inputs, elapsed, turnNanos);
   }
 
-  private static Step next(Stored stored, Participants inputs, Progression.Elapsed elapsed) {
-    return Progression.next(stored.rollout().run(), inputs.eligible(), inputs.assigned(), elapsed);
+  private Step next(Stored stored, Inputs inputs, Progression.Elapsed elapsed, long turnNanos) {
+    Run run = stored.rollout().run();
+    Participants all = inputs.all();
+    return inputs.restarts().isEmpty()
+        ? Progression.next(run, all.eligible(), all.assigned(), elapsed)
+        : new Restarts(run, all.eligible(), all.assigned(), inputs.restarts().get(), elapsed)
+            .next(TimeUnit.NANOSECONDS.toMillis(member.nanoTime() - turnNanos));
   }
 
   private void readChangesIfDue(
@@ -387,7 +417,11 @@ final class RolloutDriver {
               if (StepRunner.errorOf(failure).filter(FINAL_REFUSALS::contains).isEmpty()) {
                 return CompletableFuture.failedStage(failure);
               }
-              Step giveUp = new Step.RollBack(Causes.unwrap(failure).getMessage());
+              String reason = Causes.unwrap(failure).getMessage();
+              Step giveUp =
+                  stored.rollout().isActive()
+                      ? new Step.RollBack(reason)
+                      : new Step.EndRestarts(reason);
               return attempt(workers.leader, stored, reader -> attemptOf(reader, stored, giveUp));
             });
   }
@@ -414,6 +448,13 @@ final class RolloutDriver {
               .assign(next, proceed.assigned())
               .store(next, stored.modRevision()),
           next);
+    } else if (step instanceof Step.Restart restart) {
+      String call =
+          restart.written().stream().anyMatch(RestartRequest::isExit) ? "Restart" : "Advance";
+      return new AutomaticRestarts(steps, reader).take(starter(rollout, call), stored, restart);
+    } else if (step instanceof Step.EndRestarts end) {
+      return new AutomaticRestarts(steps, reader)
+          .end(starter(rollout, "Advance"), stored, end.failure());
     } else if (step instanceof Step.RollBack back) {
       return logged(
           steps.rollBack(reader, starter(rollout, "RollBack"), stored, back),

@@ -180,7 +180,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     private void decide(Stored stored) {
       Rollout rollout = stored.rollout();
       String name = rollout.title() + " of " + Texts.shortened(rollout.environment());
-      if (rollout.isActive()) {
+      if (rollout.isActive() || rollout.isRestarting()) {
         remaining.add(
             "the rollout "
                 + name

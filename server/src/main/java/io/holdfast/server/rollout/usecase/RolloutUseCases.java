@@ -56,7 +56,7 @@ public final class RolloutUseCases {
    * A rollout with what surrounds it.
    *
    * @param chosen the IDs of the instances that have an assignment
-   * @param waitingFor empty unless it is in progress
+   * @param waitingFor empty unless it is in progress or still restarts instances
    * @param stillRunning the instances that started with the changes before a rollback
    */
   public record Status(

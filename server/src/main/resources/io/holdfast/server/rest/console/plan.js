@@ -69,6 +69,8 @@ function section(plan, occasion, isFolded) {
     : [bar(head), body()];
 }
 
+export const needsRestart = ({applications}) => applications.some(({profiles}) => profiles.some(({changes}) => changes.some(one => one.restartRequired)));
+
 export function planView({applications, notes}, occasion) {
   const all = applications.map(one => ({...one, changes: distinctChanges(one.profiles)}));
   const reached = all.filter(({application, changes}) => application !== SHARED && changes.length > 0);
@@ -77,6 +79,7 @@ export function planView({applications, notes}, occasion) {
     (reached.length > 1 || (isShared && reached.length > 0))
       && element('p', {class: 'notice warn'}, `This reaches ${count(reached.length, 'application')}: ${reached.map(titleOf).join(', ')}.`),
     all.every(({changes}) => changes.length === 0) && note('No property changes.'),
+    needsRestart({applications}) && note('Some changes take effect only when an instance starts. A draft that is started with the option “Restart” can restart the instances for you.'),
     all.map(one => section(one, occasion, all.length > UNFOLDED_APPLICATIONS)),
     notes.map(text => note(`Note: ${text}.`)),
   ];

@@ -4,6 +4,8 @@ import {readAlerts} from './alerts.js';
 import {address, ask, bar, button, checkbox, count, element, field, input, note, select} from './dom.js';
 import {Overrides} from './overrides.js';
 import {addressOf, placeOf} from './places.js';
+import {needsRestart} from './plan.js';
+import {readPreview} from './preview.js';
 import {revise} from './revise.js';
 import {mayCreateIn, mayRead, rights} from './rights.js';
 import {draftsChanged, isActive, referenceOf} from './rollouts.js';
@@ -58,18 +60,23 @@ async function start(rollout) {
   const overrides = new Overrides();
   overrides.offerEmergency(Boolean(rollout.needsApproval));
   const hasCandidates = rollout.instances.some(({state}) => state !== 'ineligible');
+  // The rollout's page shows why there is no preview, and a start does not depend on one.
+  const restarts = hasCandidates && await readPreview({storedDraft: referenceOf(rollout)}).then(({plan}) => needsRestart(plan), () => false);
   const unit = select('unit', UNITS);
   unit.value = '60';
   return ask(`Start ${rollout.name}`, 'Start', data => overrides.send(headers =>
     postReviewed(rollout, 'start', {
       stages: data.get('stages').trim(),
       bakeSeconds: data.get('bake') * data.get('unit'),
-      ...Object.fromEntries(['restart', 'requireTried', 'ignoreAlerts'].filter(option => data.has(option)).map(option => [option, true])),
+      ...Object.fromEntries(['restart', 'allowDowntime', 'requireTried', 'ignoreAlerts'].filter(option => data.has(option)).map(option => [option, true])),
     }, headers)),
   field('Stages', input('stages', {value: hasCandidates ? '1,50%,100%' : '', placeholder: 'none: publish at once', class: 'key'})),
   note('Counts, percentages or labels, separated by commas, such as 1,zone=a,50%,100%. Without stages, all instances get the changes at once.'),
   bar(field('Bake time per stage', input('bake', {type: 'number', min: 0, step: 'any', value: 5, required: true, class: 'short'})), field('Unit', unit)),
-  checkbox('restart', 'Restart: choose only instances that start during a stage. You restart them'),
+  restarts && element('p', {class: 'notice warn'}, 'This draft changes a property that is read only at startup, so it needs a rollout with restarts.'),
+  checkbox('restart', 'Restart: give the changes to instances as they start', restarts),
+  note('Instances with ', element('code', {}, 'holdfast.config.restart=exit'), ' restart by themselves, one at a time. You restart any others.'),
+  checkbox('allowDowntime', 'Allow downtime: even the last ready instance may stop'),
   checkbox('requireTried', 'Require tried: roll back if no instance has read a changed property'),
   alerts.length > 0 && [element('p', {class: 'notice warn'}, `Firing, and blocking stages: ${alerts.slice(0, 3).join(', ')}${alerts.length > 3 ? ', …' : ''}`),
     checkbox('ignoreAlerts', 'Start despite these alerts (is audited)')],

@@ -26,7 +26,8 @@ class ProgressionTest {
   @Test
   void aGracePeriodExtendsTheReportTimeoutAndTheStartTimeout() {
     Instance silent =
-        new Instance("a", "shop", "a", 0, List.of(), List.of(), false, false, Map.of());
+        new Instance(
+            "a", "shop", "a", 0, List.of(), List.of(), false, false, Map.of(), Optional.empty());
     for (boolean restart : List.of(false, true)) {
       Run.Options options = new Run.Options(restart, false, 1_000);
       Run begun = Run.of("1", Stage.parse("1", 0), 1_000, options).begun(1);
@@ -47,7 +48,16 @@ class ProgressionTest {
     Instance.Trial ready = new Instance.Trial(0, true, "", "", false, Optional.empty());
     Instance canary =
         new Instance(
-            "a", "shop", "a", 0, List.of("zone=a"), List.of(), false, false, Map.of("1", ready));
+            "a",
+            "shop",
+            "a",
+            0,
+            List.of("zone=a"),
+            List.of(),
+            false,
+            false,
+            Map.of("1", ready),
+            Optional.empty());
     Run run = Run.of("1", Stage.parse(stage, 0), 1, new Run.Options(true, false, 1_000)).begun(2);
     return Progression.next(
         run.joinedBy(canary).orElseThrow(),

@@ -146,7 +146,8 @@ final class SimulatedRollout {
           List.of(),
           starting,
           stoppingSince != NEVER,
-          reported.map(trial -> Map.of(run.id(), trial)).orElse(Map.of()));
+          reported.map(trial -> Map.of(run.id(), trial)).orElse(Map.of()),
+          Optional.empty());
     }
   }
 

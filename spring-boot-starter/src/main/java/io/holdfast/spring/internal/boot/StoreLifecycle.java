@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.boot;
 
+import io.holdfast.config.core.rollout.RequestedExit;
 import io.holdfast.spring.internal.live.ExpressionGuard;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   private static final long RUNNER_SECONDS = 10;
 
   private final CompletableFuture<Boolean> isWorker = new CompletableFuture<>();
+  private final Runnable onRestart = this::refuseTraffic;
   private volatile boolean mayOpen;
   private volatile boolean starting;
   private volatile boolean follows;
@@ -89,6 +91,9 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
     } else if (event instanceof ApplicationContextInitializedEvent initialized) {
       prepare(initialized.getApplicationContext(), initialized.getSpringApplication());
     } else if (event instanceof ApplicationStartedEvent started) {
+      if (instance.flatMap(one -> one.store).isPresent()) {
+        RequestedExit.addListener(onRestart);
+      }
       reach(Instance.Phase.REFRESHED);
       if (started.getSpringApplication().getWebApplicationType() == WebApplicationType.NONE) {
         watchRunners();
@@ -117,6 +122,10 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
                 ready();
               }
             });
+  }
+
+  private void refuseTraffic() {
+    context.ifPresent(own -> AvailabilityChangeEvent.publish(own, ReadinessState.REFUSING_TRAFFIC));
   }
 
   private void ready() {
@@ -166,6 +175,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   }
 
   private void end(boolean requested) {
+    RequestedExit.removeListener(onRestart);
     isWorker.complete(false);
     starting = false;
     instance.ifPresent(one -> one.remove(context, requested));

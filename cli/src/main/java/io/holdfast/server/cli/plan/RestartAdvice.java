@@ -1,0 +1,88 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.TerminalText;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Says how to put a change into effect that an application's schema marks as needing a restart. */
+public final class RestartAdvice {
+  private static final int NAMES_MAX = 3;
+  private static final String OPTIONS =
+      " --stages 1,100% --restart, which restarts the instances that have holdfast.config.restart=exit";
+
+  private RestartAdvice() {}
+
+  /** Returns the command that starts a draft with this plan. */
+  public static Optional<String> forDraft(Plan plan, String name) {
+    return finding(plan)
+        .map(text -> text + "use holdfast rollout start " + TerminalText.line(name) + OPTIONS);
+  }
+
+  /** Plans the reverse of a put, so that the put itself neither waits nor fails for the advice. */
+  public static Optional<String> afterPut(Connection store, String key, long revision) {
+    if (Layer.of(key).isEmpty()) {
+      return Optional.empty();
+    }
+    return afterWrite(
+        () -> {
+          KeyChange reverse =
+              store
+                  .range(RangeRequest.of(KeyRange.single(key)).atRevision(revision - 1))
+                  .keyValues()
+                  .stream()
+                  .map(before -> KeyChange.put(key, before.value().asUtf8()))
+                  .findFirst()
+                  .orElseGet(() -> KeyChange.delete(key));
+          return Administration.of(store).schemas().plan(List.of(reverse), Plan.Options.DEFAULT);
+        });
+  }
+
+  /** Returns the advice for a draft that was published at once. */
+  public static Optional<String> afterRollout(Rollouts all, String name) {
+    return afterWrite(() -> all.plan(name, Plan.Options.DEFAULT));
+  }
+
+  private static Optional<String> afterWrite(Supplier<Plan> plan) {
+    try {
+      return finding(plan.get())
+          .map(
+              text ->
+                  text
+                      + "restart the instances to apply this change. Next time, create a draft and use holdfast rollout start"
+                      + OPTIONS);
+    } catch (HoldfastException noPlan) {
+      // The write has succeeded. etcd has no plans, and a writer need not have read permission.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> finding(Plan plan) {
+    List<String> names =
+        plan.applications().stream()
+            .flatMap(application -> application.profiles().stream())
+            .flatMap(profile -> profile.changes().stream())
+            .filter(Plan.Change::restartRequired)
+            .map(change -> TerminalText.line(change.name()))
+            .distinct()
+            .toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "note: "
+            + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
+            + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "")
+            + (names.size() == 1 ? " is" : " are")
+            + " read only at startup; ");
+  }
+}

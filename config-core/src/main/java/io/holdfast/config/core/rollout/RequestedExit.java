@@ -1,0 +1,79 @@
+package io.holdfast.config.core.rollout;
+
+import io.holdfast.config.core.log.Loggers;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Ends the process because a rollout has asked for a restart. Thread-safe. */
+public final class RequestedExit {
+  /** This is EX_TEMPFAIL. It is not 0, so that a supervisor also restarts "on failure". */
+  private static final int CODE = 75;
+
+  /** No supervisor has sent a signal, so none would kill a shutdown that hangs. */
+  private static final Duration SHUTDOWN_MAX = Duration.ofMinutes(2);
+
+  private static final System.Logger LOG = Loggers.named("internal.rollout.RequestedExit");
+  private static final AtomicBoolean BEGUN = new AtomicBoolean();
+  private static final Set<Runnable> LISTENERS = ConcurrentHashMap.newKeySet();
+
+  private RequestedExit() {}
+
+  /** Whether the application must report that it is not ready. */
+  public static boolean hasBegun() {
+    return BEGUN.get();
+  }
+
+  /** Registers what takes the application out of service before its traffic drains. */
+  public static void addListener(Runnable listener) {
+    LISTENERS.add(listener);
+  }
+
+  public static void removeListener(Runnable listener) {
+    LISTENERS.remove(listener);
+  }
+
+  /** Drains, and then runs the shutdown hooks, as a signal would. */
+  static void run(String rollout, Duration drain, Runnable announce) {
+    if (JvmExit.hasBegun() || BEGUN.getAndSet(true)) {
+      return;
+    }
+    LOG.log(
+        Level.INFO,
+        "the rollout {0} restarts this instance: it is no longer ready, and exits with code {1} in {2} s",
+        rollout,
+        CODE,
+        drain.toSeconds());
+    Thread watchdog = new Thread(() -> haltAfter(drain.plus(SHUTDOWN_MAX)), "holdfast-config-halt");
+    watchdog.setDaemon(true);
+    watchdog.start();
+    try {
+      announce.run();
+      LISTENERS.forEach(Runnable::run);
+    } catch (RuntimeException failure) {
+      LOG.log(Level.WARNING, "cannot report that this instance is no longer ready", failure);
+    }
+    sleep(drain);
+    Runtime.getRuntime().exit(CODE);
+  }
+
+  private static void haltAfter(Duration time) {
+    sleep(time);
+    LOG.log(
+        Level.ERROR,
+        "the shutdown has not ended within {0} minutes; halting the JVM",
+        SHUTDOWN_MAX.toMinutes());
+    Runtime.getRuntime().halt(CODE);
+  }
+
+  /** An interrupt does not shorten it. */
+  private static void sleep(Duration time) {
+    new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+}

@@ -1,0 +1,67 @@
+package io.holdfast.formats.rollout;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The order of restarts, and what each one waits for. The leader applies it to the reports, and
+ * {@code --restart-with} to the status of its rollout.
+ *
+ * @param <T> an instance
+ * @param all the instances that report
+ * @param id changes with each start, whereas a name may or may not
+ */
+public record RestartOrder<T>(
+    List<T> all, Function<T, String> id, Function<T, Condition> condition) {
+  /** A rollout gives up after so many restarts in a row that did not advance it. */
+  public static final int FUTILE_MAX = 3;
+
+  /** Whether an instance serves requests. */
+  public enum Condition {
+    STARTING,
+    READY,
+    NOT_READY,
+    STOPPING
+  }
+
+  /**
+   * Those that serve no requests come first, so that no capacity is lost. Replacements come last.
+   */
+  public Optional<T> next(Collection<T> wanted, Predicate<T> isReplacement) {
+    return wanted.stream()
+        .min(Comparator.comparing(this::serves).thenComparing(isReplacement::test));
+  }
+
+  public boolean serves(T instance) {
+    return condition.apply(instance) == Condition.READY && runs(id.apply(instance));
+  }
+
+  public boolean runs(String instance) {
+    return all.stream()
+        .anyMatch(
+            one -> id.apply(one).equals(instance) && condition.apply(one) != Condition.STOPPING);
+  }
+
+  /** Returns a start to wait for. One with values that were rolled back may never end. */
+  public Optional<T> awaitedStart(Set<String> rolledBack) {
+    return first(Condition.STARTING, rolledBack);
+  }
+
+  /**
+   * Returns a ready instance that was not known before the restart, once the old one has stopped.
+   */
+  public Optional<T> replacement(String restarted, Set<String> known) {
+    return runs(restarted) ? Optional.empty() : first(Condition.READY, known);
+  }
+
+  private Optional<T> first(Condition wanted, Set<String> except) {
+    return all.stream()
+        .filter(one -> condition.apply(one) == wanted && !except.contains(id.apply(one)))
+        .findFirst();
+  }
+}

@@ -1,0 +1,70 @@
+package io.holdfast.server.rollout.machine;
+
+/**
+ * How far the restart of one instance has come. It is stored with the run.
+ *
+ * @param number grows whenever a new wait begins, which restarts the leader's timeout
+ * @param check the number of the latest readiness check
+ * @param group that of the instances which are checked
+ * @param exit the latest request to exit
+ * @param replacement the ID of the latest replacement
+ * @param futile how many turns in a row have not advanced the rollout
+ * @param restored whether the store was restored, and nobody has resumed the rollout since
+ */
+public record Turn(
+    Phase phase,
+    int number,
+    int check,
+    String group,
+    Exit exit,
+    String replacement,
+    int futile,
+    boolean restored) {
+  public static final Turn NONE =
+      new Turn(Phase.IDLE, 0, 0, "", new Exit("", "", "", 0, 0, false), "", 0, false);
+
+  /** A turn goes through the first three, in this order. */
+  public enum Phase {
+    IDLE,
+    /** The instances of a group are asked whether they are ready. */
+    CHECKING,
+    /** One was asked to exit, and has no ready replacement yet. */
+    REPLACING,
+    /** The rollout has ended, and restarts no more instances. */
+    ENDED
+  }
+
+  /**
+   * A request to exit.
+   *
+   * @param check the readiness check that preceded it
+   * @param groupSize how many instances the group had then
+   * @param repeated whether the instance is itself a replacement that has not become ready
+   */
+  public record Exit(
+      String instance, String name, String consent, int check, int groupSize, boolean repeated) {
+    Exit declined() {
+      return new Exit("", name, "", check, groupSize, repeated);
+    }
+  }
+
+  public Turn withRestored(boolean now) {
+    return new Turn(phase, number, check, group, exit, replacement, futile, now);
+  }
+
+  public Turn ended() {
+    return entering(Phase.ENDED, group, exit);
+  }
+
+  Turn entering(Phase next, String newGroup, Exit newExit) {
+    return new Turn(next, number + 1, check, newGroup, newExit, replacement, futile, restored);
+  }
+
+  Turn withNextCheck() {
+    return new Turn(phase, number, check + 1, group, exit, replacement, futile, restored);
+  }
+
+  Turn idle(String newReplacement, int newFutile) {
+    return new Turn(Phase.IDLE, number + 1, check, "", exit, newReplacement, newFutile, restored);
+  }
+}
