@@ -18,6 +18,13 @@
   </properties>
 
   <dependencies>
+    <!-- The reference library of Standard Webhooks checks our signatures. -->
+    <dependency>
+      <groupId>com.standardwebhooks</groupId>
+      <artifactId>standardwebhooks</artifactId>
+      <version>1.1.1</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-harness</artifactId>

@@ -168,7 +168,7 @@ await play({
     assert.deepEqual(await main.locator('td:first-child').allTextContents(), ['basket.express', 'db.password', 'db.pool.size', 'db.url']);
     await assertMasked();
     await look('application-compare');
-    await button('Reveal db.password in dev').click();
+    await button('Reveal values').click();
     await see('hunter2');
     await link('Instances').click();
     await see('1@orders-49');
@@ -182,7 +182,7 @@ await play({
     await button('Cancel').click();
     await page.goto('about:blank');
     await open('key/config/orders/card.pin');
-    await button('Reveal the value').waitFor();
+    await button('Reveal values').waitFor();
     await assertMasked();
   },
 
@@ -194,7 +194,7 @@ await play({
     for (const key of ['Partner/id', 'stripe.key', 'alerts']) {
       await page.goto('about:blank');
       await open(`key/config/vault/${key}`);
-      await button('Reveal the value').waitFor();
+      await button('Reveal values').waitFor();
       await assertMasked();
     }
   },

@@ -38,9 +38,9 @@ await play({
     await put('config/till/spring/datasource/url', 'jdbc:h2:mem');
     await open('folder/config/till/');
     await signIn('root');
-    await button('Reveal config/till/db-password').waitFor();
+    await button('Reveal values').waitFor();
     await assertMasked();
-    await button('Reveal config/till/db-password').click();
+    await button('Reveal values').click();
     await see('hunter1');
     for (const [address, text] of [['history/config/till/', 'host: post'], ['export/config/till/', 'db-password'],
       ['search/password', /^\d+ found in \d+ keys/], ['key/config/till/db-password', 'added'], ['key/config/till/application.yaml', 'added']]) {
@@ -51,7 +51,7 @@ await play({
     }
     await see('pool: 5', value);
     await look('secret-document');
-    await button('Reveal the value').click();
+    await button('Reveal values').click();
     assert.equal(await value.textContent(), DOCUMENT);
   },
 

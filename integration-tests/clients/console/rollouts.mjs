@@ -65,7 +65,7 @@ await play({
     await state('draft');
     await see(MARKUP, main);
     await see('needs the approval');
-    await button('Reveal config/till/password in this draft').waitFor();
+    await button('Reveal values').waitFor();
     assert.doesNotMatch(await page.content(), /hunter/);
     assert.equal(await button('Approve').count(), 0);
     assert.equal((await stored('config/till/')).pool, '10');

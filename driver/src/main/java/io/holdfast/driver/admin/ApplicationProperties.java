@@ -20,7 +20,7 @@ public record ApplicationProperties(
   /**
    * A key that gives a property a value.
    *
-   * @param value unexpanded; empty for a secret that is not revealed
+   * @param value expanded only on request; empty for a secret that is not revealed
    */
   public record Source(String key, String layer, long modRevision, Optional<String> value) {}
 

@@ -140,10 +140,29 @@ public interface Schemas {
     throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
   }
 
-  /** The same for output to people: the values that are encrypted at rest are secrets too. */
+  /**
+   * The same for output to people: the values that are encrypted at rest are secrets too, unless
+   * they have been unmasked.
+   */
   default ApplicationProperties propertiesToShow(
       String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
     return properties(prefix, application, profiles, reveal, dialect);
+  }
+
+  /**
+   * The same with references such as <code>${db.host}</code> expanded, as far as the store has
+   * their values. A value that contains a secret is one too.
+   *
+   * @param toShow whether to mask like {@link #propertiesToShow}
+   */
+  default ApplicationProperties expandedProperties(
+      String prefix,
+      String application,
+      List<String> profiles,
+      boolean reveal,
+      String dialect,
+      boolean toShow) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation expands no values");
   }
 
   /**

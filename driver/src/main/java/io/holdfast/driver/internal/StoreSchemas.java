@@ -249,6 +249,19 @@ final class StoreSchemas implements Schemas {
         request(prefix, application, profiles, dialect).setMaskEncrypted(true), reveal);
   }
 
+  @Override
+  public ApplicationProperties expandedProperties(
+      String prefix,
+      String application,
+      List<String> profiles,
+      boolean reveal,
+      String dialect,
+      boolean toShow) {
+    return properties(
+        request(prefix, application, profiles, dialect).setMaskEncrypted(toShow).setExpand(true),
+        reveal);
+  }
+
   private static PropertiesRequest.Builder request(
       String prefix, String application, List<String> profiles, String dialect) {
     return PropertiesRequest.newBuilder()
@@ -264,6 +277,10 @@ final class StoreSchemas implements Schemas {
             "schemas.properties",
             SchemasGrpc.getPropertiesMethod(),
             request.setReveal(reveal).build());
+    if (request.getExpand() && !response.getExpanded()) {
+      throw new HoldfastException(
+          ErrorState.NOT_SUPPORTED, "the member expands no values; upgrade it");
+    }
     return new ApplicationProperties(
         response.getHeader().getRevision(),
         response.getLayersList(),

@@ -114,6 +114,18 @@ class JourneyIT {
     }
   }
 
+  @Order(53)
+  @Test
+  void theApproverFollowsTheLinkOfAPromotion() throws Exception {
+    new TeamSteps(journey).promoteAndFollowTheLink();
+  }
+
+  @Order(56)
+  @Test
+  void aReceiverLearnsOfEachChangeAlthoughTheLeaderIsKilled() throws Exception {
+    new TeamSteps(journey).killTheLeaderDuringChanges();
+  }
+
   @Order(60)
   @ParameterizedTest
   @EnumSource

@@ -30,7 +30,7 @@ final class CommandList {
               "config",
               "schema"),
           new Section("GitOps", "plan", "apply", "pull"),
-          new Section("Rollout", "draft", "rollout", "approval", "alert"),
+          new Section("Rollout", "draft", "rollout", "approval", "alert", "webhook"),
           new Section("Coordination", "lease", "lock", "elect"),
           new Section("Cluster", "member", "endpoint", "move-leader", "downgrade"),
           new Section("Maintenance", "snapshot", "compaction", "defrag", "alarm", "make-mirror"),

@@ -36,6 +36,7 @@ final class FamiliarForms {
           "rollout",
           "approval",
           "alert",
+          "webhook",
           "lease",
           "alarm");
 

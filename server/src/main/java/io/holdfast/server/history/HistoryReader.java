@@ -22,8 +22,10 @@ import io.holdfast.server.undo.UndoEntry;
 import io.holdfast.server.undo.UndoTable;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +46,7 @@ final class HistoryReader {
   private final AuthState auth;
   private final Caller caller;
   private final PlanService plans;
+  private final Map<String, Long> hidden = new HashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
   HistoryReader(MemberContext member, StoreView store, Caller caller, PlanService plans) {
@@ -118,7 +121,8 @@ final class HistoryReader {
     table.forEachEntry(
         Key.of(layer),
         entry -> {
-          if (entry.firstRevision() <= store.revision()) {
+          if (entry.firstRevision() <= store.revision()
+              && entry.lastRevision() > hiddenUntil(layer)) {
             WorkMeter.hold(ENTRY_BYTES + 2L * entry.annotation().message().length());
             entries.add(entry);
           }
@@ -129,7 +133,14 @@ final class HistoryReader {
 
   /** To be asked after the layer's entries were read, as they may be evicted meanwhile. */
   long floor(String layer) {
-    return Math.min(store.revision(), table.floor(Key.of(layer)));
+    return Math.min(store.revision(), Math.max(table.floor(Key.of(layer)), hiddenUntil(layer)));
+  }
+
+  /**
+   * The revision up to which a change of tenant hides the layer's entries from the caller, or 0.
+   */
+  long hiddenUntil(String layer) {
+    return hidden.computeIfAbsent(layer, first -> table.hiddenUntil(Key.of(layer), auth, caller));
   }
 
   /**

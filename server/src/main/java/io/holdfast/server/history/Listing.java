@@ -85,7 +85,14 @@ final class Listing {
     for (String layer : layers) {
       long floor = reader.floor(layer);
       if (floor > 1 && scope.keys().isOwn(layer)) {
-        reader.note("the history of " + layer + " starts after revision " + floor);
+        reader.note(
+            "the history of "
+                + layer
+                + " starts after revision "
+                + floor
+                + (floor == reader.hiddenUntil(layer)
+                    ? ", when its tenant changed; root can grant you a role that sees more"
+                    : ""));
       }
     }
     return page.addAllNotes(reader.notes());

@@ -15,6 +15,7 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.rollout.api.AlertsGrpcService;
@@ -51,6 +52,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(MetricSource.class, rollouts.starts()::addTo);
     context.add(RolloutUseCases.class, rollouts);
     context.add(ApplicationRecords.class, rollouts.records());
+    context.add(Notice.Source.class, rollouts.notices());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
     context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
     context.add(MetricSource.class, rollouts.waiting()::addTo);

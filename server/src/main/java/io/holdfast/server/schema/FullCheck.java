@@ -282,7 +282,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
       ApplicationKeys place,
       List<String> active,
       Optional<Dialect> assumed,
-      boolean maskEncrypted) {
+      boolean maskEncrypted,
+      boolean expand) {
     Catalog catalog = catalog(place.target());
     Optional<Dialect> dialect =
         new KnownApplications(store, viewer)
@@ -301,7 +302,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
             .toList(),
         application(catalog, place).declarationsUnder(profiles),
         dialect.isPresent(),
-        catalog.mode().toString());
+        catalog.mode().toString(),
+        expand);
   }
 
   /** The application with these values, as plans and tables show it to the viewer. */

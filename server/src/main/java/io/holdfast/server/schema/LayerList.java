@@ -54,11 +54,13 @@ public final class LayerList {
   private final MemberContext member;
   private final StoreView store;
   private final Viewer viewer;
+  private final Caller caller;
   private final UndoTable history;
 
   LayerList(MemberContext member, StoreView store, Caller caller) {
     this.member = member;
     this.store = store;
+    this.caller = caller;
     this.viewer = new Viewer(member.applier().auth(), caller);
     this.history = member.applier().undo().table();
   }
@@ -152,6 +154,9 @@ public final class LayerList {
         return List.of(new LayerChange(written.last(), null, null));
       }
     }
+    changes
+        .headMap(history.hiddenUntil(Key.of(layer), member.applier().auth(), caller), true)
+        .replaceAll((revision, change) -> new LayerChange(revision, null, null));
     return List.copyOf(changes.descendingMap().values());
   }
 

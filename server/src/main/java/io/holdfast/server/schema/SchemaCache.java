@@ -45,7 +45,7 @@ public final class SchemaCache {
 
   private final Cache<String, Cached<Predicate<String>>> secrets;
 
-  /** {@code encrypted} tests whether the values of a key are encrypted at rest. */
+  /** {@code encrypted} tests whether the values of a key are masked for being encrypted. */
   public SchemaCache(long bytesMax, Predicate<String> encrypted) {
     this.encrypted = encrypted;
     catalogs = cache(bytesMax / 16 * 3);

@@ -6,9 +6,9 @@ import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.api.SchemasGrpcService;
 import io.holdfast.server.schema.usecase.Plans;
 import io.holdfast.server.schema.usecase.SchemaCheck;
@@ -23,10 +23,12 @@ public final class SchemaFeature implements GrpcFeature {
   @Override
   public void install(FeatureContext context) {
     MemberContext member = context.member();
+    Masking masking = new Masking(member);
+    context.add(Masking.class, masking);
     SchemaCache cache =
         new SchemaCache(
             member.environment().memoryPlan().schemaCacheBytes(),
-            key -> member.config().encryption().rules().cover(KeyRange.single(Key.of(key))));
+            key -> masking.covers(Key.of(key)));
     SchemaUseCases schemas =
         new SchemaUseCases(
             member,

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,20 @@ class SeveralIssuersTest {
         assertEquals(ErrorState.PERMISSION_DENIED, refusal(store).orElseThrow().errorState());
       }
     }
+  }
+
+  @Test
+  void theManualsExampleHasBothSubjectsOfGitHub() throws Exception {
+    String page = Files.readString(Path.of("../docs/security/sso.md"));
+    int start = page.indexOf("oidc-issuers:");
+    Path file =
+        Files.writeString(
+            directory.resolve("holdfast.yaml"), page.substring(start, page.indexOf("```", start)));
+    assertEquals(
+        Set.of(
+            "repo:example/config:ref:refs/heads/main",
+            "repo:example@123/config@456:ref:refs/heads/main"),
+        read(Map.of("config-file", file.toString())).issuers().get(0).rolesByGroup().keySet());
   }
 
   @Test

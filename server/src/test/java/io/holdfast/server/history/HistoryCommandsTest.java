@@ -307,10 +307,12 @@ class HistoryCommandsTest {
     run(new TenantCommand(), "set", "one", "--keys=100", ROOT).exits(0);
     config("history", "orders").says("first-owner");
     run(new TenantCommand(), "delete", "one", ROOT).exits(0);
-    config("history", "orders").omits("first-owner");
+    config("history", "orders").says("first-owner");
     store.delete(DeleteRequest.of(KeyRange.prefix(prefix)));
     run(new TenantCommand(), "set", "two", "--prefix=" + prefix, "--owner=two", ROOT).exits(0);
-    config("history", "orders").exits(0).omits("first-owner");
+    admin.users().add("successor", "pw".toCharArray());
+    admin.users().grantRole("successor", "two");
+    config("history", "orders", "--user=successor:pw").exits(0).omits("first-owner");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.crypto.KeySource;
@@ -16,6 +17,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.io.IOException;
@@ -161,5 +163,22 @@ class SecureBootstrapTest {
     assertFalse(Files.exists(empty.dataDirectory()));
     Files.delete(directory.resolve("markers/m"));
     Member.start(empty).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnEmptyStoreIsUnmasked(boolean hasData) throws Exception {
+    Key key = Key.of("config/shop/pool.size");
+    if (hasData) {
+      try (Member member = Member.start(alone("data").build())) {
+        await(member.joined());
+        await(member.keyValues().put(Command.Put.of(key, new byte[1])));
+      }
+    }
+    try (Member member = Member.start(secured(alone("data"), 1).build())) {
+      await(member.secured());
+      assertEquals(hasData, new Masking(member.context()).covers(key));
+      assertTrue(new Masking(member.context()).covers(Key.of("holdfast/instances/shop/1")));
+    }
   }
 }

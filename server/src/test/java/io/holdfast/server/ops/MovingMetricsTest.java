@@ -109,6 +109,10 @@ class MovingMetricsTest {
           Map.entry("etcd_server_learner_promote_failures", PROMOTION),
           Map.entry("holdfast_drafts", ROLLOUT),
           Map.entry(
+              "holdfast_webhook_failing",
+              new Shown(
+                  TESTS + "cli/gitops/WebhookTest.java", "aFailingReceiverGetsEverythingLater")),
+          Map.entry(
               "holdfast_start_fallback",
               new Shown(
                   TESTS + "rollout/StartsTest.java", "aFallbackIsShownUntilTheCurrentValuesStart")),

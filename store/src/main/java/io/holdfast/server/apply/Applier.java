@@ -618,15 +618,25 @@ public final class Applier implements StateMachine {
   }
 
   /** Keys that change hands must not show their earlier values to the next owner. */
-  private void purgeIfHandedOver(Tenant before, Tenant after) {
+  private void tenantChanged(Tenant before, Tenant after) {
     boolean kept =
         before != null
             && after != null
             && before.prefix().equals(after.prefix())
             && before.owner().equals(after.owner());
     if (!kept) {
-      Stream.of(before, after).filter(Objects::nonNull).forEach(one -> undo.purge(one.prefix()));
+      Stream.of(before, after)
+          .filter(Objects::nonNull)
+          .forEach(one -> hideHistory(one.prefix(), after));
       undo.tenantsChanged();
+    }
+  }
+
+  private void hideHistory(Key prefix, Tenant next) {
+    if (members.featureLevel().includes(FeatureLevel.RESTARTS)) {
+      undo.handOver(prefix, auth(), Optional.ofNullable(next).map(Tenant::owner));
+    } else {
+      undo.purge(prefix);
     }
   }
 
@@ -635,9 +645,9 @@ public final class Applier implements StateMachine {
       Map<String, Tenant> tenants = auth.state().tenants().byName();
       authExecutor.execute(change);
       if (change instanceof Command.TenantSet set) {
-        purgeIfHandedOver(tenants.get(set.tenant().name()), set.tenant());
+        tenantChanged(tenants.get(set.tenant().name()), set.tenant());
       } else if (change instanceof Command.TenantDelete delete) {
-        purgeIfHandedOver(tenants.get(delete.name()), null);
+        tenantChanged(tenants.get(delete.name()), null);
       }
       return new CommandResult.AuthChange(store.currentRevision());
     } else if (command instanceof Command.Authenticate signIn) {

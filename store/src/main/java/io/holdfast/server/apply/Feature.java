@@ -20,6 +20,8 @@ public enum Feature {
   ROLLOUT_OPTIONS(FeatureLevel.ROLLOUT_OPTIONS, FeatureLevel.ROLLOUT_OPTIONS.features()),
   /** Members below the level cannot read the commands. */
   SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features()),
+  /** A leader below the level would send nothing, and other members would not guard the keys. */
+  WEBHOOKS(FeatureLevel.RESTARTS, "webhooks"),
   /** A purge on a member below the level would leave the values of starts. */
   STARTS(FeatureLevel.RESERVE, "the last good start"),
   /** A member below the level cannot read the record of such a rollout. */

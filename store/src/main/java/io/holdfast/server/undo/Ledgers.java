@@ -157,6 +157,11 @@ final class Ledgers {
     }
   }
 
+  boolean hasEntriesIn(KeyRange keys) {
+    return byLayer.values().stream()
+        .anyMatch(one -> one.entries > 0 && KeyRange.prefix(one.layer.bytes()).overlaps(keys));
+  }
+
   /** Removes all entries of the matching layers. */
   void purge(Predicate<Key> layers) {
     List<Ledger> matching = new ArrayList<>(byLayer.values());

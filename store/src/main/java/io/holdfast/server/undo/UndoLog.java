@@ -1,5 +1,7 @@
 package io.holdfast.server.undo;
 
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Role;
 import io.holdfast.server.backend.Bucket;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -12,6 +14,7 @@ import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -220,6 +223,20 @@ public final class UndoLog {
         new UndoEntry(ledger.newestFirst, entry.lastRevision(), entry.user(), entry.annotation()));
     ledgers.setNewest(ledger, ledger.newestFirst, entry.lastRevision());
     return true;
+  }
+
+  /** Leaves the present entries under a prefix to root, and to the roles that read there. */
+  public void handOver(Key prefix, AuthState auth, Optional<String> newOwner) {
+    if (ledgers.hasEntriesIn(KeyRange.prefix(prefix.bytes()))) {
+      Map<String, Role> roles = new TreeMap<>(auth.roles());
+      // Clients create the owner's role just before its tenant. Without a user, it has seen
+      // nothing.
+      newOwner
+          .filter(
+              role -> auth.users().values().stream().noneMatch(user -> user.roles().contains(role)))
+          .ifPresent(roles::remove);
+      table.handOver(prefix, roles.values());
+    }
   }
 
   /** Removes the entries of every layer that can hold keys with this prefix. */

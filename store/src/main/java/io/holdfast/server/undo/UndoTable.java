@@ -1,5 +1,9 @@
 package io.holdfast.server.undo;
 
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Role;
 import io.holdfast.server.backend.Bucket;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -11,10 +15,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +33,7 @@ import java.util.stream.Stream;
  * r ROOT                            an added root, and since when
  * a APPLICATION                     the floor of its layers without a ledger
  * l LAYER                           a {@link Ledger}
+ * h PREFIX                         a {@link Handover}; exists from feature level 9 on
  * e length LAYER revision           an {@link UndoEntry}, by its first revision
  * u length LAYER revision NAME      an {@link Undo} of that entry
  * </pre>
@@ -44,6 +51,7 @@ public final class UndoTable {
   static final byte LEDGER = 'l';
   static final Key NO_NAME = Key.of("");
 
+  private static final byte HANDOVER = 'h';
   private static final byte ENTRY = 'e';
   private static final byte UNDO = 'u';
 
@@ -141,6 +149,55 @@ public final class UndoTable {
     List<Key> layers = new ArrayList<>();
     forEach(LEDGER, prefix, (layer, record) -> layers.add(layer));
     return layers;
+  }
+
+  /** The layers whose values have changed at or after a revision. */
+  public List<Key> layersChangedSince(long revision) {
+    List<Key> layers = new ArrayList<>();
+    forEach(
+        LEDGER,
+        NO_NAME,
+        (layer, record) -> {
+          if (Ledger.decode(layer, record).lastChange >= revision) {
+            layers.add(layer);
+          }
+        });
+    return layers;
+  }
+
+  /** The revision up to which a change of tenant hides a layer's entries from a caller, or 0. */
+  public long hiddenUntil(Key layer, AuthState auth, Caller caller) {
+    if (auth.isRoot(caller)) {
+      return 0;
+    }
+    KeyRange keys = KeyRange.prefix(layer.bytes());
+    Predicate<String> readsAs =
+        role -> auth.hasRole(caller, role) && readsAny(auth.role(role), keys);
+    long[] until = {0};
+    forEach(
+        HANDOVER,
+        NO_NAME,
+        (prefix, record) -> {
+          if (KeyRange.prefix(prefix.bytes()).overlaps(keys)) {
+            until[0] = Math.max(until[0], Handover.decode(record).hiddenUntil(readsAs));
+          }
+        });
+    return until[0];
+  }
+
+  /** Hides the present entries under a prefix, except from those of these roles that read there. */
+  void handOver(Key prefix, Collection<Role> roles) {
+    KeyRange keys = KeyRange.prefix(prefix.bytes());
+    List<String> readers =
+        roles.stream().filter(role -> readsAny(role, keys)).map(Role::name).toList();
+    byte[] key = key(HANDOVER, prefix);
+    Handover last = bucket.get(key).map(Handover::decode).orElse(Handover.NONE);
+    bucket.put(key, last.next(store.currentRevision(), readers).encode());
+  }
+
+  private static boolean readsAny(Role role, KeyRange keys) {
+    return role.permissions().stream()
+        .anyMatch(one -> one.kind().allows(AccessKind.READ) && one.range().overlaps(keys));
   }
 
   /** Empty if the last change of the layer is not kept. */
@@ -321,7 +378,7 @@ public final class UndoTable {
         new Annotation(timeMillis, text(in), text(in)));
   }
 
-  private static String text(ByteBuffer in) {
+  static String text(ByteBuffer in) {
     return new String(take(in, in.getInt()), StandardCharsets.UTF_8);
   }
 

@@ -1,7 +1,10 @@
 package io.holdfast.server.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.auth.TenantQuotas;
 import io.holdfast.server.mvcc.Key;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +38,24 @@ class UndoSnapshotTest {
         assertEquals(List.of(3L, 4L), revisions);
       }
       assertEquals(sender.applier.undo().totalBytes(), receiver.applier.undo().totalBytes());
+    }
+  }
+
+  @Test
+  void aTenantErasesTheHistoryUpToLevelEightAndKeepsItAfterwards() throws Exception {
+    Key layer = Key.of("config/shop/");
+    try (StateFixture old = new StateFixture(Files.createDirectory(directory.resolve("a")));
+        StateFixture upgraded = new StateFixture(Files.createDirectory(directory.resolve("b")))) {
+      old.run(new Command.SetClusterLevel(new ClusterLevel(FeatureLevel.RESERVE, "3.6.0")));
+      old.run(new Command.RoleAdd("shop"));
+      old.put("config/shop/size", "1");
+      upgraded.applier.install(upgraded.applier.prepare(new MemorySnapshot(old.applier)));
+      upgraded.run(new Command.SetClusterLevel(new ClusterLevel(FeatureLevel.LATEST, "3.6.0")));
+      for (StateFixture state : List.of(old, upgraded)) {
+        state.run(new Command.TenantSet(new Tenant("shop", layer, "shop", TenantQuotas.NONE, 0)));
+      }
+      assertTrue(old.applier.undo().table().newestEntry(layer).isEmpty());
+      assertTrue(upgraded.applier.undo().table().newestEntry(layer).isPresent());
     }
   }
 }

@@ -184,7 +184,10 @@ public record Access(
     login.ifPresent(
         who -> {
           set(properties, DriverProperty.USER, who.name());
-          set(properties, DriverProperty.PASSWORD, who.password());
+          who.file()
+              .ifPresentOrElse(
+                  file -> set(properties, DriverProperty.PASSWORD_FILE, file.toString()),
+                  () -> set(properties, DriverProperty.PASSWORD, who.password()));
         });
     if (secure) {
       set(properties, DriverProperty.TLS, "verify-full");

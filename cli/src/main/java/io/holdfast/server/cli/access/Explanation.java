@@ -66,6 +66,14 @@ record Explanation(Access access, Action action) {
   }
 
   private CommandFailure notSignedIn() {
+    if (access.login().filter(Login::isToken).isPresent()) {
+      return new CommandFailure(
+          ExitCodes.REFUSED,
+          "authentication failed for user "
+              + access.login().get().name()
+              + ": the token has expired or is not accepted",
+          "Pass a current token with --password-file, which is read again when it expires.");
+    }
     return access
         .login()
         .map(

@@ -10,11 +10,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A user's name and password. */
-public record Login(String name, String password) {
+/**
+ * A user's name and password.
+ *
+ * @param file where the driver can read the password again, such as a renewed token
+ */
+public record Login(String name, String password, Optional<Path> file) {
+  private static final int FILE_BYTES_MAX = 16_384;
   private static final String USER = "user";
   private static final String PASSWORD = "password";
   private static final String PASSWORD_FILE = "password-file";
+
+  public Login(String name, String password) {
+    this(name, password, Optional.empty());
+  }
+
+  /** Whether the password has the form of a JSON Web Token. */
+  boolean isToken() {
+    return password.matches("eyJ[\\w-]++\\.[\\w-]++\\.[\\w-]++");
+  }
 
   /** Without the password. */
   @Override
@@ -55,7 +69,8 @@ public record Login(String name, String password) {
     for (Source one : Source.values()) {
       Optional<Value> password = given(options, one);
       if (password.isPresent()) {
-        return Optional.of(new Login(name, read(password.get(), input)));
+        String first = read(password.get(), input);
+        return Optional.of(new Login(name, first, rereadable(password.get(), first)));
       }
       if (one == source && colon >= 0) {
         return Optional.of(new Login(name, text.substring(colon + 1)));
@@ -71,6 +86,23 @@ public record Login(String name, String password) {
                         "Use --password-file FILE, --password-file - for standard input, or"
                             + " HOLDFAST_PASSWORD."));
     return Optional.of(new Login(name, asked));
+  }
+
+  /** The driver takes a file's whole text, and cannot read a pipe twice. */
+  private static Optional<Path> rereadable(Value given, String password) {
+    if (given.option().equals(PASSWORD) || given.text().equals("-")) {
+      return Optional.empty();
+    }
+    Path file = Path.of(given.text());
+    try {
+      return Files.isRegularFile(file)
+              && Files.size(file) <= FILE_BYTES_MAX
+              && Files.readString(file).replaceFirst("[\r\n]+$", "").equals(password)
+          ? Optional.of(file)
+          : Optional.empty();
+    } catch (IOException otherEncoding) {
+      return Optional.empty();
+    }
   }
 
   /** A password that stands beside the user, from one source. */

@@ -29,6 +29,7 @@ public final class AdministrationCommands {
     commands.put("rollout", RolloutCommand::new);
     commands.put("approval", ApprovalCommand::new);
     commands.put("alert", AlertCommand::new);
+    commands.put("webhook", WebhookCommand::new);
     commands.put("lease", LeaseCommand::new);
     commands.put("compaction", CompactionCommand::new);
     commands.put("alarm", AlarmCommand::new);

@@ -1,9 +1,17 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.rollout.ApprovalRule;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,8 +20,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "application",
     mixinStandardHelpOptions = true,
-    description = "Create an application with its roles, encryption and settings.",
-    footer = {"", "Examples:", "  holdfast application create shop --password-dir secrets"})
+    description = "Create, list and delete applications, with their roles and settings.",
+    subcommands = ApplicationDeleteCommand.class,
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast application create shop --password-dir secrets",
+      "",
+      "To promote one profile to another, see holdfast copy --draft."
+    })
 public final class ApplicationCommand extends Group {
   @Command(
       name = "create",
@@ -62,5 +77,61 @@ public final class ApplicationCommand extends Group {
               CommandOutput.line("\n\n" + String.join("\n", lines), Map.of("settings", lines)));
           return 0;
         });
+  }
+
+  @Command(
+      name = "list",
+      description =
+          "List the applications that you may read, with their profiles and approval rules.",
+      footer = {"", "Examples:", "  holdfast application list -w table"})
+  int list(
+      @Mixin StoreOptions store,
+      @Option(
+              names = "--prefix",
+              paramLabel = "prefix",
+              defaultValue = Layer.DEFAULT_ROOT,
+              description = "What the layers start with (default: ${DEFAULT-VALUE}).")
+          String prefix) {
+    return store.askAsAnyUser(
+        "list",
+        "the applications",
+        administration -> {
+          Map<String, List<String>> profiles = new TreeMap<>();
+          administration.schemas().layers(prefix).stream()
+              .flatMap(layer -> Layer.of(layer, prefix).stream())
+              .filter(layer -> !layer.isShared())
+              .forEach(
+                  layer ->
+                      layer
+                          .profile()
+                          .ifPresent(
+                              profiles.computeIfAbsent(
+                                      layer.application(), first -> new ArrayList<>())
+                                  ::add));
+          List<ApprovalRule> all = administration.rollouts().approvalRules();
+          List<List<String>> rows = new ArrayList<>();
+          List<Object> json = new ArrayList<>();
+          profiles.forEach(
+              (name, own) -> {
+                List<String> rules = rulesOf(new ApplicationKeys(prefix, name), all);
+                rows.add(
+                    Stream.of(List.of(name), own, rules)
+                        .map(
+                            words ->
+                                words.isEmpty() ? "-" : TerminalText.line(String.join(" ", words)))
+                        .toList());
+                json.add(JsonText.object("name", name, "profiles", own, "approval_rules", rules));
+              });
+          return CommandOutput.rows(
+              List.of("NAME", "PROFILES", "APPROVAL RULES"), rows, Map.of("applications", json));
+        });
+  }
+
+  /** Returns the prefixes of the rules within an application, and around it. */
+  static List<String> rulesOf(ApplicationKeys keys, List<ApprovalRule> all) {
+    return all.stream()
+        .map(ApprovalRule::prefix)
+        .filter(prefix -> keys.isOwn(prefix) || keys.target().startsWith(prefix))
+        .toList();
   }
 }

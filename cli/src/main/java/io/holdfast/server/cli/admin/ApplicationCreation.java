@@ -11,12 +11,16 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.input.ApplicationGrant;
+import io.holdfast.server.reserved.UnmaskedKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -58,6 +62,12 @@ final class ApplicationCreation {
     // This is the first change, because only the attempt shows whether the members have a key.
     if (encrypted) {
       encrypt(hasValues);
+    }
+    // An application that exists, even without values, keeps its masking.
+    if (encrypted
+        && ApplicationOptions.absence(store, keys.root(), keys.application()).isPresent()
+        && store.get(UnmaskedKeys.ALL).isEmpty()) {
+      store.put(UnmaskedKeys.of(keys.target()), "");
     }
     application.layers().forEach(layer -> createLayer(layer, rules));
     if (authenticated) {
@@ -117,6 +127,13 @@ final class ApplicationCreation {
     application
         .roles()
         .forEach((role, grant) -> RoleCommand.grant(administration.roles(), role, grant));
+    Permission secrets =
+        Permission.readWrite(
+            KeyRange.prefix(new SchemaKey(keys.target(), SchemaKey.Kind.SECRET, "").key()));
+    for (ApplicationGrant.Kind kind :
+        List.of(ApplicationGrant.Kind.EDITOR, ApplicationGrant.Kind.APPROVER)) {
+      administration.roles().grantPermission(application.role("", kind), secrets);
+    }
     note("The roles are " + String.join(", ", application.roles().keySet()) + ".");
     for (ApprovalRule rule : application.rules()) {
       if (!existing.contains(rule)) {

@@ -65,6 +65,7 @@ public final class ConfigCommand extends Group {
         "Examples:",
         "  holdfast config show shop --profile prod",
         "  holdfast config show shop -w json      # with values that are not shortened",
+        "  holdfast config show shop --profile prod --format env --reveal",
         "",
         "Types and defaults come from the application's schema, and instances from their reports."
       })
@@ -85,8 +86,9 @@ public final class ConfigCommand extends Group {
               defaultValue = "config/",
               description = "What the layers start with (default: ${DEFAULT-VALUE}).")
           String prefix,
-      @Option(names = "--reveal", description = "Print the values of secrets.") boolean reveal) {
-    String folder = ProfileLayers.asFolder(prefix) + application + "/";
+      @Mixin ValueOptions values) {
+    ApplicationKeys keys = new ApplicationKeys(prefix, application);
+    String folder = keys.target();
     return store
         .access()
         .use(
@@ -95,12 +97,7 @@ public final class ConfigCommand extends Group {
               Schemas schemas = Administration.of(connection).schemas();
               List<String> active = CommaList.of(profiles);
               Function<Dialect, ApplicationProperties> read =
-                  rules ->
-                      store.isJson()
-                          ? schemas.properties(
-                              prefix, application, active, reveal, rules.toString())
-                          : schemas.propertiesToShow(
-                              prefix, application, active, reveal, rules.toString());
+                  rules -> values.read(schemas, keys, active, rules, store.isJson());
               KnownDialect stored = new PublishedDialects(connection).of(folder);
               Optional<Dialect> known = stored.published().or(option::given).or(stored::presumed);
               if (option.given().isPresent() && !option.given().equals(known)) {
@@ -124,10 +121,15 @@ public final class ConfigCommand extends Group {
               for (String layer : found.unreadableLayers()) {
                 store.complain("warning: " + layer + " is left out: no permission to read it");
               }
+              if (values.isFile()) {
+                values.printFile(found, keys, store);
+                return 0;
+              }
               noteUndeclared(found, store);
               Instances instances =
                   Instances.read(connection, application, found.layers(), store::complain);
               store.print(answer(found, instances, RivalKeys.read(connection, found, dialect)));
+              store.explainMasks(values.masksAny(found));
               return 0;
             });
   }

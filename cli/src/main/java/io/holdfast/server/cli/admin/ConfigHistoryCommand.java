@@ -11,6 +11,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.RevealHint;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,6 +63,9 @@ final class ConfigHistoryCommand implements Callable<Integer> {
               History.Entries found =
                   Administration.of(connection).history().list(scope, 0, limit, options.reveal());
               store.print(answer(found));
+              store.explainMasks(
+                  RevealHint.isNeeded(
+                      found.entries().stream().map(History.Entry::changes).toList()));
               if (found.entries().isEmpty()) {
                 store.complain(TerminalText.line("no changes are recorded for " + layer));
               }

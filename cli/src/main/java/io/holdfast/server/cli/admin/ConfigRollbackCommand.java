@@ -23,6 +23,7 @@ import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Previewer;
+import io.holdfast.server.cli.plan.RevealHint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,5 +204,6 @@ final class ConfigRollbackCommand implements Callable<Integer> {
                 "revision", written,
                 "draft", draft),
             Optional.empty()));
+    store.explainMasks(RevealHint.isNeeded(rollback.plan().applications()));
   }
 }

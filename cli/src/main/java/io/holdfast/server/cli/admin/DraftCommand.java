@@ -19,6 +19,7 @@ import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.RestartAdvice;
+import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,11 @@ public final class DraftCommand extends Group {
       // The output has the approval and the conflicts, and a reviewer need not be able to publish.
       Findings.print(
           except(preview.findings(), Kind.APPROVAL, Kind.CONFLICT, Kind.PERMISSION), notes(store));
+    }
+    if (!reveal
+        && (!SecretKeys.in(preview).isEmpty()
+            || RevealHint.isNeeded(preview.plan().applications()))) {
+      store.explain("holdfast: *** is a masked value; holdfast draft diff --reveal prints it\n");
     }
     return RolloutAnswers.diff(draft, keys, plan, reveal ? Set.of() : SecretKeys.in(preview));
   }

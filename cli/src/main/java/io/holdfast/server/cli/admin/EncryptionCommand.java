@@ -29,6 +29,7 @@ import picocli.CommandLine.Mixin;
     name = "encryption",
     mixinStandardHelpOptions = true,
     description = "Manage encryption at rest.",
+    subcommands = UnmaskCommand.class,
     footer = {
       "",
       "Examples:",
@@ -263,7 +264,10 @@ public final class EncryptionCommand extends Group {
   }
 
   static List<String> prefixes(EncryptionStatus status) {
-    return status.keys().stream().map(range -> range.key().asUtf8()).toList();
+    // The range of all keys starts with a zero byte.
+    return status.keys().stream()
+        .map(range -> range.equals(KeyRange.from("\0")) ? "" : range.key().asUtf8())
+        .toList();
   }
 
   private static CommandOutput answer(EncryptionStatus status, List<String> applications) {

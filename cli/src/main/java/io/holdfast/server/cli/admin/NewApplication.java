@@ -19,6 +19,8 @@ import picocli.CommandLine.Parameters;
 
 /** The application to create, and the names of its layers, roles and users. */
 final class NewApplication {
+  static final String SERVICE_ACCOUNT = "k8s:system:serviceaccount:";
+
   @Parameters(paramLabel = "NAME", description = "The application's name.")
   private String name;
 
@@ -178,7 +180,7 @@ final class NewApplication {
     return serviceAccounts.stream()
         .filter(account -> account.startsWith(profile + "="))
         .map(account -> account.substring(profile.length() + 1).replace('/', ':'))
-        .map(account -> "k8s:system:serviceaccount:" + account)
+        .map(account -> SERVICE_ACCOUNT + account)
         .toList();
   }
 

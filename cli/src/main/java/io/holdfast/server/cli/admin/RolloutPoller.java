@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
@@ -10,6 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 final class RolloutPoller implements Restarter.Store {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
+
+  /** A token file may be renewed a little late. */
+  private static final Duration RENEWAL_MAX = Duration.ofSeconds(5);
 
   private final StoreOptions store;
   private final Rollouts all;
@@ -36,7 +40,12 @@ final class RolloutPoller implements Restarter.Store {
         print(rollout);
         return rollout;
       } catch (HoldfastException failed) {
-        if (!failed.errorState().isTransient() || nanoTime() - askedNanos > OUTAGE_MAX.toNanos()) {
+        boolean signIn = failed.errorState() == ErrorState.INVALID_AUTHORISATION;
+        if (!(signIn || failed.errorState().isTransient())
+            || nanoTime() - askedNanos > (signIn ? RENEWAL_MAX : OUTAGE_MAX).toNanos()) {
+          store.complain(
+              "stopped waiting, but the rollout continues; follow it with holdfast rollout status --wait "
+                  + RolloutCommand.withId(first));
           throw failed;
         }
       }

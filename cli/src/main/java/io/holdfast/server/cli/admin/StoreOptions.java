@@ -11,6 +11,7 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.RevealHint;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +163,13 @@ final class StoreOptions {
     if (form != Form.json) {
       spec.commandLine().getErr().print(lines);
       spec.commandLine().getErr().flush();
+    }
+  }
+
+  /** Names {@code --reveal} if the output for people has a masked value. */
+  void explainMasks(boolean any) {
+    if (any && !isJson()) {
+      complain(RevealHint.TEXT);
     }
   }
 

@@ -74,6 +74,10 @@ public final class TenantCommand extends Group {
           Tenant tenant = complete(options.applied(known(administration.tenants(), name)));
           String added = addOwner(administration.roles(), tenant);
           administration.tenants().set(tenant);
+          if (!added.isEmpty()) {
+            store.explain(
+                "The new role does not see the earlier history of applications. To share it, include a role that does: holdfast role include\n");
+          }
           return CommandOutput.line("Tenant " + name + " set" + added, Map.of("tenant", name));
         });
   }

@@ -1,10 +1,15 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.Preview.Kind;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.Rollout;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.OverrideOption;
@@ -102,6 +107,41 @@ public final class ApplyOptions {
         });
   }
 
+  /** Shows the changes, and stores them as a draft of an application. */
+  void propose(Connection store, String name, ApplicationKeys application, Changes changes) {
+    if (changes.isEmpty()) {
+      Output.print("nothing to change\n");
+      return;
+    }
+    Preview answer = whole(store, changes);
+    preview.show(store, changes, answer);
+    changes.order().requireOneRevision();
+    report(answer.findings().stream().filter(one -> one.kind() != Kind.APPROVAL).toList());
+    if (!dryRun) {
+      Rollout created =
+          Administration.of(store)
+              .rollouts()
+              .create(
+                  new Draft(
+                      name,
+                      application.target(),
+                      override.message(),
+                      changes.all().stream().map(Change::conditional).toList(),
+                      false));
+      String reference =
+          TerminalText.line(name + "@" + application.environmentOf(created.draft().layers()));
+      Output.print(
+          "created the draft " + reference + " with " + Changes.keys(changes.all().size()) + "\n");
+      Notes.print(
+          spec,
+          (created.draft().needsApproval()
+                  ? "have someone else run holdfast draft approve " + reference + ", then "
+                  : "")
+              + "publish it with holdfast rollout start "
+              + reference);
+    }
+  }
+
   private Preview whole(Connection store, Changes changes) {
     return preview.ask(store, override, List.of(), changes.order().revisions(changes.all()));
   }
@@ -183,7 +223,11 @@ public final class ApplyOptions {
   }
 
   private void report(List<Preview.Finding> findings) {
-    new Findings(root(), Map.of())
+    new Findings(
+            root(),
+            preview.isCopy()
+                ? Map.of(Kind.APPROVAL, "Propose the change with --draft NAME.")
+                : Map.of())
         .report(
             findings.stream().filter(one -> !comparesOnly || one.kind() == Kind.SCHEMA).toList(),
             dryRun,

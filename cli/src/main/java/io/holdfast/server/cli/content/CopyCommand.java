@@ -4,6 +4,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -29,7 +30,9 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  holdfast copy staging/shop production/shop --dry-run     # preview the changes",
-      "  holdfast copy staging/shop production/shop --replace     # make the" + " folders identical"
+      "  holdfast copy staging/shop production/shop --replace     # make the"
+          + " folders identical",
+      "  holdfast copy config/shop,staging config/shop,prod --draft release-42"
     })
 public final class CopyCommand implements Comparison {
   @Spec private CommandSpec spec;
@@ -46,6 +49,12 @@ public final class CopyCommand implements Comparison {
   @Option(names = "--replace", description = "Delete keys that exist only in the destination.")
   private boolean replace;
 
+  @Option(
+      names = "--draft",
+      paramLabel = "name",
+      description = "Promote a layer: create a draft instead of writing, and leave out secrets.")
+  private String draft;
+
   @Override
   public ApplyOptions undertaking() {
     return undertaking;
@@ -56,6 +65,39 @@ public final class CopyCommand implements Comparison {
     Folder source = Folder.of(from);
     Folder target = Folder.of(to);
     undertaking.preview().copyFrom(source, target);
+    if (draft != null) {
+      Layer layer =
+          undertaking
+              .root()
+              .flatMap(root -> Layer.of(target.path(), root))
+              .or(() -> Layer.of(target.path()))
+              .orElseThrow(
+                  () ->
+                      CommandFailure.usage(
+                          "--draft needs a destination in a layer, such as config/shop,prod",
+                          "Outside config/, add --prefix."));
+      if (inSteps.isGiven()) {
+        throw CommandFailure.usage("a draft is one revision", "Omit --in-steps or --draft.");
+      }
+      return connection
+          .access()
+          .use(
+              target.action("write", "readwrite"),
+              undertaking
+                  .override()
+                  .withDefaultMessage("Promote " + source.path() + " to " + target.path()),
+              store -> {
+                undertaking.propose(
+                    store,
+                    draft,
+                    layer.owner(),
+                    undertaking
+                        .preview()
+                        .withoutSecrets(
+                            store, layer, changes(store, source, target).sparingLeases()));
+                return 0;
+              });
+    }
     return undertaking.runInSteps(
         inSteps,
         connection.access(),

@@ -14,6 +14,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberHttpClient;
+import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -130,6 +131,7 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   private void print(List<JsonObject> versions, boolean secret) {
+    boolean anyMasked = false;
     for (int i = 0; i < versions.size(); i++) {
       JsonObject version = versions.get(i);
       Optional<Bytes> before =
@@ -140,11 +142,15 @@ public final class HistoryCommand implements Callable<Integer> {
               || (!reveal
                   && Stream.concat(before.stream(), after.stream())
                       .anyMatch(one -> Secrets.isIn(one.asUtf8())));
+      anyMasked |= masked;
       Output.print(
           title(version)
               + (masked && !before.equals(after)
                   ? LineDifference.masked(before, after)
                   : LineDifference.of(before, after)));
+    }
+    if (anyMasked) {
+      Notes.print(spec, RevealHint.TEXT);
     }
   }
 

@@ -19,6 +19,7 @@ import io.holdfast.server.cli.gitops.ApplicationDrafts.Step;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.RevealHint;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ final class PlanReport {
   private long keys;
   private long violations;
   private long withdrawn;
+  private boolean masked;
 
   PlanReport(CommandSpec command, Form form, String root, boolean reveal, WriteOptions write) {
     this.command = command;
@@ -117,6 +119,7 @@ final class PlanReport {
       for (Step step : entry.drafts().steps()) {
         text.append(TerminalText.line(one.name() + ": will " + step)).append('\n');
       }
+      masked |= !options.reveal() && text.indexOf("***") >= 0;
       if (form == Form.simple) {
         Output.print(text.toString());
       } else if (!text.isEmpty()) {
@@ -255,6 +258,9 @@ final class PlanReport {
 
   /** Prints the summary. At least one application has been added. */
   void end() {
+    if (masked) {
+      print(RevealHint.TEXT);
+    }
     String all = applications + (applications == 1 ? " application" : " applications");
     String summary =
         (changed == 0

@@ -24,6 +24,7 @@ import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.gitops.Unmanaged.Property;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -276,6 +277,11 @@ public final class PullCommand implements Callable<Integer> {
       List<ApplicationFile> files =
           pulled.files(syntax, present.stream().filter(file -> !replaced.contains(file)).toList());
       pulled.stored().layers().values().forEach(layer -> checkDocuments(layer, unmanaged));
+      if (!omitted.isEmpty()
+          && pulled.stored().layers().values().stream()
+              .allMatch(layer -> layer.names().isEmpty())) {
+        note(RevealHint.UNMASK);
+      }
       declareOmitted();
       write(pulled.stored(), files, replaced);
     } catch (IllegalArgumentException unfit) {

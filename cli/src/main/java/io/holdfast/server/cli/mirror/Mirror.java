@@ -12,6 +12,7 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.input.Webhook;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,9 @@ final class Mirror {
 
   /** Not copied: the destination's leader would continue the source's rollouts. */
   private static final Bytes ROLLOUTS = Bytes.utf8(Assignment.ROLLOUTS);
+
+  /** Not copied: the destination would send each message again. */
+  private static final Bytes WEBHOOKS = Bytes.utf8(Webhook.PREFIX);
 
   /**
    * One of the two clusters.
@@ -92,6 +96,7 @@ final class Mirror {
     List<WatchEvent> events =
         batch.events().stream()
             .filter(event -> !renaming.of(event.keyValue().key()).startsWith(ROLLOUTS))
+            .filter(event -> !renaming.of(event.keyValue().key()).startsWith(WEBHOOKS))
             .toList();
     EventOrder.parts(events, layers, renaming).forEach(part -> write(part, batch.listing()));
     report();

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /** Reads a file with a password or a token, as mounted secrets and editors leave them. */
 public final class SecretFile {
-  private static final int BYTES_MAX = 4096;
-  private static final int TOKEN_BYTES_MAX = 16_384;
+  /** A password can be a token too. */
+  private static final int BYTES_MAX = 16_384;
 
   private SecretFile() {}
 
@@ -18,26 +18,26 @@ public final class SecretFile {
    * The text without the mark and the line end that an editor may have added; no message shows it.
    */
   public static String read(Path path) throws IOException {
-    return content(path, "a password", BYTES_MAX);
+    return content(path, "a password");
   }
 
   /** Reads a bearer token, which must be valid in an HTTP header. */
   public static String readToken(Path path) throws IOException {
-    String token = content(path, "a token", TOKEN_BYTES_MAX).strip();
+    String token = content(path, "a token").strip();
     if (!token.matches("[!-~]+")) {
       throw new IOException(path + " must contain only a token: one line of ASCII without spaces");
     }
     return token;
   }
 
-  private static String content(Path path, String expected, int bytesMax) throws IOException {
+  private static String content(Path path, String expected) throws IOException {
     byte[] bytes;
     try (InputStream file = Files.newInputStream(path)) {
-      bytes = file.readNBytes(bytesMax + 1);
+      bytes = file.readNBytes(BYTES_MAX + 1);
     }
-    if (bytes.length > bytesMax) {
+    if (bytes.length > BYTES_MAX) {
       throw new IOException(
-          path + " is too large for " + expected + ": more than " + bytesMax + " B");
+          path + " is too large for " + expected + ": more than " + BYTES_MAX + " B");
     }
     String text = new String(bytes, encoding(bytes, StandardCharsets.UTF_8));
     String secret = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+$", "");

@@ -6,17 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
 import io.holdfast.harness.JavaProcess;
 import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.Programs;
+import io.holdfast.harness.WebhookReceiver;
 import io.holdfast.scenarios.markers.Apis.Transport;
 import io.holdfast.scenarios.markers.Markers.Marker;
 import io.holdfast.scenarios.markers.Script.Response;
@@ -80,6 +86,7 @@ class MarkersIT {
   void textIsFoundOnlyWhereItMayBe() throws Exception {
     try (Cluster started = startCluster();
         Apis all = new Apis(started.member(0).endpoint());
+        WebhookReceiver receiver = new WebhookReceiver();
         Connection admin = enableAuthentication(started)) {
       cluster = started;
       apis = all;
@@ -96,11 +103,17 @@ class MarkersIT {
       eraseAndForbid(PURGED);
 
       asRoot("encryption", "add", "--application", ENCRYPTED);
+      Path url =
+          Files.writeString(
+              applicationDirectory.resolve("url"),
+              receiver.url() + markers.next(ENCRYPTED, "a webhook's URL", true).text());
+      asRoot("webhook", "set", "all", "--url-file=" + url);
       try (JavaProcess application = startApplication(ENCRYPTED)) {
         application.await("Listening on");
         feed(ENCRYPTED);
         forbidInLog("the application's log", application.stop());
       }
+      forbidValuesInReports(receiver);
       awaitCopies();
       forbid(directory, of(ENCRYPTED));
 
@@ -250,6 +263,37 @@ class MarkersIT {
     forbid(newBackup(), of(application));
   }
 
+  /**
+   * Messages have names and reasons, which are markers too, so these values are written without
+   * any.
+   */
+  private void forbidValuesInReports(WebhookReceiver receiver) {
+    Administration.of(root).encryption().encrypt(Bytes.utf8("config/told"));
+    Marker value = markers.next(ENCRYPTED, "a secret value", true);
+    root.put("config/told,dev/password", value.text());
+    root.put("config/told,dev/a.yaml", "token: " + value.text());
+    root.put("config/told,dev/link", "to ${password}");
+    Rollouts rollouts = Administration.of(root).rollouts();
+    rollouts.create(
+        Draft.of("told", "config/told/", "", KeyChange.put("config/told/secret", value.text())));
+    rollouts.start("told", Plan.AT_ONCE);
+    receiver.await("The rollout `told`");
+    forbid(
+        "a webhook's message",
+        markers.in(receiver.messages().toString().getBytes(UTF_8)),
+        value::equals);
+    for (String command :
+        List.of(
+            "webhook list -w json",
+            "application delete told",
+            "encryption unmask --application told --yes",
+            "config show told --profile dev --format env",
+            "copy config/told,dev config/told,prod --draft promoted")) {
+      forbid(command, markers.in(asRoot(command.split(" ", -1)).getBytes(UTF_8)), any -> true);
+    }
+    asRoot("webhook", "delete", "all");
+  }
+
   /** These have the text of no application, whether it is encrypted or not. */
   private void forbidInDiagnostics() throws IOException {
     Path bundle = directory.resolve("bundle.zip");
@@ -339,7 +383,7 @@ class MarkersIT {
     return file;
   }
 
-  private void asRoot(String... arguments) {
+  private String asRoot(String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(
         List.of(
@@ -347,14 +391,15 @@ class MarkersIT {
             "--user=root:" + Markers.passwordOf("root"),
             "--dial-timeout=60s",
             "--command-timeout=60s"));
-    run(words);
+    return run(words);
   }
 
-  private static void run(List<String> arguments) {
+  private static String run(List<String> arguments) {
     List<String> command = new ArrayList<>(List.of(Flavor.launcher().toString()));
     command.addAll(arguments);
     Programs.Outcome outcome = Programs.run(command, Flavor.HOLDFAST.environment(), PATIENCE);
     assertEquals(0, outcome.exitCode(), () -> arguments + ": " + outcome);
+    return outcome.out() + outcome.err();
   }
 
   @Test

@@ -3,12 +3,14 @@ package io.holdfast.server.member.replica;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ResultMeter;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,6 +35,17 @@ public record PinnedView(MvccStore store, long revision, ResultMeter meter) impl
         }
       }
     }
+  }
+
+  /** Returns a key as it was at any revision; empty if it did not exist, or that is compacted. */
+  public Optional<KeyValue> versionAt(Key key, long past) {
+    return past < Math.max(1, store.compactRevision())
+        ? Optional.empty()
+        : store
+            .inspect(RangeQuery.builder(KeyRange.single(key)).revision(past).build(), meter)
+            .keyValues()
+            .stream()
+            .findFirst();
   }
 
   @Override

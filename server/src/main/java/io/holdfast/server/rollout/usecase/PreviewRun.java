@@ -12,6 +12,7 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.AssumedWrites;
+import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.HiddenValues;
@@ -295,7 +296,7 @@ final class PreviewRun {
     values.forEach(value -> WorkMeter.spend(SCAN_STEPS * value.bytes().length()));
     boolean secret =
         DRAFT_DATA.contains(key)
-            || steps.member().config().encryption().rules().cover(KeyRange.single(key))
+            || new Masking(steps.member()).covers(key)
             || Secrets.isKey(
                 key.toString().substring(layerOf(key).length()),
                 values.stream().map(value -> value.bytes().toString()));

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -7,6 +8,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -201,22 +203,54 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         Optional.of(value.contentType().toString().strip()).filter(type -> !type.isEmpty()));
   }
 
-  Diff diff(Name name, int part) {
+  Diff diff(Name name, int part, PlanService plans) {
     Rollout rollout = find(name);
     checkPart(part, rollout.draft().parts());
     boolean completed = rollout.state() == Rollout.State.COMPLETED;
+    List<Change> changes = readable(rollout.draft().id(), part);
+    Set<String> declared = unmaskedSecrets(rollout, changes, plans);
     List<KeyDiff> keys =
-        readable(rollout.draft().id(), part).stream()
+        changes.stream()
             .map(
                 one ->
-                    new KeyDiff(one, !completed && reader.conflicts(one), isSecret(rollout, one)))
+                    new KeyDiff(
+                        one,
+                        !completed && reader.conflicts(one),
+                        declared.contains(one.key().toString()) || isSecret(rollout, one)))
             .toList();
     return new Diff(rollout.draft().id(), rollout.draft().parts(), keys);
   }
 
+  /** Where encryption no longer masks a key, only a plan knows whether it is a declared secret. */
+  private Set<String> unmaskedSecrets(Rollout rollout, List<Change> changes, PlanService plans) {
+    Masking masking = new Masking(steps.member());
+    if (changes.stream()
+        .map(Change::key)
+        .noneMatch(key -> masking.isEncrypted(key) && !masking.covers(key))) {
+      return Set.of();
+    }
+    Plan.SecretKeys found =
+        plans
+            .ofChanges(
+                permissions.caller(),
+                reader.revision(),
+                List.of(
+                    writesOf(changes.stream().map(Change::inverse).toList()), writesOf(changes)),
+                new PlanService.Options(
+                    Optional.of(rollout.place().root()),
+                    Set.of(),
+                    Set.of(),
+                    List.of(),
+                    false,
+                    "",
+                    Optional.empty()))
+            .secrets();
+    return Sets.union(found.keys(), found.unexamined());
+  }
+
   private boolean isSecret(Rollout rollout, Change change) {
     int layer = rollout.place().ownLayerOf(change.key().toString()).orElse("").length();
-    return steps.member().config().encryption().rules().cover(KeyRange.single(change.key()))
+    return new Masking(steps.member()).covers(change.key())
         || Secrets.isKey(
             change.key().toString().substring(layer),
             Stream.concat(change.before().stream(), change.after().stream())

@@ -12,6 +12,7 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -157,6 +158,10 @@ public final class RolloutUseCases {
 
   public Previews previews() {
     return new Previews(steps, extensions);
+  }
+
+  public Notice.Source notices() {
+    return new RolloutNotices(steps);
   }
 
   public ApplicationRecords records() {
@@ -311,7 +316,7 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {
-    return query(who, queries -> queries.diff(name, part));
+    return query(who, queries -> queries.diff(name, part, extensions.get(PlanService.class)));
   }
 
   public CompletionStage<Response<Overlay>> overlay(Caller caller, String draftId, int part) {

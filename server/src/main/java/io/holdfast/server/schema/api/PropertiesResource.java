@@ -3,13 +3,20 @@ package io.holdfast.server.schema.api;
 import static com.google.common.base.Strings.emptyToNull;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.base.Ascii;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
+import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.PropertySource;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.formats.exporting.ValuesFile;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.input.CommaList;
+import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.rest.http.Payload;
 import io.holdfast.server.rest.http.Problem;
 import io.holdfast.server.rest.v1.PropertyUpdate;
 import jakarta.enterprise.context.RequestScoped;
@@ -18,17 +25,28 @@ import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 
 /** An application's effective properties, with what its schemas say of them. */
 @Path("/properties")
 @RequestScoped
 public class PropertiesResource {
+  private static final int NOTES_MAX = 10;
+  private static final int NOTE_CHARS_MAX = 200;
+
   /** The response. */
   public record EffectiveProperties(
       long revision,
@@ -50,8 +68,7 @@ public class PropertiesResource {
       @Schema(description = "Equal for the elements of a list, which are copied together.")
           String group,
       boolean secret,
-      @Schema(description = "Unexpanded. Absent if no key sets it, or if it is a masked secret.")
-          String value,
+      @Schema(description = "Absent if no key sets it, or if it is a masked secret.") String value,
       Source source,
       @Schema(description = "The values that the source overrides.") List<Source> hidden,
       Declaration declared,
@@ -90,7 +107,16 @@ public class PropertiesResource {
 
   @GET
   @Operation(operationId = "getProperties", summary = "Get an application's effective properties")
-  public CompletionStage<EffectiveProperties> get(
+  @APIResponse(
+      responseCode = "200",
+      description = "With format, a file of values. Its warnings are in Holdfast-Note headers.",
+      content = {
+        @Content(
+            mediaType = ContentTypes.JSON,
+            schema = @Schema(implementation = EffectiveProperties.class)),
+        @Content(mediaType = "text/plain")
+      })
+  public CompletionStage<Response> get(
       @QueryParam("application") @Parameter(required = true) String application,
       @QueryParam("profile")
           @Parameter(description = "Comma-separated; later ones take precedence.")
@@ -110,34 +136,97 @@ public class PropertiesResource {
       @QueryParam("maskEncrypted")
           @DefaultValue("false")
           @Parameter(description = "Count the values that are encrypted at rest as secrets too.")
-          boolean maskEncrypted) {
+          boolean maskEncrypted,
+      @QueryParam("expand")
+          @DefaultValue("false")
+          @Parameter(description = "Expand references such as ${db.host}.")
+          boolean expand,
+      @QueryParam("format")
+          @Parameter(
+              description = "Return only the expanded values, in this format.",
+              schema = @Schema(enumeration = {"env", "properties", "json"}))
+          String format,
+      @QueryParam("envPrefix")
+          @Parameter(description = "What the variables of the env format start with.")
+          String envPrefix) {
     if (application == null) {
       throw Problem.invalidParameter("application", "is required");
     }
+    Optional<ValuesFile.Format> file = Optional.ofNullable(format).map(PropertiesResource::format);
     PropertiesRequest request =
         PropertiesRequest.newBuilder()
             .setPrefix(Objects.requireNonNullElse(prefix, "config/"))
             .setApplication(application)
             .addAllProfiles(CommaList.of(Objects.requireNonNullElse(profile, "")))
             .setReveal(reveal)
+            .setExpand(expand || file.isPresent())
             .setMaskEncrypted(maskEncrypted)
             .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
     return exchange
         .call(SchemasGrpc.getPropertiesMethod(), request)
-        .thenApply(
+        .thenCompose(
             found ->
-                new EffectiveProperties(
-                    found.getHeader().getRevision(),
-                    List.copyOf(found.getLayersList()),
-                    List.copyOf(found.getUnreadableLayersList()),
-                    List.copyOf(found.getVersionsList()),
-                    found.getMode(),
-                    found.getPropertiesList().stream()
-                        .map(one -> of(one, PropertyUpdate.groupOf(one.getName(), found), reveal))
-                        .toList(),
-                    List.copyOf(found.getUncheckedList()),
-                    emptyToNull(found.getDialect())));
+                file.isEmpty()
+                    ? CompletableFuture.completedStage(Response.ok(of(found, reveal)).build())
+                    : exchange
+                        .work(
+                            found.getSerializedSize(),
+                            () ->
+                                ValuesFile.of(
+                                    values(found, request),
+                                    file.get(),
+                                    Objects.requireNonNullElse(envPrefix, "")))
+                        .thenApply(written -> response(written, file.get())));
+  }
+
+  private static ValuesFile.Format format(String name) {
+    return Stream.of(ValuesFile.Format.values())
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> Problem.invalidParameter("format", "must be env, properties or json"));
+  }
+
+  private static Map<String, Optional<String>> values(
+      PropertiesResponse found, PropertiesRequest request) {
+    // A file cannot show that it lacks the values of a profile.
+    if (found.getUnreadableLayersList().stream()
+        .anyMatch(new ApplicationKeys(request.getPrefix(), request.getApplication())::isOwn)) {
+      throw EtcdError.PERMISSION_DENIED.asException();
+    }
+    return found.getPropertiesList().stream()
+        .filter(EffectiveProperty::hasSource)
+        .collect(
+            Collectors.toMap(
+                EffectiveProperty::getName,
+                one ->
+                    Optional.of(one.getSource().getValue())
+                        .filter(any -> request.getReveal() || !one.getSecret())));
+  }
+
+  private static Response response(ValuesFile file, ValuesFile.Format format) {
+    String type =
+        format == ValuesFile.Format.json ? ContentTypes.JSON : "text/plain; charset=utf-8";
+    Response.ResponseBuilder response = Response.ok(Payload.text(type, file.text()));
+    file.notes().stream()
+        .limit(NOTES_MAX)
+        .map(note -> Ascii.truncate(note.replaceAll("[^ -~]", "?"), NOTE_CHARS_MAX, "..."))
+        .forEach(note -> response.header("Holdfast-Note", note));
+    return response.build();
+  }
+
+  private static EffectiveProperties of(PropertiesResponse found, boolean reveal) {
+    return new EffectiveProperties(
+        found.getHeader().getRevision(),
+        List.copyOf(found.getLayersList()),
+        List.copyOf(found.getUnreadableLayersList()),
+        List.copyOf(found.getVersionsList()),
+        found.getMode(),
+        found.getPropertiesList().stream()
+            .map(one -> of(one, PropertyUpdate.groupOf(one.getName(), found), reveal))
+            .toList(),
+        List.copyOf(found.getUncheckedList()),
+        emptyToNull(found.getDialect()));
   }
 
   private static Property of(EffectiveProperty property, String group, boolean reveal) {

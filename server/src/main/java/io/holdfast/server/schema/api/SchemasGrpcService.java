@@ -320,7 +320,8 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                     place(request),
                     reversed(request.getProfilesList()),
                     PlanMessages.dialect(request.getDialect()),
-                    request.getMaskEncrypted()),
+                    request.getMaskEncrypted(),
+                    request.getExpand()),
         (header, found) ->
             PropertiesResponse.newBuilder()
                 .setHeader(header)
@@ -330,6 +331,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                 .addAllUnchecked(found.unchecked())
                 .setDialect(found.dialect().map(Dialect::toString).orElse(""))
                 .setMode(found.mode())
+                .setExpanded(request.getExpand())
                 .addAllProperties(
                     found.rows().stream().map(row -> property(row, request.getReveal())).toList())
                 .build());

@@ -18,9 +18,11 @@ import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.input.CommaList;
+import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.identity.Identities;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -62,7 +64,11 @@ public class SchemasResource {
       @Schema(description = "The properties that teams have declared, with all below them.")
           List<SecretName> names,
       @Schema(description = "The prefixes of the keys that are encrypted at rest.")
-          List<String> encrypted) {}
+          List<String> encrypted,
+      @Schema(
+              description =
+                  "The applications in which encryption masks nothing; an empty prefix means all.")
+          List<String> unmasked) {}
 
   /** A property of the application with this prefix. */
   public record SecretName(String target, String name) {}
@@ -121,7 +127,13 @@ public class SchemasResource {
         .thenApply(
             status ->
                 new MarkedSecrets(
-                    names, status.getRangesList().stream().map(SchemasResource::prefix).toList()));
+                    names,
+                    status.getRangesList().stream().map(SchemasResource::prefix).toList(),
+                    exchange
+                        .useCases()
+                        .extensions()
+                        .get(Masking.class)
+                        .unmaskedFor(Identities.callerOf(exchange.identity()))));
   }
 
   /** What all keys of a range start with. Permissions can cut a prefix down to any range. */

@@ -2,6 +2,7 @@ package io.holdfast.server.schema.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.layers.Application;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * An application's effective properties under some profiles, with what its schemas say of them.
@@ -42,7 +45,7 @@ public record PropertyTable(
 
   private static final long COPIES = 2;
 
-  /** A value that a key gives a property, unexpanded. */
+  /** A value that a key gives a property. */
   public record Source(
       String key, String layer, long modRevision, boolean inDocument, String value, boolean tied) {}
 
@@ -76,8 +79,10 @@ public record PropertyTable(
       List<String> versions,
       List<Declarations> declared,
       boolean dialectKnown,
-      String mode) {
-    return new Builder(stored, profiles, declared).build(stored, versions, dialectKnown, mode);
+      String mode,
+      boolean expand) {
+    return new Builder(stored, profiles, declared)
+        .build(stored, versions, dialectKnown, mode, expand);
   }
 
   private static final class Builder {
@@ -104,7 +109,8 @@ public record PropertyTable(
       }
     }
 
-    PropertyTable build(Application stored, List<String> ids, boolean dialectKnown, String mode) {
+    PropertyTable build(
+        Application stored, List<String> ids, boolean dialectKnown, String mode, boolean expand) {
       Set<String> names = new TreeSet<>(config.names());
       // The comma-separated form of a list repeats its elements.
       names.removeIf(
@@ -127,9 +133,54 @@ public record PropertyTable(
           config.layers().stream().filter(stored.context().unread()).toList(),
           mode,
           ids,
-          rows,
+          expand ? expanded(rows, secrets) : rows,
           unchecked(rows),
           Optional.of(config.dialect()).filter(any -> dialectKnown));
+    }
+
+    /**
+     * Other programs have neither the application's defaults nor its overrides, so no schema
+     * counts.
+     */
+    private List<Row> expanded(List<Row> rows, Set<String> secrets) {
+      Predicate<String> secret =
+          name -> secrets.contains(config.identity(name)) || resolution.isSecret(name);
+      Function<String, Expansion.Result> expansion =
+          Expansion.partial(
+              config,
+              Optional.empty(),
+              secret.or(name -> config.elementsOf(name).stream().anyMatch(secret)));
+      return rows.stream()
+          .map(
+              row ->
+                  config
+                      .winner(row.name())
+                      .map(StoredClaim::property)
+                      .filter(value -> !value.isLiteral())
+                      .map(
+                          value ->
+                              expansion.apply(value.value()) instanceof Expansion.Text text
+                                  ? with(row, text)
+                                  : row)
+                      .orElse(row))
+          .toList();
+    }
+
+    private static Row with(Row row, Expansion.Text text) {
+      WorkMeter.hold(COPIES * text.value().length());
+      return new Row(
+          row.name,
+          row.path,
+          row.secret || text.secret() || Secrets.isIn(text.value()),
+          row.source.map(
+              one ->
+                  new Source(
+                      one.key, one.layer, one.modRevision, one.inDocument, text.value(), one.tied)),
+          row.hidden,
+          row.declared,
+          row.unknown,
+          row.suggestion,
+          row.problem);
     }
 
     private List<String> unchecked(List<Row> rows) {

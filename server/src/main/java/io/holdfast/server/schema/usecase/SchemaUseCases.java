@@ -359,7 +359,8 @@ public record SchemaUseCases(
       ApplicationKeys place,
       List<String> profiles,
       Optional<Dialect> assumed,
-      boolean maskEncrypted) {
+      boolean maskEncrypted,
+      boolean expand) {
     return read(
         caller,
         check -> {
@@ -367,7 +368,7 @@ public record SchemaUseCases(
               .applier()
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
-          return check.table(place, profiles, assumed, maskEncrypted);
+          return check.table(place, profiles, assumed, maskEncrypted, expand);
         });
   }
 

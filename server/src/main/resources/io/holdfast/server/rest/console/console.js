@@ -16,7 +16,7 @@ import {loadRights, rights} from './rights.js';
 import {rolloutPage} from './rollout.js';
 import {rolloutsPage} from './rollouts.js';
 import {searchPage} from './search.js';
-import {loadDeclaredSecrets, maskAll} from './secrets.js';
+import {loadDeclaredSecrets, maskAll, revealSwitch} from './secrets.js';
 import * as sso from './sso.js';
 import {readTenants, tenantsPage} from './tenants.js';
 import {exportPage, importPage, promotePage} from './transfer.js';
@@ -83,7 +83,7 @@ async function show() {
     content = [element('h1', {}, title), problem(failure.message)];
   }
   if (!signal.aborted) {
-    fill(main, content);
+    fill(main, revealSwitch(), content);
     main.querySelector('.tabs [aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'});
   }
 }

@@ -104,12 +104,8 @@ function withMasks(all, key, isSecret) {
   return result;
 }
 
-/**
- * Shows what changes from one entry to another, either of which may be absent; unchanged lines only near a change.
- *
- * @param {string} occasion tells it from other differences of the key on the page
- */
-export function difference({key, before, after, isSecret}, occasion) {
+/** Shows what changes from one entry to another, either of which may be absent; unchanged lines only near a change. */
+export function difference({key, before, after, isSecret}) {
   if (sameValue(before, after)) {
     return note('The value is unchanged.');
   }
@@ -123,7 +119,7 @@ export function difference({key, before, after, isSecret}, occasion) {
   const places = [...all.keys()].filter(at => near[at] || near[at - 1] || at === 0);
   const hidden = withMasks(all, key, isSecret);
   const shown = sides.every(lines => lines.length <= 1) ? shownValue : shownLines;
-  return concealed(`${key} ${occasion}`, places.some(at => near[at] && hidden[at].line !== all[at].line), mask => element('div', {class: 'diff'},
+  return concealed(places.some(at => near[at] && hidden[at].line !== all[at].line), mask => element('div', {class: 'diff'},
     places.slice(0, LINES_MAX).map(at => (near[at] ? row(mask ? hidden : all, at, shown) : element('div', {class: 'quiet'}, '…'))),
     places.length > LINES_MAX && element('div', {}, `${count(places.length - LINES_MAX, 'more line')} not shown`)));
 }

@@ -35,8 +35,8 @@ function present(entry) {
       button('Download', () => download(key.split('/').pop() || 'value', new Blob([bytes], {type: 'application/octet-stream'}))),
       mayChange({key}) ? [renameButton({key}), button('Delete', () => review('Delete key', 'Delete', [{key, before: entry}]), {class: 'danger'})]
         : badge('read-only')),
-    isText ? concealedValue(key, value, text => region(shownValue(text)), {what: 'the value'})
-      : concealed('the value', isSecretKey(key), mask => region(mask ? MASK : hexadecimal(bytes))),
+    isText ? concealedValue(key, value, text => region(shownValue(text)))
+      : concealed(isSecretKey(key), mask => region(mask ? MASK : hexadecimal(bytes))),
     !isText && note('Binary value, shown in hexadecimal. To change it, use ', element('code', {}, 'holdfast put'), '.'),
     facts([['Revision', entry.modRevision], ['Version', entry.version], ['Size', size(bytes.length)],
       ['Content type', entry.contentType], ['Lease', entry.lease && element('a', {href: address('leases', entry.lease)}, entry.lease)]]),

@@ -14,6 +14,9 @@ export function placeOf(name) {
 
 export const folderOf = ({prefix, application}) => `${prefix}${application}/`;
 
+/** What the keys start with that declare the application's secrets. */
+export const secretsOf = place => `holdfast/schemas/${folderOf(place)}@secret/`;
+
 /** The application's highest layer. */
 export const layerOf = ({prefix, application, profile}) => `${prefix}${application}${profile && ','}${profile.split(',').at(-1)}/`;
 

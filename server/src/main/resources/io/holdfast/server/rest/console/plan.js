@@ -15,32 +15,30 @@ export function distinctChanges(profiles) {
     .map(same => ({...same[0].change, profiles: same.map(({profile}) => profile)})).sort((one, other) => compare(one.name, other.name));
 }
 
-function side(change, value, place, what) {
+function side(change, value, place) {
   if (!value) {
     return quiet('not set');
   }
   const property = {name: change.name, secret: change.secret, source: value};
-  return [shownProperty(property, value.value ?? '', what),
-    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(property, value.expanded, `${what}, expanded`)),
+  return [shownProperty(property, value.value ?? ''),
+    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(property, value.expanded)),
     note('in ', layerName(value.layer, place))];
 }
 
-function row(change, place, occasion) {
+function row(change, place) {
   const {name, before, after, profiles, restartRequired, problem} = change;
-  const what = `${name} of ${place.application} (${profiles.map(profileTitle).join(' ')})`;
   return [
     [element('span', {class: 'key'}, shownName(name)), restartRequired && [' ', badge('restart required', 'warn')]],
     profiles.map(profile => [badge(profileTitle(profile), profile && 'profile'), ' ']),
-    side(change, before, place, `the old ${what} ${occasion}`),
-    [side(change, after, place, `the new ${what} ${occasion}`), problem && element('p', {class: 'notice bad'}, problem)],
+    side(change, before, place),
+    [side(change, after, place), problem && element('p', {class: 'notice bad'}, problem)],
   ];
 }
 
-/** @param {string} occasion tells it from other tables on the page */
-export function changeTable(changes, place, occasion, wanted = ROWS_STEP) {
+export function changeTable(changes, place, wanted = ROWS_STEP) {
   const made = element('div', {class: 'plan', tabindex: '-1'});
   const render = shown => fill(made,
-    table(`Properties that change in ${place.application}`, ['Property', 'Profiles', 'Before', 'After'], changes.slice(0, shown).map(change => row(change, place, occasion))),
+    table(`Properties that change in ${place.application}`, ['Property', 'Profiles', 'Before', 'After'], changes.slice(0, shown).map(change => row(change, place))),
     changes.length > shown && button(`Show more (${changes.length - shown} not shown)`, () => {
       render(shown + ROWS_STEP * 4);
       made.focus({preventScroll: true});
@@ -52,7 +50,7 @@ export function changeTable(changes, place, occasion, wanted = ROWS_STEP) {
 const titleOf = ({prefix, application}) =>
   `${prefix === DEFAULT_PREFIX ? '' : prefix}${application}${application === SHARED ? ' (the shared layers)' : ''}`;
 
-function section(plan, occasion, isFolded) {
+function section(plan, isFolded) {
   const {application, suggestion, problems, changes} = plan;
   const [affected, spared] = [true, false].map(hasChanges =>
     plan.profiles.filter(one => (one.changes.length > 0) === hasChanges).map(one => profileTitle(one.profiles.join(','))));
@@ -63,7 +61,7 @@ function section(plan, occasion, isFolded) {
   const body = () => [
     suggestion && element('p', {class: 'notice warn'}, `No application named ${application} is known. Did you mean ${suggestion}?`),
     problems.map(text => element('p', {class: 'notice bad'}, text)),
-    changes.length > 0 && changeTable(changes, plan, occasion),
+    changes.length > 0 && changeTable(changes, plan),
   ];
   return isFolded ? element('details', {ontoggle: ({target}) => target.children.length === 1 && target.append(element('div', {}, body()))}, element('summary', {}, head))
     : [bar(head), body()];
@@ -71,7 +69,7 @@ function section(plan, occasion, isFolded) {
 
 export const needsRestart = ({applications}) => applications.some(({profiles}) => profiles.some(({changes}) => changes.some(one => one.restartRequired)));
 
-export function planView({applications, notes}, occasion) {
+export function planView({applications, notes}) {
   const all = applications.map(one => ({...one, changes: distinctChanges(one.profiles)}));
   const reached = all.filter(({application, changes}) => application !== SHARED && changes.length > 0);
   const isShared = all.some(({application}) => application === SHARED);
@@ -80,7 +78,7 @@ export function planView({applications, notes}, occasion) {
       && element('p', {class: 'notice warn'}, `This reaches ${count(reached.length, 'application')}: ${reached.map(titleOf).join(', ')}.`),
     all.every(({changes}) => changes.length === 0) && note('No property changes.'),
     needsRestart({applications}) && note('Some changes take effect only when an instance starts. A draft that is started with the option “Restart” can restart the instances for you.'),
-    all.map(one => section(one, occasion, all.length > UNFOLDED_APPLICATIONS)),
+    all.map(one => section(one, all.length > UNFOLDED_APPLICATIONS)),
     notes.map(text => note(`Note: ${text}.`)),
   ];
 }

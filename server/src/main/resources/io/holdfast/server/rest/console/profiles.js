@@ -73,8 +73,8 @@ function cell(property, place, secret) {
   if (effective(property) === undefined) {
     return quiet('not set');
   }
-  const {name, source} = property;
-  return [shownProperty({...property, secret}, effective(property), `${name} in ${profileTitle(place.profile)}`),
+  const {source} = property;
+  return [shownProperty({...property, secret}, effective(property)),
     source?.layer !== layerOf(place) && note(source ? ['from ', keyLink(source.key, layerName(source.layer, place))] : 'default')];
 }
 

@@ -8,10 +8,10 @@ import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
 import {isExpanded} from './literal.js';
 import {onChange, throttled} from './live.js';
-import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, sourcesOf} from './places.js';
+import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, secretsOf, sourcesOf} from './places.js';
 import {review} from './review.js';
 import {mayChange, mayCreateIn} from './rights.js';
-import {isSecretKey} from './secrets.js';
+import {isSecretKey, loadDeclaredSecrets} from './secrets.js';
 import {Sorting, compare} from './sorting.js';
 import {keyLink, relaxed, shownName} from './text.js';
 import {inputFor, layerName, openValue, quiet, rulesOf, shownProperty, typeOf} from './values.js';
@@ -187,7 +187,7 @@ class PropertyTable {
       versions.length > 0 ? Object.assign(badge(...MODES[mode]), {title: versions.join(', ')}) : badge('no schema'),
       badge(seesReports ? count(reports.length, 'instance') : 'no permission to see instances')),
     reports.length === 0 && elsewhere.size > 0 && note('Running with other profiles: ', [...elsewhere].map(([profile, places], at) =>
-      [at > 0 && ', ', element('a', {href: addressOf('properties', places[0])}, profile || '(none)'), ` (${count(places.length, 'instance')})`])),
+      [at > 0 && ', ', element('a', {href: addressOf('properties', places[0]), class: 'inline'}, profile || '(none)'), ` (${count(places.length, 'instance')})`])),
     versions.length === 0 && element('p', {class: 'quiet wide-only'},
       'For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
     unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
@@ -241,11 +241,11 @@ class PropertyTable {
     const author = source && this.#state.authors.get(source.modRevision);
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
-      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable],
+      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer, edit.property.secret] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable],
         () => (edit ? this.#editor(edit) : this.#valueCell(property, writable))],
-      [[sourcesOf(property), edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
+      [[sourcesOf(property), property.secret, edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
-      [property.declared, ({declared} = property) => declared?.default !== undefined && shownProperty(property, declared.default, `the default of ${name}`)],
+      [[property.declared, property.secret], ({declared} = property) => declared?.default !== undefined && shownProperty(property, declared.default)],
       [author, () => author && shownChange(author)],
       [Object.entries(instances).map(([state, reports]) => [state, reports.length]), () => this.#instancesCell(property)],
     ].forEach(([content, render], column) => {
@@ -282,7 +282,7 @@ class PropertyTable {
       source && element('div', {class: 'line'}, link(source), source.inDocument && note('in ', shownName(source.key.slice(source.layer.length)))),
       hidden.map(one => element('div', {class: 'overridden'}, quiet('hides '), link(one), ' ',
         one.inDocument && [quiet(`in ${one.key.slice(one.layer.length)}`), ' '],
-        one.value !== undefined && shownProperty(property, one.value, `${name} in ${one.key}`), one.tied && tieNotice(one, this.#place))),
+        one.value !== undefined && shownProperty(property, one.value), one.tied && tieNotice(one, this.#place))),
       edit && !edit.isRemoved && this.#layerChoice(edit, writable),
     ];
   }
@@ -361,7 +361,13 @@ class PropertyTable {
       reveal.textContent = isHidden ? 'Reveal' : 'Hide';
       reveal.ariaLabel = `${reveal.textContent} ${name}`;
     });
-    return [control, bar(cancel, reveal, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
+    const declaration = `${secretsOf(this.#place)}${name}`;
+    const mark = !secret && mayChange({key: declaration}) && small('Mark as secret', async () => {
+      if (await markAsSecret(name, declaration)) {
+        change({property: {...edit.property, secret: true}})();
+      }
+    }, `Mark as secret: ${name}`);
+    return [control, bar(cancel, reveal, mark, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
       ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
 
@@ -394,6 +400,11 @@ class PropertyTable {
     }
   }
 }
+
+const markAsSecret = (name, key) => ask(`Mark ${name} as secret`, 'Mark as secret', async () => {
+  await api.call('kv/put', {key: toWire(prefixRange(key)).key});
+  await loadDeclaredSecrets();
+}, note('It will be masked in all profiles, with the properties below it. To undo this, use ', element('code', {}, 'holdfast schema secrets --remove'), '.'));
 
 function reachOf(layer) {
   const {application, profile} = placeOf(layer);

@@ -12,7 +12,7 @@ import {DEFAULT_PREFIX, prefixOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {mayChange} from './rights.js';
-import {masked} from './secrets.js';
+import {masked, revealSwitch} from './secrets.js';
 import {shownName} from './text.js';
 import {REQUEST_BYTES_MAX, jsonBytes, postInParts} from './uploads.js';
 
@@ -137,6 +137,7 @@ class Review {
     this.#notes = notes;
     this.#overrides.element.addEventListener('change', () => this.#check());
     this.box = dialog(title, this.#content);
+    this.box.append(revealSwitch());
     this.box.className = 'wide';
     this.#render();
   }
@@ -221,7 +222,7 @@ class Review {
     this.#overrides.offerSchema(overrideSchema || refusals.some(({kind}) => kind === 'schema'));
     this.#overrides.offerEmergency(emergency || (this.#needsApproval && !this.#replaced));
     fill(this.#findings, findingList(findings));
-    fill(this.#plan, plan && this.#prefix !== undefined ? [planView(plan, 'in this change'), element('h3', {}, 'Keys')] : plan?.notes.map(text => note(`Note: ${text}.`)));
+    fill(this.#plan, plan && this.#prefix !== undefined ? [planView(plan), element('h3', {}, 'Keys')] : plan?.notes.map(text => note(`Note: ${text}.`)));
     fill(this.#verdict, refusals.length + warnings.length > 0
       && bar(refusals.length > 0 && badge(count(refusals.length, 'refusal'), 'bad'), warnings.length > 0 && badge(count(warnings.length, 'warning'), 'warn')));
     this.#items.forEach((show, {key}) => show(this.#writes.get(key)));
@@ -267,8 +268,8 @@ class Review {
     this.#items.set(change, write => {
       const shown = {...change, isSecret: change.isSecret || (write?.secret && !hasMaskedLines(change)) || undefined};
       fill(kind, kindOf(change, change.skipped ? undefined : write));
-      fill(values, theirs && [note('Their change:'), difference({...shown, before: theirs.before, after: before}, 'in their change'), note('Your change, compared with theirs:')],
-        difference(shown, 'in this change'));
+      fill(values, theirs && [note('Their change:'), difference({...shown, before: theirs.before, after: before}), note('Your change, compared with theirs:')],
+        difference(shown));
     });
     if (this.#writes.has(key)) {
       this.#items.get(change)(this.#writes.get(key));

@@ -82,7 +82,7 @@ export async function rolloutPage(name, signal) {
 async function previewOf(rollout) {
   const {findings, plan} = await readPreview({storedDraft: referenceOf(rollout)});
   const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || rollout.layers.every(mayCreateIn)));
-  return [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan, 'in this draft')];
+  return [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
 }
 
 async function whyGone({name, target, layers}) {
@@ -203,6 +203,6 @@ function changeItem(change) {
   const {key, keyBase64, before, after, conflict} = change;
   return element('div', {class: 'change'},
     bar(key === undefined ? `base64: ${keyBase64}` : keyLink(key), kindOf(change), conflict && badge('conflict', 'bad')),
-    difference({...change, key: key ?? atob(keyBase64)}, 'in this draft'),
+    difference({...change, key: key ?? atob(keyBase64)}),
     before && after && before.contentType !== after.contentType && note(`The content type changes from ${before.contentType} to ${after.contentType}.`));
 }

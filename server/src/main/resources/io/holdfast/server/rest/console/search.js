@@ -98,8 +98,8 @@ function result({key, value = ''}, properties, place, wanted) {
     element('code', {}, shownPart(((mask ? hiddenLines : lines)[line - 1] ?? '').trim().slice(0, 2 * CONTEXT_LENGTH)))));
   const whole = mask => element('code', {}, highlighted(mask ? hidden : value, wanted, CONTEXT_LENGTH));
   return element('li', {}, place ? placeLine(place, key, wanted) : keyLink(key, highlightedName(key, wanted)), properties.length > 0
-    ? concealed(key, isSecretKey(key) || properties.some(({line}) => hiddenLines[line - 1] !== lines[line - 1]), entries)
-    : concealed(key, hidden !== value, whole));
+    ? concealed(isSecretKey(key) || properties.some(({line}) => hiddenLines[line - 1] !== lines[line - 1]), entries)
+    : concealed(hidden !== value, whole));
 }
 
 function highlightedName(name, wanted) {

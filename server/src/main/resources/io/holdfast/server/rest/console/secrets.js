@@ -20,8 +20,10 @@ let declared = [];
 
 /** The prefixes of the keys that are encrypted at rest. */
 let encrypted = [];
+/** The applications in which encryption masks nothing; an empty prefix stands for all keys. */
+let unmasked = [];
 /** The last response about them and the teams' names, to notice a change. */
-let marked = JSON.stringify({names: [], encrypted: []});
+let marked = JSON.stringify({names: [], encrypted: [], unmasked: []});
 /** By target: {versions, rules}. A schema is large, so it is read again only when it has changed. */
 let bySchema = new Map();
 
@@ -51,7 +53,7 @@ const teamRule = ({target, name}) => ({
 
 /** Reads which properties the schemas and the teams declare secret, and which keys are encrypted. */
 export async function loadDeclaredSecrets() {
-  const {schemas, secrets = {names: [], encrypted: []}} = await api.get('schemas');
+  const {schemas, secrets = {names: [], encrypted: [], unmasked: []}} = await api.get('schemas');
   const targets = Map.groupBy(schemas.filter(({kind, active}) => kind === 'application' && active), ({target}) => target);
   const before = bySchema;
   bySchema = new Map(await Promise.all([...targets].map(async ([target, own]) => {
@@ -60,6 +62,7 @@ export async function loadDeclaredSecrets() {
   })));
   declared = [...[...bySchema.values()].flatMap(({rules}) => rules), ...secrets.names.map(teamRule)];
   encrypted = secrets.encrypted;
+  unmasked = secrets.unmasked ?? [];
   const markedBefore = marked;
   marked = JSON.stringify(secrets);
   if (marked !== markedBefore || bySchema.size !== before.size || [...bySchema].some(([target, known]) => known !== before.get(target))) {
@@ -75,11 +78,14 @@ const declaredFor = key => declared.filter(({target}) => (target.endsWith('/appl
 /** A key as it is, and without the characters and segments that Spring Boot ignores in a name. */
 const spellingsOf = key => [key.replaceAll('"', ''), key.toLowerCase().replace(/[^\w./[\],%-]/g, '').replace(/[./][./_-]*(?=[./])/g, '')];
 
-export const isSecretKey = key => key.startsWith(DRAFT_DATA) || encrypted.some(prefix => key.startsWith(prefix))
+/** The store's records can quote secrets, so they stay masked. */
+const isUnmasked = key => !`/${key}`.includes('/holdfast/') && unmasked.some(target => key.startsWith(target) || key.startsWith(target.replace(/\/$/, ',')));
+
+export const isSecretKey = key => key.startsWith(DRAFT_DATA) || (encrypted.some(prefix => key.startsWith(prefix)) && !isUnmasked(key))
   || spellingsOf(key).some(one => NAME.test(one) || declaredFor(key).some(({whole}) => whole.test(one)));
 
-/** Whether any key in a folder, or in the layers of its profiles, is encrypted. */
-export const hasEncryptedKeys = folder => [folder, folder.replace(/\/$/, ',')]
+/** Whether any key in a folder, or in the layers of its profiles, is masked for being encrypted. */
+export const hasEncryptedKeys = folder => (folder === '' || !isUnmasked(folder)) && [folder, folder.replace(/\/$/, ',')]
   .some(start => encrypted.some(prefix => prefix.startsWith(start) || start.startsWith(prefix)));
 
 const indentOf = line => line.search(/[^\s]|$/);
@@ -160,42 +166,36 @@ export const maskedLines = (key, lines, isSecret) => secretSpans(key, lines, isS
 export const masked = (key, text, isSecret = isSecretKey(key)) =>
   (isSecret && text !== '' ? MASK : maskedLines(key, text.split('\n'), false).join('\n'));
 
-const revealed = new Set();
+let isRevealed = false;
+/** How to render each element that depends on the switch. */
+const renderers = new WeakMap();
 
-/** Called when the user leaves a page. */
-export const maskAll = () => revealed.clear();
-
-/**
- * Content with a button that reveals it.
- *
- * @param {string} what names it for screen readers, and keeps it revealed when the page is rendered again
- * @param {boolean} hasSecret without one there is no button
- * @param {function(boolean)} render is told whether to mask
- */
-export function concealed(what, hasSecret, render) {
-  if (!hasSecret) {
-    return render(false);
-  }
-  const content = element('div', {class: 'grow'});
-  const toggle = button('', () => {
-    if (!revealed.delete(what)) {
-      revealed.add(what);
-    }
-    show();
-    // A masked part that looked unchanged has kept the value that it was first rendered with.
-    changed();
-  }, {class: 'small'});
-  const show = () => {
-    const verb = revealed.has(what) ? 'Hide' : 'Reveal';
-    Object.assign(toggle, {textContent: verb, ariaLabel: `${verb} ${what}`});
-    fill(content, render(!revealed.has(what)));
-  };
-  show();
-  return element('div', {class: 'concealed'}, content, toggle);
+function following(made, render) {
+  renderers.set(made, () => fill(made, render(!isRevealed)));
+  renderers.get(made)();
+  return made;
 }
 
+function setRevealed(wanted) {
+  isRevealed = wanted;
+  document.querySelectorAll('.concealed, .reveal').forEach(one => renderers.get(one)());
+}
+
+/** Called when the user leaves a page. */
+export const maskAll = () => setRevealed(false);
+
+/** Reveals all secrets of a page or a dialog. The style sheet hides it where there are none. */
+export const revealSwitch = () => following(button('', () => {
+  setRevealed(!isRevealed);
+  // A masked part that looked unchanged has kept the value that it was first rendered with.
+  changed();
+}, {class: 'small reveal'}), mask => (mask ? 'Reveal values' : 'Hide values'));
+
+/** Content that follows the switch. `render` is told whether to mask. */
+export const concealed = (hasSecret, render) => (hasSecret ? following(element('div', {class: 'concealed'}), render) : render(false));
+
 /** A value that `render(text)` displays, masked until it is revealed. */
-export function concealedValue(key, value, render, {what = key, isSecret} = {}) {
+export function concealedValue(key, value, render, isSecret) {
   const hidden = masked(key, value, isSecret);
-  return concealed(what, hidden !== value, mask => render(mask ? hidden : value));
+  return concealed(hidden !== value, mask => render(mask ? hidden : value));
 }

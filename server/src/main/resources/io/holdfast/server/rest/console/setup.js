@@ -4,8 +4,9 @@ import {encryptionBadge, encryptionOf, readLayers} from './catalog.js';
 import {address, ask, badge, bar, button, checkbox, element, field, fill, input, note, say, select, table} from './dom.js';
 import {prefixRange, toWire} from './bytes.js';
 import {changed, livePart, throttled} from './live.js';
-import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, layerOf, profileTitle, readProperties} from './places.js';
+import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, layerOf, profileTitle, readProperties, secretsOf} from './places.js';
 import {mayChange, mayCreateIn, rights} from './rights.js';
+import {hasEncryptedKeys, loadDeclaredSecrets} from './secrets.js';
 import version from './version.js';
 
 const NAME = /^\w[\w.-]{0,99}$/;
@@ -76,6 +77,8 @@ export async function createApplication(prefixes) {
 const adminNote = () => note(rights.usersOn ? 'Only a user with the root role can create the application’s roles and approval rules.'
   : ['Roles and approval rules require authentication. ', code('holdfast auth init'), ' enables it.']);
 
+const isMaskedByEncryption = place => loadDeclaredSecrets().then(() => hasEncryptedKeys(folderOf(place)));
+
 /** @param progress remembers a partly created application, so that another attempt completes it */
 async function create(place, profiles, {withRoles, guarded}, progress) {
   const groups = profiles.map(profile => profile.split('+'));
@@ -101,12 +104,18 @@ async function create(place, profiles, {withRoles, guarded}, progress) {
     if (taken) {
       throw new Error(`The role ${taken} already exists, and its users would get access. Deselect “Create its roles”, and grant roles under Setup.`);
     }
+    if (rights.root && await isMaskedByEncryption(place)) {
+      await api.call('kv/put', {key: btoa(`holdfast/unmasked/${new URLSearchParams({'': folderOf(place)}).toString().slice(1)}`)});
+    }
     // An empty key that ends with a slash marks a folder, and is not a property.
     await api.post('batch', layers.map(key => ({key, modRevision: 0, value: ''})));
     progress.folder = folderOf(place);
   }
   for (const one of grants) {
     await grant(...one);
+  }
+  for (const kind of withRoles ? ['editor', 'approver'] : []) {
+    await api.call('auth/role/grant', {name: roleFor(place, kind), perm: {permType: 'READWRITE', ...toWire(prefixRange(secretsOf(place)))}});
   }
   for (const profile of guarded ? guarded.split('+') : []) {
     await api.change('PUT', 'approval-rules', {prefix: layerOf({...place, profile}), approverRole: withRoles ? roleFor(place, 'approver') : undefined});

@@ -49,7 +49,7 @@ function entryItem(place, entry, isNewest) {
       mayChange && changes.length > 0 && button('Undo', () => undo(place, entry),
         {'aria-label': `Undo revision ${revision}`, title: 'Revert only this change'})),
     message && element('p', {class: 'prose message'}, message),
-    changes.length === 0 ? note('No property changed.') : changeTable(changes, place, `in revision ${revision}`, UNFOLDED_ROWS));
+    changes.length === 0 ? note('No property changed.') : changeTable(changes, place, UNFOLDED_ROWS));
 }
 
 /** Resolves with {changes, notes}. */

@@ -133,7 +133,7 @@ export function exportPage(prefix, signal) {
       answer.headers.has('Holdfast-Note') && element('p', {class: 'notice warn'}, answer.headers.get('Holdfast-Note')),
       isPartial() && note('Only the profiles that you may read are included.'),
       blob.size === 0 ? note(`There are no keys under ${prefix || 'the root'}.`)
-        : concealed('the preview', hidden !== text,
+        : concealed(hidden !== text,
           mask => element('pre', {role: 'region', tabindex: '0', 'aria-label': 'Preview'}, mask ? hidden : text)),
       blob.size > PREVIEW_BYTES && note('The preview is truncated. Download the file to see all of it.'),
     ];

@@ -19,9 +19,8 @@ export const quiet = text => element('span', {class: 'quiet'}, text);
 /** Of a URL with credentials, the rest may be shown. */
 const isWholeSecret = ({secret, source, name}, value) => secret && (isSecretKey(source?.key ?? name) || masked(name, value) === value);
 
-/** @param {string} what tells it from the property's other values on the page */
-export const shownProperty = (property, value, what = property.name) =>
-  concealedValue(property.name, value, text => element('code', {}, excerpt(text, 200)), {what, isSecret: isWholeSecret(property, value) || undefined});
+export const shownProperty = (property, value) =>
+  concealedValue(property.name, value, text => element('code', {}, excerpt(text, 200)), isWholeSecret(property, value) || undefined);
 
 /** The value that the filter and the sort order may use. */
 export const openValue = ({name, secret, value = ''}) => (secret ? '' : masked(name, value));

@@ -15,6 +15,7 @@ import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.cli.admin.AuthCommand;
 import io.holdfast.server.cli.admin.RoleCommand;
 import io.holdfast.server.cli.admin.UserCommand;
@@ -239,5 +240,16 @@ abstract class GitOpsFixture {
 
   static String endpoint() {
     return "127.0.0.1:" + member.address().getPort();
+  }
+
+  /**
+   * Runs an admin command as root, unless the words, which are separated by blanks, name a user.
+   */
+  static Result admin(String words) {
+    List<String> all = new ArrayList<>(List.of(words.split(" ", -1)));
+    if (!words.contains("--user=")) {
+      all.add(ROOT);
+    }
+    return run(AdministrationCommands.all().get(all.remove(0)).get(), all.toArray(String[]::new));
   }
 }

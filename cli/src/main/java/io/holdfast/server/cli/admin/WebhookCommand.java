@@ -1,0 +1,251 @@
+package io.holdfast.server.cli.admin;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.text.SavedText;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.input.CommaList;
+import io.holdfast.server.input.SecureUrl;
+import io.holdfast.server.input.Webhook;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code holdfast webhook}: writes and reads the keys that the leader delivers by. */
+@Command(
+    name = "webhook",
+    mixinStandardHelpOptions = true,
+    description = "Send changes, approval requests and rollout results to a URL.",
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast webhook set chat --url-file slack-url --application shop"
+    })
+public final class WebhookCommand extends Group {
+  private static final String NAME = "The webhook's name.";
+
+  @Command(
+      name = "set",
+      description = "Create or replace a webhook, and print its signing secret.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast webhook set chat --url-file slack-url --events approval,rolled-back",
+        "",
+        "Requires root. A replaced webhook keeps its secret and its undelivered messages."
+      })
+  int set(
+      @Mixin StoreOptions store,
+      @Mixin ApplicationOptions application,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(
+              names = "--url-file",
+              paramLabel = "file",
+              required = true,
+              description =
+                  "File with the receiver's URL, which is a secret; - for standard input.")
+          String file,
+      @Option(
+              names = "--events",
+              paramLabel = "event,...",
+              defaultValue = "changed,approval,completed,rolled-back",
+              description = "What to send (default: ${DEFAULT-VALUE}).")
+          String events,
+      @Option(
+              names = "--console-url",
+              paramLabel = "url",
+              description = "The console's address in links (default: that of the first endpoint).")
+          String console) {
+    if (!name.matches("\\w[\\w.-]{0,99}")) {
+      throw CommandFailure.usage(
+          "invalid webhook name", "Use up to 100 letters, digits, dots, hyphens and underscores.");
+    }
+    Access access = store.access();
+    URI url = url("--url-file", read(file));
+    URI links =
+        url(
+            "--console-url",
+            console == null
+                ? (access.secure() ? "https://" : "http://")
+                    + access.endpoints().get(0)
+                    + "/console/"
+                : ProfileLayers.asFolder(console));
+    List<String> wanted = CommaList.of(events);
+    if (wanted.isEmpty() || !Webhook.EVENTS.containsAll(wanted)) {
+      throw CommandFailure.usage(
+          "invalid --events", "Choose from " + String.join(", ", Webhook.EVENTS) + ".");
+    }
+    return access.use(
+        Action.ofRoot("set", "the webhook " + name),
+        connection -> {
+          String secret =
+              all(connection)
+                  .getOrDefault(name, Optional.empty())
+                  .map(Webhook::secret)
+                  .orElseGet(Webhook::newSecret);
+          connection.put(
+              Webhook.DEFINITIONS + name,
+              new Webhook(url, secret, application.target(), wanted, links).encode());
+          application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+          if (!SecureUrl.isSecure(url)) {
+            store.complain("warning: without https, the URL and the messages are sent unencrypted");
+          }
+          store.explain(
+              "Webhook " + name + " set, with links to " + links + ". Its signing secret is:\n");
+          store.print(CommandOutput.line(secret, JsonText.object("name", name, "secret", secret)));
+          return 0;
+        });
+  }
+
+  private static String read(String file) {
+    try {
+      return SavedText.of(
+              file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file)))
+          .strip();
+    } catch (IOException | IllegalArgumentException unreadable) {
+      // The name is left out, because it may be the URL itself.
+      throw CommandFailure.usage(
+          "--url-file cannot be read",
+          "Specify a file that contains the URL, or - for standard input.");
+    }
+  }
+
+  private static URI url(String option, String text) {
+    try {
+      return Webhook.parseUrl(text);
+    } catch (IllegalArgumentException invalid) {
+      throw CommandFailure.usage(option + ": " + invalid.getMessage(), "");
+    }
+  }
+
+  /** By name; empty for one in an unknown format. */
+  static Map<String, Optional<Webhook>> all(Connection store) {
+    Map<String, Optional<Webhook>> all = new TreeMap<>();
+    for (KeyValue pair : store.range(KeyRange.prefix(Webhook.DEFINITIONS)).keyValues()) {
+      all.put(
+          pair.key().asUtf8().substring(Webhook.DEFINITIONS.length()),
+          Webhook.decode(pair.value().asUtf8()));
+    }
+    return all;
+  }
+
+  @Command(
+      name = "list",
+      description = "List the webhooks, and whether their receivers accept messages.",
+      footer = {"", "Examples:", "  holdfast webhook list -w table"})
+  int list(@Mixin StoreOptions store) {
+    return store.use(
+        "list",
+        "the webhooks",
+        connection -> {
+          List<List<String>> rows = new ArrayList<>();
+          List<Object> json = new ArrayList<>();
+          all(connection)
+              .forEach(
+                  (name, hook) -> {
+                    Optional<Webhook.Progress> progress =
+                        connection
+                            .get(Webhook.PROGRESS + name)
+                            .flatMap(pair -> Webhook.Progress.decode(pair.value().asUtf8()));
+                    Optional<Webhook.Progress> failing =
+                        progress.filter(one -> !one.error().isEmpty());
+                    String state =
+                        hook.isEmpty()
+                            ? "unreadable"
+                            : progress
+                                .map(one -> failing.isEmpty() ? "ok" : "failing")
+                                .orElse("not started");
+                    String target = hook.map(Webhook::target).orElse("");
+                    List<String> events = hook.map(Webhook::events).orElse(List.of());
+                    long revision = progress.map(Webhook.Progress::revision).orElse(0L);
+                    rows.add(
+                        Stream.of(
+                                name,
+                                target.isEmpty() ? "all applications" : target,
+                                String.join(" ", events),
+                                Long.toString(revision),
+                                state
+                                    + failing
+                                        .map(
+                                            one ->
+                                                " since "
+                                                    + one.since().truncatedTo(ChronoUnit.SECONDS)
+                                                    + ": "
+                                                    + one.error())
+                                        .orElse(""))
+                            .map(TerminalText::line)
+                            .toList());
+                    json.add(
+                        JsonText.object(
+                            "name",
+                            name,
+                            "target",
+                            target,
+                            "events",
+                            events,
+                            "revision",
+                            revision,
+                            "state",
+                            state,
+                            "since",
+                            progress.map(Webhook.Progress::since).orElse(null),
+                            "error",
+                            failing.map(Webhook.Progress::error).orElse(null)));
+                  });
+          return CommandOutput.rows(
+              List.of("NAME", "APPLICATION", "EVENTS", "SENT UP TO REVISION", "STATUS"),
+              rows,
+              Map.of("webhooks", json));
+        });
+  }
+
+  @Command(
+      name = "delete",
+      description = "Delete a webhook, and drop its undelivered messages.",
+      footer = {"", "Examples:", "  holdfast webhook delete chat"})
+  int delete(
+      @Mixin StoreOptions store, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return store.use(
+        "delete",
+        "the webhook " + name,
+        connection -> {
+          if (!all(connection).containsKey(name)) {
+            throw new CommandFailure(
+                ExitCodes.FAILED, "there is no webhook " + name, "See holdfast webhook list.");
+          }
+          remove(connection, name);
+          return CommandOutput.line("Webhook " + name + " deleted", Map.of("name", name));
+        });
+  }
+
+  static void remove(Connection store, String name) {
+    store.txn(
+        new TxnRequest(
+            List.of(),
+            List.of(
+                DeleteRequest.of(KeyRange.single(Webhook.DEFINITIONS + name)),
+                DeleteRequest.of(KeyRange.single(Webhook.PROGRESS + name))),
+            List.of()));
+  }
+}

@@ -1,0 +1,22 @@
+package io.holdfast.server.cli.plan;
+
+import io.holdfast.driver.admin.Plan;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The notes that tell people how to see what is masked. */
+public final class RevealHint {
+  public static final String TEXT = "*** is a masked value; add --reveal to print it";
+  public static final String UNMASK =
+      "if ordinary values count as secrets because they are encrypted, see holdfast encryption unmask";
+
+  private RevealHint() {}
+
+  public static boolean isNeeded(List<Plan.Application> applications) {
+    return applications.stream()
+        .flatMap(one -> one.profiles().stream())
+        .flatMap(one -> one.changes().stream())
+        .flatMap(one -> Stream.concat(one.before().stream(), one.after().stream()))
+        .anyMatch(one -> one.value().isEmpty());
+  }
+}

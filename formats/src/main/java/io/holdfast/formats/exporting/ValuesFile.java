@@ -1,0 +1,95 @@
+package io.holdfast.formats.exporting;
+
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.parse.Syntax;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * An application's resolved values as a file for other programs.
+ *
+ * @param notes what is left out or unresolved; they quote no value
+ */
+public record ValuesFile(String text, List<String> notes) {
+  /** The formats, by the names that users give. */
+  public enum Format {
+    env,
+    properties,
+    json
+  }
+
+  /** Shells and loaders evaluate these variables, or find programs through them. */
+  private static final Pattern SPECIAL =
+      Pattern.compile(
+          "_|(?:BASH|ZSH|ZLE|KSH|LD|DYLD|LC)_.*|BASH(?:OPTS|PID)?|R?PS\\d|[RS]?PROMPT(?:\\d|_COMMAND)?"
+              + "|(?:CD|F|MAIL|MODULE_|NLS|GCONV_|LOC)?PATH|ENV|IFS|HOME|SHELL(?:OPTS)?|ZDOTDIR|(?:READ)?NULLCMD"
+              + "|S?RANDOM|SECONDS|OPTIND|LINENO|MAILCHECK|HIST(?:CMD|SIZE|FILE|FILESIZE)|SAVEHIST|TMOUT|SHLVL"
+              + "|COLUMNS|LINES|E?[UG]ID|PPID|USERNAME|FUNCNEST|KEYTIMEOUT|LISTMAX|LOGCHECK|ERRNO|JOBMAX"
+              + "|TRY_BLOCK_.*|EDITOR|VISUAL|FCEDIT|PAGER");
+
+  /**
+   * Writes the file.
+   *
+   * @param values by property; empty for a masked secret
+   * @param envPrefix what the names of variables start with
+   */
+  public static ValuesFile of(
+      Map<String, Optional<String>> values, Format format, String envPrefix) {
+    List<String> notes = new ArrayList<>();
+    Map<String, String> shown = new TreeMap<>();
+    Map<String, Optional<String>> active = new TreeMap<>(values);
+    active.keySet().removeIf(ProfileNames::isMarked);
+    active.forEach(
+        (name, value) -> {
+          value.ifPresentOrElse(
+              text -> shown.put(name, text),
+              () -> notes.add(name + " is left out: it is a secret"));
+          if (value.filter(text -> text.contains("${")).isPresent()) {
+            notes.add(
+                name + " still contains ${...}: it is literal, circular or not set in the store");
+          }
+        });
+    String text =
+        switch (format) {
+          case env -> env(shown, envPrefix, notes);
+          case properties -> Writers.properties(shown);
+          case json -> Writers.tree(shown, Syntax.JSON);
+        };
+    return new ValuesFile(text, notes);
+  }
+
+  private static String env(Map<String, String> values, String prefix, List<String> notes) {
+    Map<String, List<String>> names = new TreeMap<>();
+    values
+        .keySet()
+        .forEach(
+            name ->
+                names
+                    .computeIfAbsent(variable(prefix + name), first -> new ArrayList<>())
+                    .add(name));
+    StringBuilder text = new StringBuilder();
+    names.forEach(
+        (variable, same) -> {
+          String value = values.get(same.get(0));
+          if (SPECIAL.matcher(variable).matches()) {
+            notes.add(variable + " is left out: shells interpret it; give the variables a prefix");
+          } else if (!same.stream().map(values::get).allMatch(value::equals)) {
+            notes.add(variable + " is left out: it stands for " + String.join(" and ", same));
+          } else if (value.indexOf('\0') >= 0) {
+            notes.add(variable + " is left out: a variable cannot hold a zero byte");
+          } else {
+            text.append(variable).append("='").append(value.replace("'", "'\\''")).append("'\n");
+          }
+        });
+    return text.toString();
+  }
+
+  private static String variable(String name) {
+    return name.replaceAll("\\W", "_").replaceFirst("^(?=\\d|$)", "_").toUpperCase(Locale.ROOT);
+  }
+}

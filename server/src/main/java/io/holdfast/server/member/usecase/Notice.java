@@ -1,0 +1,91 @@
+package io.holdfast.server.member.usecase;
+
+import com.google.common.collect.Sets;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.member.replica.PinnedView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Something that has happened to an application, for webhooks. It contains no value.
+ *
+ * @param event one of {@code Webhook.EVENTS}
+ * @param draft its name; empty for a change
+ * @param reason the author's message
+ * @param detail what the server adds, such as why it rolled back
+ * @param page the path of the console's page, unencoded
+ */
+public record Notice(
+    String event,
+    ApplicationKeys application,
+    List<String> layers,
+    String draft,
+    String author,
+    Collection<String> properties,
+    String reason,
+    String detail,
+    long timeMillis,
+    String page) {
+  private static final int DOCUMENT_BYTES_MAX = 256 << 10;
+
+  /** What a feature adds to report its events. It derives them from the replicated state alone. */
+  public interface Source {
+    /** Shows the candidates from a revision up to that of the view, in any order. */
+    void scan(
+        PinnedView view,
+        long fromRevision,
+        Predicate<ApplicationKeys> wanted,
+        Consumer<Candidate> found);
+  }
+
+  /**
+   * A write that may deserve a notice, which is built only when it is due.
+   *
+   * @param subject tells it from the others of its revision
+   */
+  public record Candidate(long revision, String subject, Supplier<Optional<Notice>> notice) {}
+
+  /**
+   * Names the properties that differ between two values of a key, or else the key's own property.
+   */
+  public static Set<String> propertiesOf(
+      String path, Optional<Octets> before, Optional<Octets> after) {
+    Set<String> names = new TreeSet<>();
+    if (Stream.concat(before.stream(), after.stream())
+        .allMatch(value -> value.length() <= DOCUMENT_BYTES_MAX)) {
+      Sets.symmetricDifference(entries(path, before), entries(path, after))
+          .forEach(entry -> names.add(entry.getKey()));
+    }
+    if (names.isEmpty()) {
+      PropertyName.of(path).ifPresent(names::add);
+    }
+    return names;
+  }
+
+  /**
+   * Leaves out entries without a value, because a stray line of a secret is parsed as such a name.
+   */
+  private static Set<Map.Entry<String, Octets>> entries(String path, Optional<Octets> value) {
+    return value.stream()
+        .flatMap(
+            bytes ->
+                new StoredKey(Octets.utf8(path), 0, StoredValue.of(bytes, Optional.empty()), true)
+                    .entries())
+        .filter(entry -> !entry.value().toString().matches("=?"))
+        .map(entry -> Map.entry(entry.name(), entry.value()))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,124 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.input.Webhook;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutJson;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Value;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reports the drafts that wait for approval and the rollouts that end, from their records'
+ * versions.
+ */
+record RolloutNotices(StepRunner steps) implements Notice.Source {
+  /** A reason up to where it quotes an instance or a schema, whose text can contain a value. */
+  private static final Pattern OWN_WORDS =
+      Pattern.compile("(?s)aborted.*|(?:stage \\d+ \\(.*?\\): |holdfast: )?.*?(?=: |; | \\(|$)");
+
+  @Override
+  public void scan(
+      PinnedView view,
+      long fromRevision,
+      Predicate<ApplicationKeys> wanted,
+      Consumer<Notice.Candidate> found) {
+    view.forEach(
+        KeyRange.prefix(RolloutKeys.RECORDS),
+        false,
+        latest -> {
+          Key key = Key.of(latest.key());
+          Optional<KeyValue> version =
+              latest.modRevision() < fromRevision
+                  ? Optional.empty()
+                  : new RolloutReader(view).pair(key);
+          while (version.isPresent() && version.get().modRevision() >= fromRevision) {
+            long revision = version.get().modRevision();
+            Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
+            RolloutJson.rollout(version.get(), 0)
+                .filter(one -> !one.isActive() && wanted.test(one.place()) && isNew(one, earlier))
+                .ifPresent(
+                    one ->
+                        found.accept(
+                            new Notice.Candidate(
+                                revision, key.toString(), () -> describe(one, revision))));
+            version = earlier;
+          }
+        });
+  }
+
+  private static boolean isNew(Rollout rollout, Optional<KeyValue> earlier) {
+    return earlier
+        .flatMap(pair -> RolloutJson.rollout(pair, 0))
+        .filter(
+            one -> one.state() == rollout.state() && one.draft().id().equals(rollout.draft().id()))
+        .isEmpty();
+  }
+
+  private Optional<Notice> describe(Rollout rollout, long revision) {
+    MvccStore store = steps.member().store();
+    RolloutReader reader =
+        new RolloutReader(
+            new PinnedView(store, Math.max(revision, store.compactRevision()), bytes -> {}));
+    boolean whole =
+        reader.count(RolloutKeys.parts(rollout.draft().id())) == rollout.draft().parts();
+    List<Change> changes = whole ? reader.changes(rollout.draft()) : List.of();
+    if (!rollout.hasEnded()
+        && (rollout.draft().isRejected()
+            || !steps
+                .approval(reader, changes)
+                .isMissing(steps.member().applier().auth(), rollout))) {
+      return Optional.empty();
+    }
+    Set<String> names = new TreeSet<>();
+    for (Change change : changes) {
+      String key = change.key().toString();
+      String path = key.substring(rollout.place().layerOf(key).orElse("").length());
+      names.addAll(
+          Notice.propertiesOf(
+              path, change.before().map(Value::bytes), change.after().map(Value::bytes)));
+    }
+    String event =
+        switch (rollout.state()) {
+          case COMPLETED -> Webhook.COMPLETED;
+          case ROLLED_BACK -> Webhook.ROLLED_BACK;
+          default -> Webhook.APPROVAL;
+        };
+
+    return Optional.of(
+        new Notice(
+            event,
+            rollout.place(),
+            rollout.draft().layers(),
+            rollout.title(),
+            rollout.draft().author(),
+            names,
+            rollout.draft().message(),
+            ownWords(rollout.reason()),
+            rollout.updatedMillis(),
+            "rollout/" + rollout.title() + "@" + rollout.draft().id()));
+  }
+
+  private static String ownWords(String reason) {
+    Matcher own = OWN_WORDS.matcher(reason);
+    String start = own.lookingAt() ? own.group() : "";
+    return start.equals(reason)
+        ? reason
+        : start.replaceFirst("\\): instance \\S+$", "$0 failed") + "; the console has the details";
+  }
+}

@@ -1,0 +1,58 @@
+package io.holdfast.server.undo;
+
+import io.holdfast.server.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Who may see the history under a prefix that has changed its tenant (docs/adr/0092).
+ *
+ * @param revision the entries up to this one are hidden
+ * @param roles those that could read the prefix before, each with the revision that applies instead
+ */
+record Handover(long revision, SortedMap<String, Long> roles) {
+  static final Handover NONE = new Handover(0, Collections.emptySortedMap());
+
+  /** Returns the record after another handover, in which these roles keep what they have seen. */
+  Handover next(long now, Collection<String> readers) {
+    SortedMap<String, Long> kept = new TreeMap<>();
+    readers.forEach(role -> kept.put(role, roles.getOrDefault(role, revision)));
+    return new Handover(now, kept);
+  }
+
+  long hiddenUntil(Predicate<String> readsAs) {
+    return roles.entrySet().stream()
+        .filter(role -> readsAs.test(role.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .min()
+        .orElse(revision);
+  }
+
+  byte[] encode() {
+    int bytes =
+        roles.keySet().stream()
+            .mapToInt(role -> Integer.BYTES + Key.of(role).bytes().length + Long.BYTES)
+            .sum();
+    ByteBuffer out = ByteBuffer.allocate(Long.BYTES + bytes).putLong(revision);
+    roles.forEach(
+        (role, since) -> {
+          byte[] name = Key.of(role).bytes();
+          out.putInt(name.length).put(name).putLong(since);
+        });
+    return out.array();
+  }
+
+  static Handover decode(byte[] record) {
+    ByteBuffer in = ByteBuffer.wrap(record);
+    Handover handover = new Handover(in.getLong(), new TreeMap<>());
+    while (in.hasRemaining()) {
+      handover.roles.put(UndoTable.text(in), in.getLong());
+    }
+    return handover;
+  }
+}
