@@ -74,7 +74,9 @@ class RealElectionHistoryTest {
               lanes.submit(
                   () -> {
                     int run = runs.getAndIncrement();
-                    while (RUNS > 0 ? run < RUNS : System.nanoTime() - endNanos < 0) {
+                    while (RUNS > 0
+                        ? run < RUNS
+                        : run < LANES || System.nanoTime() - endNanos < 0) {
                       new Run(store, writer, run).play();
                       run = runs.getAndIncrement();
                     }

@@ -25,6 +25,10 @@ import org.junit.jupiter.api.Test;
 class RealLockHistoryTest {
   private static final int RUNS = Integer.getInteger("holdfast.runs", Integer.MAX_VALUE);
   private static final long BUILD_SECONDS = 8;
+
+  /** On a busy machine, the start of the store alone can take those seconds. */
+  private static final int RUNS_MIN = 12;
+
   private static final int AT_A_TIME = 6;
   private static final int CLIENTS = 3;
 
@@ -91,6 +95,7 @@ class RealLockHistoryTest {
   private boolean isWanted(int number) {
     return RUNS < Integer.MAX_VALUE
         ? number < RUNS
-        : System.nanoTime() - beginNanos < TimeUnit.SECONDS.toNanos(BUILD_SECONDS);
+        : number < RUNS_MIN
+            || System.nanoTime() - beginNanos < TimeUnit.SECONDS.toNanos(BUILD_SECONDS);
   }
 }
