@@ -4,7 +4,7 @@
 #
 #   benchmarks/measure-config.sh [lookup] [field] [clients] [start]
 #
-# With BESIDE=DIR, the folder of another packaged build, "lookup" also measures that build's ConfigSource.
+# With BESIDE=DIR, the folder of another packaged build, "lookup" and "field" also measure that build's ConfigSource.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -57,6 +57,11 @@ for part in "${parts[@]}"; do
       ;;
     field | clients)
       "$java" -XX:+UseParallelGC -cp "$path" io.holdfast.benchmarks.ChangeMeasurement "$part" 2>/dev/null
+      if [ "$part" = field ] && [ -n "${BESIDE:-}" ]; then
+        other=$(printf '%s:' "$BESIDE"/config-source/target/holdfast-config-source-*.jar)
+        echo "with the ConfigSource of $BESIDE:"
+        "$java" -XX:+UseParallelGC -cp "$other$path" io.holdfast.benchmarks.ChangeMeasurement field 2>/dev/null
+      fi
       ;;
     start)
       port=$(free_port)

@@ -26,6 +26,7 @@
     <module>config-tck</module>
     <module>schema-verdicts</module>
     <module>logs</module>
+    <module>adapters</module>
     <module>rollouts</module>
     <module>journey</module>
     <module>spring/kotlin</module>

@@ -119,6 +119,14 @@
         </dependency>
         <dependency>
           <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-adapter-tests</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
           <artifactId>holdfast-schema-verdicts</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.apply.RecentChanges;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Observation;
@@ -15,7 +16,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,6 @@ import org.eclipse.microprofile.config.Config;
  */
 final class ChangeEvidence {
   private static final System.Logger LOG = System.getLogger(ChangeEvidence.class.getName());
-  private static final int RECENT_MAX = 100;
 
   /**
    * A property that a change concerns, with what stays the same until the next change.
@@ -54,6 +53,8 @@ final class ChangeEvidence {
     private final Optional<StoredProperty> former;
     private volatile Optional<Subject> subject = Optional.empty();
 
+    private volatile long publishedAt;
+
     Recent(Optional<StoredProperty> former) {
       this.former = former;
     }
@@ -69,8 +70,8 @@ final class ChangeEvidence {
   private final Reads reads;
   private final Map<String, Examined> runs = new ConcurrentHashMap<>();
 
-  /** The latest changes that are not known to be applied. Guarded by itself. */
-  private final Map<String, Recent> recent = new LinkedHashMap<>();
+  /** The latest changes that are not known to be applied. */
+  private final RecentChanges<Recent> recent = new RecentChanges<>();
 
   /**
    * The values before the first change; kept only if properties are listed as needing a restart.
@@ -83,32 +84,23 @@ final class ChangeEvidence {
   }
 
   /** Notes a change that the application can notice, before lookups see it. */
-  void changed(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+  void changed(ConfigSnapshot former, List<String> names, boolean ofRollout) {
     if (first.isEmpty() && !store.listed.restart().isEmpty()) {
       first = Optional.of(former);
     }
-    reads.changed(next, names, ofRollout);
+
     if (ofRollout) {
       runs.clear();
       return;
     }
-    synchronized (recent) {
-      for (String name : names.subList(0, Math.min(names.size(), RECENT_MAX))) {
-        recent.remove(name);
-        recent.put(name, new Recent(former.property(name)));
-        if (recent.size() > RECENT_MAX) {
-          recent.remove(recent.keySet().iterator().next());
-        }
-      }
+    for (String name : names.subList(0, Math.min(names.size(), RecentChanges.MAX))) {
+      recent.add(name, new Recent(former.property(name)));
     }
   }
 
   /** The evidence for the latest changes outside rollouts, without those that were applied. */
   List<Evidence> ofRecentChanges() {
-    Map<String, Recent> changes;
-    synchronized (recent) {
-      changes = new TreeMap<>(recent);
-    }
+    Map<String, Recent> changes = recent.all();
     List<Evidence> found = new ArrayList<>();
     try {
       source().ifPresent(source -> changes.forEach((name, one) -> add(source, name, one, found)));
@@ -121,9 +113,12 @@ final class ChangeEvidence {
   private void add(HoldfastConfigSource source, String name, Recent change, List<Evidence> found) {
     boolean quiet = source.hasTold();
     ConfigSnapshot present = store.snapshot();
-    if (change.subject.isEmpty()) {
+    // A value is published after it has arrived, and much later if it was held back.
+    long publishedAt = reads.changedAt(name);
+    if (change.subject.isEmpty() || change.publishedAt != publishedAt) {
       ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
       change.subject = Optional.of(subject(source, name, before, present));
+      change.publishedAt = publishedAt;
     }
     Subject subject = change.subject.orElseThrow();
     Optional<Evidence> open =
@@ -132,9 +127,7 @@ final class ChangeEvidence {
             .filter(one -> present.isListed(name) || one.state() == State.STARTUP);
     open.ifPresent(found::add);
     if (open.isEmpty() && quiet) {
-      synchronized (recent) {
-        recent.remove(name, change);
-      }
+      recent.remove(name, change);
     }
   }
 
@@ -152,11 +145,12 @@ final class ChangeEvidence {
     }
     ConfigSnapshot present = store.snapshot();
     Readers readers = source.get().readers();
+    ConfigSnapshot visible = store.visible();
     Examined known = runs.get(run);
-    if (known == null || known.snapshot != present || !known.readers.refersTo(readers)) {
+    if (known == null || known.snapshot != visible || !known.readers.refersTo(readers)) {
       known =
           new Examined(
-              present,
+              visible,
               new WeakReference<>(readers),
               subjects(source.get(), concerned.apply(present), present));
       runs.put(run, known);

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  * <p>Two of them are equal when revision and names are.
  *
  * @param revision the store's revision that the values are of
- * @param names the properties whose value in the store is another than before, new and removed ones
- *     among them
+ * @param names the properties that have another value than before, including new and removed ones,
+ *     but not rejected ones
  * @param changes what became of each of them
  */
 public record ConfigChanged(long revision, Set<String> names, Map<String, PropertyChange> changes) {

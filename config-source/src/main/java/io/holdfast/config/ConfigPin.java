@@ -65,14 +65,14 @@ public final class ConfigPin implements AutoCloseable {
     }
   }
 
-  /** The snapshot that this thread is to see. */
-  static ConfigSnapshot snapshotOf(LiveStore store, AcceptedValues accepted) {
+  /** The snapshot that this thread is pinned to, or null. */
+  static ConfigSnapshot snapshotOf(MicroProfileStore store) {
     if (TAKEN.get() > 0) {
       ConfigPin pin = CURRENT.get();
       if (pin != null) {
-        return pin.snapshots.computeIfAbsent(store, first -> accepted.snapshot());
+        return pin.snapshots.computeIfAbsent(store, first -> store.visible());
       }
     }
-    return accepted.snapshot();
+    return null;
   }
 }

@@ -76,10 +76,7 @@ public final class ConfigWatch implements AutoCloseable {
       source.addListener(listener);
       source.offerReaders(() -> config);
     }
-    // What has changed before somebody listened.
-    if (sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {
-      RememberedNames.renew(config);
-    }
+    PropertyNames.of(config).ifPresent(PropertyNames::start);
     applyLogLevels(Set.of());
   }
 
@@ -159,7 +156,7 @@ public final class ConfigWatch implements AutoCloseable {
   /** Renewing the names takes as long as there are names, in all sources. */
   private void prepareFor(Change change) {
     if (change.changesNames()) {
-      RememberedNames.renew(config);
+      PropertyNames.of(config).ifPresent(PropertyNames::renew);
     }
     applyLogLevels(change.names());
   }

@@ -5,21 +5,20 @@ import io.holdfast.config.core.ChangeApplier;
 import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
-import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.apply.ChangeLoop;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.rollout.JvmExit;
 import io.holdfast.config.core.rollout.ReadinessCheck;
 import io.holdfast.config.core.settings.ListedProperties;
-import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
 import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.config.internal.framework.Frameworks;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.RunningSchema;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
@@ -32,16 +31,9 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   private final List<HoldfastConfigSource> sources;
   private final Config config;
 
-  /** That Config, and those of the other modules. */
-  private final Set<Config> configs = ConcurrentHashMap.newKeySet();
-
-  /** What the beans have. Used by the starting thread, and then by the one that applies changes. */
-  private PinnedView applied = new PinnedView(Map.of());
-
   ContainerWatch(Config config) {
     this.config = config;
     this.sources = HoldfastConfigSource.among(config);
-    configs.add(config);
   }
 
   @Override
@@ -52,29 +44,34 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   @Override
   public void follow(
       Follower follower, List<Config> ofModules, Executor changes, Executor observers) {
-    configs.addAll(ofModules);
+    Frameworks.probe(config, RuntimeKind.hasSmallRye());
+    if (RuntimeKind.isQuarkus()) {
+      Frameworks.probeQuarkus(ContainerWatch.class.getClassLoader());
+    }
+    Snapshots first = Snapshots.NONE;
     for (HoldfastConfigSource source : sources) {
       MicroProfileStore store = source.store();
       HiddenSources.warn(config, source);
       store.reads().starting();
       source.setReaders(follower.readers());
       store.saver().ifPresent(ValueSaver::leaveToFollower);
-      ConfigSnapshot first = store.replay(() -> source.addListener(this), this);
-      applied = applied.with(Map.of(store, first));
+      Runnable registration =
+          () -> {
+            store.awaitPublications();
+            source.addContainer(this);
+          };
+      first = first.with(Map.of(store, store.replay(registration, this)));
     }
-    if (sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {
-      try (ConfigPin pin = ConfigPin.at(applied.snapshots())) {
-        configs.forEach(RememberedNames::renew);
-      }
-    }
-    PinnedView first = applied;
-    conclude(follower, first.read(() -> follower.start(first)), Set.of(), first);
+    ContainerAdapter adapter = new ContainerAdapter(follower, config, ofModules, changes);
+    ChangeLoop.Result start = new ChangeLoop.Result(first, first, adapter.start(first));
 
     if (follower.hasDeferredChecks()) {
       changed(Change.none(first.revision()));
     }
     begin(
-        change -> changes.execute(() -> apply(follower, change)),
+        adapter,
+        follower.findings(),
+        start,
         one -> follower.rejected(new ConfigRejected(one.revision(), one.target(), one.reason())),
         change ->
             observers.execute(
@@ -123,51 +120,12 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
     stores().forEach(store -> store.rollouts().attach(checks));
   }
 
-  private void apply(Follower follower, Change change) {
-    PinnedView before = applied;
-    PinnedView after = before.with(change.snapshots());
-    applied = after;
-    Set<String> names = change.names();
-    try {
-      if (!names.isEmpty()) {
-        try (ConfigPin pin = ConfigPin.at(before.snapshots())) {
-          follower.prepare();
-        }
-      }
-      try (ConfigPin pin = ConfigPin.at(after.snapshots())) {
-        if (change.changesNames()) {
-          configs.forEach(RememberedNames::renew);
-        }
-        conclude(follower, follower.apply(names, before, after), names, before);
-      }
-    } catch (RuntimeException | Error failure) {
-      accept(follower, before);
-      publish(failed(failure), before.snapshots(), after.snapshots());
-      throw failure;
-    }
-  }
-
-  private void conclude(Follower follower, Outcome ofBeans, Set<String> names, PinnedView before) {
-    accept(follower, before);
-    Outcome all = ofBeans.with(applied.read(() -> sources.get(0).applyLogLevels(config, names)));
-    publish(all, before.snapshots(), applied.snapshots());
-  }
-
-  private void accept(Follower follower, PinnedView before) {
-    Set<String> rejected = follower.rejectedInputs();
-    for (MicroProfileStore store : stores()) {
-      store
-          .accepted()
-          .applied(before.snapshots().get(store), applied.snapshots().get(store), rejected);
-    }
-  }
-
   @Override
   public void close(boolean withStores) {
     // Quarkus has a class loader like a server's, but ends its application by itself.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
-    stores().forEach(store -> store.accepted().release());
+
     stores().forEach(store -> store.attempt().ifPresent(StartAttempt::stop));
     stores().forEach(store -> store.rollouts().leave(undeployed));
     stores().forEach(LiveStore::flush);

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigBuilder;
@@ -47,10 +48,12 @@ class HoldfastConfigSource
   private final int ordinal;
   private final Cleaner.Cleanable release;
   private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<ChangeListener> containers = new CopyOnWriteArrayList<>();
   private final LogLevels logLevels = new LogLevels();
   private volatile boolean changedNames;
 
   // Guarded by this.
+  private final Map<Config, PropertyNames> names = new HashMap<>();
   private Optional<Readers> readers = Optional.empty();
   private Optional<Readers> standIn = Optional.empty();
 
@@ -64,7 +67,29 @@ class HoldfastConfigSource
 
   /** What the present thread is to see. */
   ConfigSnapshot snapshot() {
-    return ConfigPin.snapshotOf(store, store.accepted());
+    ConfigSnapshot pinned = ConfigPin.snapshotOf(store);
+    return pinned != null ? pinned : store.visible();
+  }
+
+  /** The same for a listing of names, which the lookups of a list or map may follow. */
+  final ConfigSnapshot snapshotForListing() {
+    ConfigSnapshot seen = ConfigPin.snapshotOf(store);
+    if (seen == null) {
+      seen = store.visible();
+      store.collections.listed(seen);
+    }
+    return seen;
+  }
+
+  /** The same for the lookup of a property. */
+  final ConfigSnapshot snapshotFor(String propertyName) {
+    ConfigSnapshot pinned = ConfigPin.snapshotOf(store);
+    return pinned != null ? pinned : store.collections.snapshotFor(propertyName, store.visible());
+  }
+
+  /** Returns the names of this source's Config, which all its watches share. */
+  synchronized PropertyNames namesOf(Config config) {
+    return names.computeIfAbsent(config, PropertyNames::new);
   }
 
   MicroProfileStore store() {
@@ -73,16 +98,27 @@ class HoldfastConfigSource
 
   ConfigStatus status() {
     StoreStatus status = store.status();
-    return new ConfigStatus(status.store(), status.revision(), status.current(), status.since());
+    return new ConfigStatus(
+        status.store(), store.visible().revision(), status.current(), status.since());
   }
 
-  /** Has somebody told of changes from now on, on the watch's thread. */
+  /** Registers a container, which gets each change before lookups see it. */
+  void addContainer(ChangeListener container) {
+    containers.add(container);
+  }
+
+  boolean hasContainer() {
+    return !containers.isEmpty();
+  }
+
+  /** Registers a watch, which gets each change once lookups see it. */
   void addListener(ChangeListener listener) {
     listeners.add(listener);
   }
 
   void removeListener(ChangeListener listener) {
     listeners.remove(listener);
+    containers.remove(listener);
     // The process may end before the pause between two savings does.
     store.saver().ifPresent(ValueSaver::write);
   }
@@ -93,6 +129,18 @@ class HoldfastConfigSource
     if (change.changesNames()) {
       changedNames = true;
     }
+    containers.forEach(container -> container.changed(change));
+    if (!store.needsEveryRevision()) {
+      published(change);
+    }
+  }
+
+  /** Containers come first, because they pass changes on to the watches. */
+  private Stream<ChangeListener> allListeners() {
+    return Stream.concat(containers.stream(), listeners.stream());
+  }
+
+  void published(Change change) {
     listeners.forEach(listener -> listener.changed(change));
   }
 
@@ -103,12 +151,12 @@ class HoldfastConfigSource
 
   @Override
   public boolean hasTold() {
-    return store.hasTold() && listeners.stream().allMatch(ChangeListener::hasTold);
+    return store.hasTold() && allListeners().allMatch(ChangeListener::hasTold);
   }
 
   @Override
   public boolean hasApplied() {
-    return listeners.stream().allMatch(ChangeListener::hasApplied);
+    return allListeners().allMatch(ChangeListener::hasApplied);
   }
 
   @Override
@@ -216,7 +264,7 @@ class HoldfastConfigSource
   /** The property, or null. */
   final StoredProperty property(String propertyName) {
     PropertyLookups.note(propertyName);
-    StoredProperty property = store.reads().lookUp(propertyName, snapshot());
+    StoredProperty property = store.reads().lookUp(propertyName, snapshotFor(propertyName));
     return property == null || property.visibility() == StoredProperty.Visibility.EVENTS_ONLY
         ? null
         : property;
@@ -253,7 +301,7 @@ class HoldfastConfigSource
 
   @Override
   public Set<String> getPropertyNames() {
-    return snapshot().listedNames();
+    return snapshotForListing().listedNames();
   }
 
   @Override
@@ -266,6 +314,7 @@ class HoldfastConfigSource
   @Override
   public void close() {
     listeners.clear();
+    containers.clear();
     logLevels.restore();
     release.clean();
   }

@@ -22,6 +22,9 @@ import org.eclipse.microprofile.config.Config;
  */
 final class LogLevels {
   private static final System.Logger LOG = System.getLogger(LogLevels.class.getName());
+  static final String INVALID =
+      "invalid log level; use OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL, or a level of"
+          + " java.util.logging";
   private static final String INHERIT = "inherit";
 
   /** Names that are not the JDK's. JBoss Log Manager has levels of its own for them. */
@@ -69,6 +72,17 @@ final class LogLevels {
   /** Whether the property is a level that is applied, or one of them refers to it. */
   synchronized boolean reads(String name) {
     return inputs.contains(name);
+  }
+
+  /** Returns whether the property is a log level whose value names no level. Changes nothing. */
+  boolean isInvalid(Config config, String name) {
+    if (!name.endsWith(".level")
+        || !RuntimeSettings.LOG_LEVEL.matcher(name).matches()
+        || (name.startsWith("quarkus.") && !quarkus)) {
+      return false;
+    }
+    String text = RawValues.unnoticed(() -> text(config, name));
+    return !text.isEmpty() && level(text).isEmpty();
   }
 
   synchronized boolean rejects(String name) {
@@ -175,9 +189,7 @@ final class LogLevels {
     }
     Optional<Level> level = level(setting.text());
     if (level.isEmpty()) {
-      return Optional.of(
-          "invalid log level; use OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL, or a level of"
-              + " java.util.logging");
+      return Optional.of(INVALID);
     }
     Level minimum = ofQuarkus ? minimum(config, logger.getName()) : Level.ALL;
     if (level.get().intValue() < minimum.intValue()) {

@@ -3,6 +3,7 @@ package io.holdfast.config;
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.RolloutMembership;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.settings.SourceSettings;
@@ -10,6 +11,7 @@ import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.formats.rollout.Evidence;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,8 +30,11 @@ final class MicroProfileStore extends LiveStore {
 
   final ListedProperties listed;
   private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
-  private final AcceptedValues accepted = new AcceptedValues(this);
+  final CollectionReads collections = new CollectionReads();
   private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
+
+  /** What a container has accepted; null while lookups get the store's values directly. */
+  private volatile ConfigSnapshot published;
 
   private MicroProfileStore(SourceSettings settings) {
     super(settings);
@@ -44,8 +49,39 @@ final class MicroProfileStore extends LiveStore {
     return store;
   }
 
-  AcceptedValues accepted() {
-    return accepted;
+  /** Returns what lookups see. */
+  ConfigSnapshot visible() {
+    ConfigSnapshot accepted = published;
+    return accepted != null ? accepted : snapshot();
+  }
+
+  /** From now on, lookups see a change only when a container publishes it. */
+  synchronized void awaitPublications() {
+    published = visible();
+  }
+
+  @Override
+  protected boolean needsEveryRevision() {
+    return published != null;
+  }
+
+  /** Lets lookups see these values, and notifies the watches. */
+  synchronized void publish(ConfigSnapshot accepted) {
+    ConfigSnapshot former = published;
+    if (former != null) {
+      Change change =
+          Change.between(
+              new Snapshots(Map.of(this, former)), new Snapshots(Map.of(this, accepted)));
+      publishing(
+          accepted, change.names(), former.beneath().isPresent() || accepted.beneath().isPresent());
+      published = accepted;
+      readers().forEach(source -> source.published(change));
+    }
+  }
+
+  private void publishing(ConfigSnapshot next, Collection<String> names, boolean ofRollout) {
+    reads.changed(next, names, ofRollout);
+    collections.expire();
   }
 
   Reads reads() {
@@ -80,7 +116,15 @@ final class MicroProfileStore extends LiveStore {
   @Override
   protected void changing(
       ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
-    evidence.changed(former, next, names, ofRollout);
+    evidence.changed(former, names, ofRollout);
+    if (published != null && readers().noneMatch(HoldfastConfigSource::hasContainer)) {
+      // The container has stopped, and its Config is still in use.
+      publish(former);
+      published = null;
+    }
+    if (published == null) {
+      publishing(next, names, ofRollout);
+    }
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.holdfast.config;
 
 import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.internal.StoreView;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -11,11 +11,13 @@ import java.util.function.Supplier;
 
 /** A snapshot of each store of a Config. */
 record PinnedView(Map<LiveStore, ConfigSnapshot> snapshots) implements StoreView {
-  /** This view, in which some of the stores have moved on. */
-  PinnedView with(Map<LiveStore, ConfigSnapshot> later) {
-    Map<LiveStore, ConfigSnapshot> all = new HashMap<>(snapshots);
-    all.putAll(later);
-    return new PinnedView(all);
+  PinnedView(Snapshots values) {
+    this(values.byStore());
+  }
+
+  @Override
+  public Set<String> changedIn(StoreView other) {
+    return new Snapshots(snapshots).changedIn(new Snapshots(((PinnedView) other).snapshots));
   }
 
   @Override

@@ -38,6 +38,16 @@ public record PropertyLookups<T>(T result, Set<String> names) {
     }
   }
 
+  static <T> T unrecorded(Supplier<T> lookups) {
+    Set<String> outer = CURRENT.get();
+    CURRENT.remove();
+    try {
+      return lookups.get();
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
   static void note(String name) {
     if (WATCHED.get() > 0) {
       Set<String> names = CURRENT.get();

@@ -25,7 +25,7 @@ final class ProvenanceConfigSource extends HoldfastConfigSource
 
   @Override
   public boolean hasList(String list) {
-    return snapshot().hasList(list);
+    return snapshotFor(list + "[0]").hasList(list);
   }
 
   @Override

@@ -71,12 +71,41 @@ class AccidentsTest extends ApplicationWithStore {
     awaitValue(config, "region", "south");
     assertEquals("canary-1", password(config));
     connection.put("config/demo/db/user", "demo");
+    awaitValue(config, "db.user", "demo");
+    assertEquals("canary-1", password(config));
+    assertEquals("canary-1", passwordOfOneStart());
+    connection.delete("config/demo/db/user");
     awaitValue(config, "db.password", MISSING);
     await(() -> status(config).current());
     awaitWarning("refilled", "removed: db.password");
     end(config);
-    assertTrue(text("saved.previous").contains("north"));
+    // The two losses share a file if the cache was not written between them.
+    String oldest =
+        Files.exists(directory.resolve("saved.previous-2")) ? "saved.previous-2" : "saved.previous";
+    assertTrue(text(oldest).contains("north"));
     assertTrue(text("saved.previous").contains("canary-1"));
+  }
+
+  @Test
+  void singlePutsReplaceOnlyTheirPropertiesAndAnImportReplacesTheLayer() throws Exception {
+    List.of("a", "b", "c", "d").forEach(name -> connection.put("config/demo/pool/" + name, "old"));
+    end(started());
+    wipe();
+    connection.put("config/demo/pool.a", "new");
+    SmallRyeConfig config = started();
+    assertEquals("new", config.getValue("pool.a", String.class));
+    assertEquals("canary-1", password(config));
+    connection.put("config/demo/pool/b", "new");
+    awaitValue(config, "pool.b", "new");
+    end(config);
+
+    connection.delete("config/demo/pool/b");
+    config = started();
+    awaitValue(config, "pool.b", MISSING);
+    assertEquals("canary-1", password(config));
+    connection.put("config/demo/application.yaml", "pool: {a: 1, c: 2, d: 3}");
+    awaitValue(config, "pool.c", "2");
+    assertEquals(MISSING, password(config));
   }
 
   @Test

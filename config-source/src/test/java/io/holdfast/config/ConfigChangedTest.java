@@ -54,6 +54,7 @@ class ConfigChangedTest extends ApplicationWithStore {
   /** It may be read before it has all its keys, and is then told of in parts. */
   @Test
   void anotherStoreIsAChangeOfAllThatDiffers() throws Exception {
+    set("holdfast.config.on-replaced", "follow");
     connection.put("config/demo/greeting", "old");
     connection.put("config/demo/only/old", "old");
     SmallRyeConfig config = config();

@@ -325,10 +325,8 @@ class InjectedConfigTest extends ContainerWithStore {
     Greeter greeter = bean(Greeter.class);
     assertEquals("hello", greeter.greeting());
     for (String key : List.of("vault/secret-code", "vault/place", "greeting")) {
-      connection.put("config/demo/" + key, "canary-" + key);
-      Observer observer = bean(Observer.class);
-      String name = key.replace('/', '.');
-      await(() -> observer.changes().stream().anyMatch(one -> one.names().contains(name)));
+      ContainerWithStore.awaitTold(
+          connection.put("config/demo/" + key, "canary-" + key).revision());
     }
     String told = logged(Level.WARNING) + " " + bean(Observer.class).rejected();
     assertTrue(told.contains("VaultSettings"), told);

@@ -229,6 +229,7 @@ class LiveConfigTest extends ApplicationWithStore {
   @ValueSource(ints = {0, 20})
   void anotherStoreAtTheSameAddressReplacesAllValues(int changesBeforeTheClientIsBack)
       throws Exception {
+    set("holdfast.config.on-replaced", "follow");
     connection.put("config/demo/greeting", "old");
     connection.put("config/demo/only/old", "old");
     SmallRyeConfig config = config();

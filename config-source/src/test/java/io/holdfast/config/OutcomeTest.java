@@ -3,7 +3,6 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.inject.Following;
@@ -454,7 +453,7 @@ class OutcomeTest extends ContainerWithStore {
     assertFalse(health().containsKey("unread"), health()::toString);
 
     change(Map.of("limit", "many", "width", "wide"));
-    assertThrows(IllegalArgumentException.class, client::limit);
+    assertEquals(2, client.limit());
     awaitReport("\"rejected\",\"detail\":\"limit as Integer in Client.limit()\"");
     awaitReport("\"rejected\",\"detail\":\"width as Integer\"");
   }
@@ -698,7 +697,10 @@ class OutcomeTest extends ContainerWithStore {
   void credentialsInAUrlAreHiddenEverywhere(String url) throws Exception {
     startApplication();
     change(Map.of("db/url", url));
-    assertTrue(lastChange().changes().get("db.url").hidden());
+    assertTrue(
+        url.contains(" ")
+            ? observer.changes.isEmpty()
+            : lastChange().changes().get("db.url").hidden());
     assertEquals(url.contains(" ") ? List.of("db.url as URI") : List.of(), rejectedTargets());
     String everywhere = List.of(health(), observer.rejected, logged(Level.WARNING)).toString();
     assertFalse(everywhere.contains("canary"), everywhere);

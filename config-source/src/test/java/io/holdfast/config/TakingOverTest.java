@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.smallrye.config.ConfigMapping;
@@ -167,6 +168,7 @@ class TakingOverTest extends ContainerWithStore {
     assertEquals("off", mirror.address());
     change(Map.of("switched", "true"));
     assertEquals("off", mirror.address());
+    assertNull(ConfigProvider.getConfig().getConfigValue("switched").getValue());
     change(Map.of("address", "north"));
     assertEquals("north", mirror.address());
   }
@@ -193,7 +195,7 @@ class TakingOverTest extends ContainerWithStore {
     awaitTold(connection.delete("config/demo/limit").revision());
     assertEquals(7, limits.limit);
     assertEquals(7, bean(Limits.class).limit);
-    assertEquals(List.of("rejected limit as int", "limit"), bean(Observer.class).told);
+    assertEquals(List.of("rejected limit as int"), bean(Observer.class).told);
   }
 
   @Test

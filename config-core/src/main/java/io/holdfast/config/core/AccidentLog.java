@@ -33,19 +33,19 @@ final class AccidentLog {
   void followed(Optional<Accident> accident, ConfigSnapshot before, ConfigSnapshot after) {
     wrongClusters.clear();
     accident.ifPresent(kind -> logAccident(kind, before, after));
-    if (retained.equals(after.source().retained())) {
+    if (retained.equals(after.source().retainedLayers())) {
       return;
     }
-    retained = after.source().retained();
+    retained = after.source().retainedLayers();
     if (retained.isEmpty()) {
       LOG.log(System.Logger.Level.INFO, "all values come from " + store + " again");
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
           store
-              + " has no keys under "
+              + " has lost keys under "
               + String.join(" and ", new TreeSet<>(retained))
-              + ", and no record of their deletion"
+              + ", and has no record of their deletion"
               + clause("retaining the last known values", after.retainedNames())
               + ". Restore a backup, or write the cache back with `holdfast import --saved-values`");
     }

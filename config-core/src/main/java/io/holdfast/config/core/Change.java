@@ -1,10 +1,13 @@
 package io.holdfast.config.core;
 
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.StoredProperty;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -63,6 +66,20 @@ public record Change(
     }
     return new Change(
         next.revision(), Map.copyOf(properties), Map.of(store, next), changesNames, arrivedNanos);
+  }
+
+  /** Returns the change between two states of the same stores. */
+  public static Change between(Snapshots before, Snapshots after) {
+    Change all = null;
+    for (LiveStore store : after.byStore().keySet()) {
+      ConfigSnapshot former = before.of(store);
+      ConfigSnapshot next = after.of(store);
+      List<String> names =
+          former.differences(next).stream().filter(name -> former.differsIn(name, next)).toList();
+      Change one = between(store, former, next, names, System.nanoTime());
+      all = all == null ? one : names.isEmpty() ? one.and(all) : all.and(one);
+    }
+    return Objects.requireNonNull(all);
   }
 
   public Set<String> names() {

@@ -1,6 +1,10 @@
 package io.holdfast.config.core;
 
-import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.apply.Adapter;
+import io.holdfast.config.core.apply.ChangeLoop;
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Snapshots;
+import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.status.ApplicationStatus;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.core.status.StoreStatus;
@@ -12,29 +16,61 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Applies changes to an application on one thread, and passes the outcome on: to the saved values,
- * the instance report and, on another thread, the observers. Thread-safe.
+ * Runs the {@link ChangeLoop} of an application on its threads, and passes the outcome on: to the
+ * saved values, the instance report and, on another thread, the observers. Thread-safe.
  */
 public abstract class ChangeApplier implements ChangeListener, ApplicationStatus {
+  private static final System.Logger LOG = Loggers.named("ChangeApplier");
+
   private final ChangeTeller applier = new ChangeTeller("holdfast-config-changed");
   private final ChangeTeller observers = new ChangeTeller("holdfast-config-observers");
 
+  private final ChangeTeller publisher = new ChangeTeller("holdfast-config-publisher");
+
   /** A part of the application that has kept its values, with the reason. */
-  public record Rejection(long revision, String target, String reason) {}
+  public record Rejected(long revision, String target, String reason) {}
 
   /** New rejections by target. While observers are busy, a later one replaces an earlier one. */
-  private final Map<String, Rejection> unnotified = new ConcurrentHashMap<>();
+  private final Map<String, Rejected> unnotified = new ConcurrentHashMap<>();
 
   private volatile Outcome outcome = Outcome.APPLIED;
 
+  private final AtomicReference<Snapshots> latest = new AtomicReference<>(Snapshots.NONE);
+  private volatile Optional<ChangeLoop> loop = Optional.empty();
+
+  /** Used by the starting thread, and then by the one that applies changes. */
+  private ChangeLoop.Result last;
+
   protected abstract List<? extends LiveStore> stores();
 
-  /** Starts with the changes that have arrived so far. {@code apply} calls {@link #publish}. */
+  /**
+   * Starts with the changes that have arrived so far.
+   *
+   * @param start the values that the application has started with, and what it has made of them
+   * @param onApplied gets the accepted part of each change, which may be empty
+   */
   public final void begin(
-      Consumer<Change> apply, Consumer<Rejection> onRejected, Consumer<Change> onApplied) {
+      Adapter adapter,
+      Findings findings,
+      ChangeLoop.Result start,
+      Consumer<Rejected> onRejected,
+      Consumer<Change> onApplied) {
+    last = start;
+    report(start);
+    latest.updateAndGet(arrived -> start.offered().with(arrived.byStore()));
+    ChangeLoop own =
+        new ChangeLoop(
+            adapter,
+            findings,
+            start.offered(),
+            latest::get,
+            () -> publisher.accept(Change.none(0)));
+    loop = Optional.of(own);
+    publisher.begin(change -> own.publishDuringCommit());
     observers.begin(
         change -> {
           for (String target : new TreeSet<>(unnotified.keySet())) {
@@ -47,51 +83,55 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
         .ifPresent(one -> observers.accept(Change.none(one.revision())));
     applier.begin(
         change -> {
+          Snapshots before = last.accepted();
           try {
-            apply.accept(change);
-          } finally {
-            observers.accept(change);
+            own.apply(this::report);
+          } catch (RuntimeException | Error failure) {
+            LOG.log(System.Logger.Level.WARNING, "a configuration change was not applied", failure);
+            report(new ChangeLoop.Result(latest.get(), before, failed(failure)));
           }
+          observers.accept(Change.between(before, last.accepted()));
         });
   }
 
   /** The outcome of an unexpected failure: the health check must not say that all is applied. */
-  public final Outcome failed(Throwable failure) {
+  private Outcome failed(Throwable failure) {
     Map<String, String> reason =
         Map.of("holdfast-config", "a change was not applied: " + failure.getClass().getName());
     return new Outcome(reason, outcome.restartRequired(), false, false);
   }
 
-  /** Records what the application has made of the change between two snapshots of each store. */
-  public final void publish(
-      Outcome ofApplication,
-      Map<LiveStore, ConfigSnapshot> before,
-      Map<LiveStore, ConfigSnapshot> after) {
-    Outcome next = ofApplication;
+  private void report(ChangeLoop.Result result) {
+    Snapshots before = last.offered();
+    Snapshots after = result.offered();
+    last = result;
+    Outcome next = result.outcome();
     for (LiveStore store : stores()) {
       next = next.withKeys(store.problems());
     }
-    long revision = after.values().stream().mapToLong(ConfigSnapshot::revision).max().orElse(0);
+    long revision = after.revision();
     Map<String, String> known = outcome.rejected();
     next.rejected()
         .forEach(
             (target, reason) -> {
               if (!reason.equals(known.get(target))) {
-                unnotified.put(target, new Rejection(revision, target, reason));
+                unnotified.put(target, new Rejected(revision, target, reason));
               }
             });
     outcome = next;
     for (LiveStore store : stores()) {
-      store.report(next, before.get(store).revision());
+      store.report(next, before.of(store).revision());
       if (next.startable()) {
-        store.saveIfLive(after.get(store));
+        store.saveIfLive(after.of(store));
       }
     }
   }
 
   @Override
   public void changed(Change change) {
+    latest.updateAndGet(earlier -> earlier.with(change.snapshots()));
     applier.accept(change);
+    loop.ifPresent(ChangeLoop::arrived);
   }
 
   @Override

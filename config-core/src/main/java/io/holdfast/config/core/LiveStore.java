@@ -205,8 +205,9 @@ public abstract class LiveStore implements AutoCloseable {
     return hold.attempt();
   }
 
-  public boolean usesLastGoodStart() {
-    return settings.lastGoodStart().isPresent();
+  /** Whether the readers are also notified of a revision that changes no property. */
+  protected boolean needsEveryRevision() {
+    return false;
   }
 
   /** Whether the instance has started with these values in place of the current ones. */
@@ -486,7 +487,7 @@ public abstract class LiveStore implements AutoCloseable {
     hold.noticed(next);
     boolean otherProblems = replaceProblems(present, first ? next : former);
     // At the start there is nobody to tell, and every property is new.
-    if ((changed || otherProblems) && readers().findAny().isPresent()) {
+    if ((changed || otherProblems || needsEveryRevision()) && readers().findAny().isPresent()) {
       tellReaders(Change.between(this, former, next, names, arrivedNanos));
     }
     told = next;

@@ -203,7 +203,16 @@ class AccidentSimulationTest {
     ConfigSnapshot before = takeOver();
     for (String layer : PREFIXES) {
       boolean touched = changed.stream().anyMatch(key -> key.key().asUtf8().startsWith(layer));
-      assertEquals(touched ? stored(now(), layer) : values(before, layer), values(snapshot, layer));
+      Map<String, String> expected = values(before, layer);
+      if (touched) {
+        changed.stream()
+            .map(key -> key.key().asUtf8())
+            .filter(key -> key.startsWith(layer))
+            .forEach(key -> expected.remove(key.substring(layer.length())));
+        expected.putAll(stored(now(), layer));
+      }
+      assertEquals(
+          touched && stored(now(), layer).isEmpty() ? Map.of() : expected, values(snapshot, layer));
     }
   }
 
@@ -226,9 +235,17 @@ class AccidentSimulationTest {
   private void checkListed(String layer, ConfigSnapshot before) {
     Map<String, String> actual = values(snapshot, layer);
     boolean sameHistory = !replaced && compacted <= before.revision();
-    if (!stored(now(), layer).isEmpty()
-        || (sameHistory && !before.source().retained().contains(layer))) {
-      assertEquals(stored(now(), layer), actual, "the store is not followed");
+    Map<String, String> followed = new TreeMap<>(actual);
+    snapshot.retainedNames().forEach(followed::remove);
+    assertEquals(stored(now(), layer), followed, "the store is not followed");
+    if (sameHistory && !before.source().retained().contains(layer)) {
+      assertEquals(followed, actual, "values are retained without an accident");
+      return;
+    }
+    if (!followed.isEmpty()) {
+      actual.keySet().removeAll(followed.keySet());
+      assertTrue(
+          values(before, layer).entrySet().containsAll(actual.entrySet()), "old values return");
       return;
     }
     boolean deleted = history.stream().anyMatch(state -> !stored(state, layer).isEmpty());

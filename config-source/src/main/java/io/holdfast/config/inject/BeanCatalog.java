@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Site;
+import io.holdfast.config.internal.framework.ArcInstances;
 import io.holdfast.formats.rollout.Evidence;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;

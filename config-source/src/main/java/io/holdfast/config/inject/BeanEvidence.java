@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.apply.Findings;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
@@ -17,19 +18,19 @@ import org.eclipse.microprofile.config.Config;
 final class BeanEvidence implements Readers {
   private final BeanCatalog catalog;
   private final LiveValues values;
-  private final Rejections rejections;
+  private final Findings findings;
   private final IgnoredProperties ignored;
   private final RestartRequired restart;
 
   BeanEvidence(
       BeanCatalog catalog,
       LiveValues values,
-      Rejections rejections,
+      Findings findings,
       IgnoredProperties ignored,
       RestartRequired restart) {
     this.catalog = catalog;
     this.values = values;
-    this.rejections = rejections;
+    this.findings = findings;
     this.ignored = ignored;
     this.restart = restart;
   }
@@ -55,7 +56,12 @@ final class BeanEvidence implements Readers {
   public Optional<Evidence> of(Observation seen) {
     String name = seen.name();
     Set<ValuePoint> points = values.declaredFrom(name, seen.removed());
-    List<String> rejecting = new ArrayList<>(rejections.targetsOf(name, points));
+    List<String> rejecting =
+        new ArrayList<>(
+            findings.rejecting(
+                one ->
+                    one.holds(name)
+                        || points.stream().map(ValuePoint::title).anyMatch(one.target()::equals)));
     catalog.startupCode().providedFrom(name).stream()
         .filter(point -> !seen.removed() && !converts(point))
         .forEach(point -> rejecting.add(point.title()));
@@ -63,7 +69,7 @@ final class BeanEvidence implements Readers {
       return Optional.of(seen.is(State.REJECTED, rejecting));
     }
     List<RestartRequired.Reader> readers = restart.readersOf(name, points, seen.readers());
-    Set<String> stale = new HashSet<>(restart.staleReadersOf(name));
+    Set<String> stale = new HashSet<>(findings.staleReadersOf(name));
     Set<String> later = new HashSet<>();
     for (RestartRequired.Reader reader : readers) {
       if (!reader.exists()) {

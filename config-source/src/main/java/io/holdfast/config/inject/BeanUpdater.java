@@ -2,6 +2,9 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.core.apply.Adapter;
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Round;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
@@ -9,7 +12,9 @@ import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.schema.RuntimeMappings;
+import jakarta.enterprise.context.spi.Contextual;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,10 +33,23 @@ final class BeanUpdater implements Follower {
   private final RefreshedBeans refreshed;
   private final Consumer<Object> registration;
   private final PendingNotifications notices = new PendingNotifications();
-  private final Rejections rejections;
+  private final Findings findings = new Findings();
   private final IgnoredProperties ignored;
   private final RestartRequired restart;
   private final HiddenValues hidden;
+  private boolean foundProviders;
+
+  /** What has been published since the last commit began. */
+  private Published uncommitted = new Published();
+
+  /** The values that the current change has set, each with the properties behind it. */
+  private final Map<ValuePoint, Set<String>> committedInputs = new HashMap<>();
+
+  /**
+   * The refresh-scoped beans that the last commit could not replace, with the values that they
+   * have.
+   */
+  private final Map<Contextual<?>, StoreView> unreplaced = new HashMap<>();
 
   /**
    * @param registration takes an instance that the container did not announce
@@ -50,11 +68,11 @@ final class BeanUpdater implements Follower {
     this.beans = beans;
     this.refreshed = refreshed;
     this.registration = registration;
-    rejections = new Rejections(name -> values.reader().text(name));
+
     RuntimeMappings mappings = new RuntimeMappings(values.reader().config());
     ignored = new IgnoredProperties(values, mappings);
     hidden = new HiddenValues(values);
-    restart = new RestartRequired(values, beans, catalog, mappings, stores);
+    restart = new RestartRequired(values, beans, catalog, mappings, stores, findings);
   }
 
   @Override
@@ -77,50 +95,136 @@ final class BeanUpdater implements Follower {
 
   @Override
   public Readers readers() {
-    return new BeanEvidence(catalog, values, rejections, ignored, restart);
+    return new BeanEvidence(catalog, values, findings, ignored, restart);
   }
 
   @Override
-  public void prepare() {
+  public Findings findings() {
+    return findings;
+  }
+
+  @Override
+  public void findTargets() {
+    if (!foundProviders) {
+      foundProviders = true;
+      catalog.ownClasses().keySet().stream()
+          .filter(catalog::isInstantiated)
+          .forEach(this::addProviders);
+    }
     catalog.unannouncedInstances().forEach(registration);
     restart.prepare();
     hidden.prepare();
     values.readPending();
   }
 
+  private void addProviders(Class<?> type) {
+    Set<ValuePoint> points = new HashSet<>();
+    LiveClass.addHolders(type, points, points);
+    points.stream()
+        .filter(ValuePoint.Property.class::isInstance)
+        .forEach(point -> values.addOnDemand(point, type));
+  }
+
+  private TargetFailures failures(Set<String> names, Round round) {
+    return new TargetFailures(name -> values.reader().text(name), names, round);
+  }
+
   @Override
-  public Outcome apply(Set<String> names, StoreView before, StoreView after) {
-    if (names.isEmpty()) {
-      ignored.update(names, after);
-      restart.update(names, Map.of(), before);
-      return outcome();
+  public Runnable prepare(
+      Set<String> names, StoreView before, StoreView after, Round round, Runnable toLookups) {
+    Map<ValuePoint, LiveValues.Renewal> renewals =
+        values.validate(names, before, failures(names, round));
+    return () -> {
+      toLookups.run();
+      after.run(() -> values.publish(renewals, names, uncommitted.inputs));
+      uncommitted.renewals.putAll(renewals);
+      uncommitted.names.addAll(names);
+    };
+  }
+
+  @Override
+  public Adapter.Commit takeCommit(StoreView committed, StoreView published) {
+    Published taken = uncommitted;
+    uncommitted = new Published();
+    taken.before = committed;
+    taken.after = published;
+    return taken;
+  }
+
+  /** Validated values on their way into the beans. */
+  private final class Published implements Adapter.Commit {
+    final Map<ValuePoint, LiveValues.Renewal> renewals = new HashMap<>();
+    final Map<ValuePoint, Set<String>> inputs = new HashMap<>();
+    final Set<String> names = new HashSet<>();
+    StoreView before;
+    StoreView after;
+    private Set<ValuePoint> renewed = Set.of();
+
+    private Set<String> inputsOf(ValuePoint point) {
+      return inputs.getOrDefault(point, values.madeFrom(point));
     }
-    rejections.during(after.revision(), names);
-    LiveValues.Refresh refresh = values.refresh(names, rejections);
-    beans.refresh(refresh.renewed(), after.revision(), rejections, notices);
-    catalog.startupCode().refreshInputs.forEach(refreshed::addInputs);
-    refreshed.refresh(names, refresh.renewed(), container::createCreationalContext, rejections);
-    hidden.update(names);
+
+    @Override
+    public void set(Round round) {
+
+      renewed = values.commit(renewals);
+      after.run(
+          () -> beans.refresh(renewed, after.revision(), this::inputsOf, failures(names, round)));
+      renewed.forEach(
+          point ->
+              committedInputs
+                  .computeIfAbsent(point, first -> new HashSet<>())
+                  .addAll(inputsOf(point)));
+    }
+
+    @Override
+    public void recreate(Round round) {
+      if (!names.isEmpty()) {
+        after.run(() -> recreate(failures(names, round)));
+      }
+    }
+
+    private void recreate(TargetFailures failures) {
+      catalog.startupCode().refreshInputs.forEach(refreshed::addInputs);
+      Map<Contextual<?>, Throwable> failed =
+          refreshed.refresh(names, renewed, container::createCreationalContext, this::isUpToDate);
+      unreplaced.keySet().retainAll(failed.keySet());
+      failed.forEach(
+          (bean, failure) -> {
+            unreplaced.putIfAbsent(bean, before);
+            failures.report(
+                RefreshedBeans.title(bean), refreshed.madeFrom(bean, this::inputsOf), failure);
+          });
+    }
+
+    /** When a rejected change is undone, the bean that has refused it keeps its instance. */
+    private boolean isUpToDate(Contextual<?> bean) {
+      return unreplaced.containsKey(bean)
+          && Collections.disjoint(
+              unreplaced.get(bean).changedIn(after), refreshed.madeFrom(bean, this::inputsOf));
+    }
+  }
+
+  @Override
+  public Outcome conclude(Set<String> names, StoreView before, StoreView after) {
+    Map<ValuePoint, Set<String>> changedInputs = new HashMap<>(committedInputs);
+    committedInputs.clear();
+    changedInputs.values().forEach(inputs -> inputs.retainAll(names));
+    changedInputs.values().removeIf(Set::isEmpty);
+    changedInputs.keySet().forEach(point -> beans.announce(point, notices));
+    if (!names.isEmpty()) {
+      hidden.update(names);
+    }
     ignored.update(names, after);
     Set<String> effective = new HashSet<>(names);
     effective.removeIf(
         name -> ignored.isFixedAtBuildTime(name) || RuntimeSettings.isReadBeforeStore(name));
-    restart.update(effective, refresh.changedInputs(), before);
+    restart.update(effective, changedInputs, before, after);
     return outcome();
   }
 
-  @Override
-  public Set<String> rejectedInputs() {
-    return rejections.inputsOfValues();
-  }
-
   private Outcome outcome() {
-    Map<String, String> rejected = new HashMap<>(rejections.standing());
-    boolean complete = rejected.isEmpty();
-    rejected.putAll(ignored.standing());
-    Map<String, String> published = new HashMap<>(rejections.published());
-    published.putAll(ignored.standing());
-    return new Outcome(rejected, published, restart.names(), complete, complete);
+    return new Outcome(ignored.standing(), Set.of(), true, true);
   }
 
   @Override

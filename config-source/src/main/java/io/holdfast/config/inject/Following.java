@@ -7,6 +7,7 @@ import io.holdfast.config.core.status.StoreMetrics;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.ModuleContexts;
+import io.holdfast.config.internal.framework.ArcInstances;
 import io.holdfast.config.internal.rollout.HealthBeans;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.SchemaFile;

@@ -8,14 +8,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * The beans and holders of an application that were injected with configuration, and how they get
@@ -70,6 +71,18 @@ final class LiveBeans {
   /** How many changes have brought new values. */
   private final AtomicLong changes = new AtomicLong();
 
+  /**
+   * A setter that has thrown. It may have kept the new values to try them again, as for a password
+   * that is not active yet, so it gets the previous ones only when the store no longer has the
+   * rejected ones.
+   *
+   * @param beans the instances that have thrown, until the change has been undone in the others
+   */
+  private record Refusal(Set<String> names, Set<Object> beans) {}
+
+  /** By class and member. Used by the thread that commits. */
+  private final Map<List<Object>, Refusal> refusals = new HashMap<>();
+
   LiveBeans(LiveValues values, ModuleContexts contexts) {
     this.contexts = contexts;
     this.values = values;
@@ -102,7 +115,8 @@ final class LiveBeans {
       for (LiveMember member : known.members()) {
         if (member.points().stream().anyMatch(values::isRenewed)) {
           put(beanClass, member, List.of(bean), Runnable::run)
-              .ifPresent(
+              .values()
+              .forEach(
                   // Not its message: a setter may quote the value, and that may be a secret.
                   failure ->
                       LOG.log(
@@ -183,29 +197,74 @@ final class LiveBeans {
     }
   }
 
-  /** Puts the renewed values into every bean and holder that has them. */
+  /** Has the listeners of a value's holders notified, once its change can no longer be undone. */
+  void announce(ValuePoint point, PendingNotifications notices) {
+    for (Object holder : present(holders.getOrDefault(point, Set.of()))) {
+      ((LiveValue) holder).announce(notices);
+    }
+  }
+
+  /**
+   * Puts the renewed values into every bean and holder that has them.
+   *
+   * @param inputs returns the properties behind a value, before and after the change
+   */
   void refresh(
-      Set<ValuePoint> renewed, long revision, Rejections rejections, PendingNotifications notices) {
+      Set<ValuePoint> renewed,
+      long revision,
+      Function<ValuePoint, Set<String>> inputs,
+      TargetFailures failures) {
+    if (renewed.isEmpty() && refusals.isEmpty()) {
+      return;
+    }
     changes.incrementAndGet();
     for (Known known : classes.values()) {
       for (LiveMember member : known.members()) {
-        if (!Collections.disjoint(member.points(), renewed) && !rewritten.contains(member)) {
-          Executor context =
-              member instanceof LiveMember.OfMethod
-                  ? setter -> contexts.run(known.type(), setter)
-                  : Runnable::run;
-          Optional<Throwable> failure =
-              put(known.type(), member, present(known.instances()), context);
-          Set<String> madeFrom = new HashSet<>();
-          member.points().forEach(point -> madeFrom.addAll(values.madeFrom(point)));
-          rejections.report(List.of(known.members(), member), member.toString(), madeFrom, failure);
+        boolean concerned = !Collections.disjoint(member.points(), renewed);
+        if ((concerned || !refusals.isEmpty()) && !rewritten.contains(member)) {
+          update(known, member, concerned, inputs, failures);
         }
       }
     }
     for (ValuePoint point : renewed) {
       for (Object holder : present(holders.getOrDefault(point, Set.of()))) {
         LiveValue live = (LiveValue) holder;
-        live.renew(values.present(point, live.owner()), revision, notices);
+        live.renew(values.present(point, live.owner()), revision);
+      }
+    }
+  }
+
+  private void update(
+      Known known,
+      LiveMember member,
+      boolean concerned,
+      Function<ValuePoint, Set<String>> inputs,
+      TargetFailures failures) {
+    List<Object> key = List.of(known.type(), member);
+    Refusal refusal = refusals.get(key);
+    boolean ended = refusal != null && refusal.names().stream().noneMatch(failures::holdsBack);
+    if (!concerned && !ended) {
+      return;
+    }
+    List<Object> beans = new ArrayList<>(present(known.instances()));
+    if (ended) {
+      refusals.remove(key);
+    } else if (refusal != null) {
+      beans.removeIf(refusal.beans()::contains);
+      refusal.beans().clear();
+    }
+    Executor context =
+        member instanceof LiveMember.OfMethod
+            ? setter -> contexts.run(known.type(), setter)
+            : Runnable::run;
+    IdentityHashMap<Object, Throwable> failed = put(known.type(), member, beans, context);
+    if (!failed.isEmpty()) {
+      Set<String> madeFrom = new HashSet<>();
+      member.points().forEach(point -> madeFrom.addAll(inputs.apply(point)));
+      Set<String> names =
+          failures.report(member.toString(), madeFrom, failed.values().iterator().next());
+      if (!names.isEmpty()) {
+        refusals.put(key, new Refusal(names, failed.keySet()));
       }
     }
   }
@@ -214,20 +273,19 @@ final class LiveBeans {
     return references.stream().map(Reference::get).filter(Objects::nonNull).toList();
   }
 
-  /** Returns the first failure; it keeps no other bean from getting the values. */
-  private Optional<Throwable> put(
+  /** Returns the failure of each bean; it keeps no other from getting the values. */
+  private IdentityHashMap<Object, Throwable> put(
       Class<?> type, LiveMember member, List<?> beans, Executor context) {
-    Optional<Throwable> first = Optional.empty();
+    IdentityHashMap<Object, Throwable> failed = new IdentityHashMap<>();
     for (Object bean : beans) {
       try {
         List<Object> present = new ArrayList<>();
         member.points().forEach(point -> present.add(values.present(point, type)));
         context.execute(() -> member.set(bean, present));
       } catch (RuntimeException refused) {
-        first =
-            first.or(() -> Optional.of(Objects.requireNonNullElse(refused.getCause(), refused)));
+        failed.put(bean, Objects.requireNonNullElse(refused.getCause(), refused));
       }
     }
-    return first;
+    return failed;
   }
 }

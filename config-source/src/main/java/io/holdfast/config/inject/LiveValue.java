@@ -49,9 +49,13 @@ final class LiveValue implements Live<Object> {
     present = new Present(value, present.revision());
   }
 
-  /** Takes another value, and has the observers told of it. */
-  void renew(Object value, long revision, PendingNotifications notices) {
+  void renew(Object value, long revision) {
     present = new Present(value, revision);
+  }
+
+  /** Has the observers notified of the present value. */
+  void announce(PendingNotifications notices) {
+    Object value = get();
     notices.add(this, () -> tell(value));
   }
 

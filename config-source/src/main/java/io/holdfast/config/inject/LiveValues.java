@@ -2,13 +2,16 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.PropertyLookups;
 import io.holdfast.config.internal.Dependents;
+import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.formats.keys.ListNames;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,12 +44,9 @@ final class LiveValues {
   private final Map<ValuePoint, Map<Config, Optional<Object>>> renewed = new ConcurrentHashMap<>();
 
   /**
-   * Values as they were before their first change. In place of one that was refused since, a
-   * runtime may inject a zero or an object that breaks a rule; beans that are made later get this
-   * one.
+   * Those that only a {@code Provider} or the like reads. They are validated, and may be absent.
    */
-  private final Map<ValuePoint, Map<Config, Optional<Object>>> firstValues =
-      new ConcurrentHashMap<>();
+  private final Set<ValuePoint> onDemand = ConcurrentHashMap.newKeySet();
 
   /** Of the Config that was current when it was last needed, until the application has started. */
   private volatile Optional<ValueReader> reader = Optional.empty();
@@ -59,13 +59,12 @@ final class LiveValues {
 
   private volatile boolean started;
 
-  /**
-   * The result of a change.
-   *
-   * @param renewed the values that were read again with success
-   * @param changedInputs for each value that was read again, the changed properties it is made of
-   */
-  record Refresh(Set<ValuePoint> renewed, Map<ValuePoint, Set<String>> changedInputs) {}
+  /** A value that a change concerns, as it was read again for each module. */
+  record Renewal(
+      Map<Config, Optional<Object>> values,
+      Set<String> madeFrom,
+      Optional<Throwable> failure,
+      List<Runnable> publications) {}
 
   /** Reads from these Configs from now on, and returns whether another one was read before. */
   boolean readFrom(ModuleConfigs configs) {
@@ -101,12 +100,23 @@ final class LiveValues {
   /** The same for a value that is injected into the beans of a class. */
   void add(ValuePoint point, Class<?> owner) {
     add(point);
+    addOwner(point, owner);
+  }
+
+  private void addOwner(ValuePoint point, Class<?> owner) {
     Set<ClassLoader> known = owners.computeIfAbsent(point, key -> ConcurrentHashMap.newKeySet());
     if (owner.getClassLoader() != null
         && known.add(owner.getClassLoader())
         && !moduleReaders.isEmpty()) {
       pending.add(point);
     }
+  }
+
+  /** Validates the changes of a value that the beans of a class read on demand. */
+  void addOnDemand(ValuePoint point, Class<?> owner) {
+    onDemand.add(point);
+    trace(point);
+    addOwner(point, owner);
   }
 
   ValueReader readerOf(ClassLoader module) {
@@ -132,10 +142,7 @@ final class LiveValues {
     for (Iterator<ValuePoint> rest = pending.iterator(); rest.hasNext(); ) {
       ValuePoint point = rest.next();
       rest.remove();
-      Attempt first = read(point, ValueReader::read);
-      if (first.failure().isEmpty()) {
-        firstValues.put(point, first.values());
-      }
+      remember(point, read(point, false));
     }
   }
 
@@ -195,28 +202,93 @@ final class LiveValues {
     return own.read(point instanceof ValuePoint.Property property ? property.orZero() : point);
   }
 
-  /** Reads again what was made from these properties. */
-  Refresh refresh(Set<String> changed, Rejections rejections) {
+  /** Reads again what was made from these properties, and changes nothing. */
+  Map<ValuePoint, Renewal> validate(
+      Set<String> changed, StoreView before, TargetFailures failures) {
     Set<ValuePoint> concerned;
     synchronized (dependents) {
       concerned = dependents.concernedBy(changed);
     }
-    Refresh refresh = new Refresh(new HashSet<>(), new HashMap<>());
+    Map<ValuePoint, Renewal> renewals = new HashMap<>();
     for (ValuePoint point : concerned) {
-      Set<String> inputs = new HashSet<>(madeFrom(point));
-      Attempt attempt = read(point, ValueReader::renew);
-      if (attempt.failure().isEmpty()) {
-        renewed.put(point, attempt.values());
-        refresh.renewed().add(point);
-      } else if (firstValues.containsKey(point)) {
-        renewed.putIfAbsent(point, firstValues.get(point));
+      Renewal renewal = read(point, true);
+      renewals.put(point, renewal);
+      if (renewal.failure().isPresent() && rejects(point, renewal, before)) {
+        Set<String> inputs = new HashSet<>(madeFrom(point));
+        inputs.addAll(renewal.madeFrom());
+        if (point instanceof ValuePoint.Property one
+            && one.type().getTypeName().contains("java.util.Map<")) {
+          // The conversion stops at the first invalid entry.
+          inputs.addAll(TargetFailures.among(changed, Set.of(one.name())));
+        }
+        failures.report(point.title(), inputs, renewal.failure().get());
       }
-      inputs.addAll(madeFrom(point));
-      inputs.retainAll(changed);
-      refresh.changedInputs().put(point, inputs);
-      rejections.report(point, point.title(), madeFrom(point), attempt.failure());
     }
-    return refresh;
+    return renewals;
+  }
+
+  /**
+   * What is read on demand may be deleted, and keeps its previous value only if that was usable.
+   */
+  private boolean rejects(ValuePoint point, Renewal renewal, StoreView before) {
+    return declared.contains(point)
+        || !onDemand.contains(point)
+        || (isInvalid(point, renewal) && !before.read(() -> isInvalid(point, read(point, false))));
+  }
+
+  private boolean isInvalid(ValuePoint point, Renewal renewal) {
+    return renewal
+        .failure()
+        .filter(
+            failure ->
+                !(failure instanceof NoSuchElementException)
+                    || RawValues.hasExpression(reader().config(), point.root()))
+        .isPresent();
+  }
+
+  /**
+   * Lets the runtime hand out validated values, after lookups have got them. Adds the values that
+   * were first injected during the validation, and so may be outdated.
+   *
+   * @param inputs gets for each value what it is made from, before and after the change
+   */
+  void publish(
+      Map<ValuePoint, Renewal> renewals, Set<String> changed, Map<ValuePoint, Set<String>> inputs) {
+    for (ValuePoint point : List.copyOf(pending)) {
+      Renewal renewal = read(point, true);
+      if (!TargetFailures.among(changed, renewal.madeFrom()).isEmpty()) {
+        renewals.put(point, renewal);
+      }
+    }
+    renewals.forEach(
+        (point, renewal) -> {
+          Set<String> all = inputs.computeIfAbsent(point, first -> new HashSet<>());
+          all.addAll(madeFrom(point));
+          all.addAll(renewal.madeFrom());
+          remember(point, renewal);
+          renewal.publications().forEach(Runnable::run);
+        });
+  }
+
+  /** Makes these the {@link #present} values, and returns those that are usable. */
+  Set<ValuePoint> commit(Map<ValuePoint, Renewal> renewals) {
+    Set<ValuePoint> usable = new HashSet<>();
+    renewals.forEach(
+        (point, renewal) -> {
+          if (renewal.failure().isEmpty()) {
+            renewed.put(point, renewal.values());
+            usable.add(point);
+          } else if (!declared.contains(point)) {
+            renewed.remove(point);
+          }
+        });
+    return usable;
+  }
+
+  private void remember(ValuePoint point, Renewal renewal) {
+    synchronized (dependents) {
+      dependents.put(point, renewal.madeFrom());
+    }
   }
 
   private record Attempt(Map<Config, Optional<Object>> values, Optional<Throwable> failure) {}
@@ -232,7 +304,10 @@ final class LiveValues {
     return values;
   }
 
-  private Attempt read(ValuePoint point, BiFunction<ValueReader, ValuePoint, Object> reading) {
+  private Renewal read(ValuePoint point, boolean forChange) {
+    List<Runnable> publications = new ArrayList<>();
+    BiFunction<ValueReader, ValuePoint, Object> reading =
+        forChange ? (own, same) -> own.renew(same, publications::add) : ValueReader::read;
     PropertyLookups<Attempt> lookups =
         PropertyLookups.during(
             () -> {
@@ -246,9 +321,7 @@ final class LiveValues {
     Set<String> madeFrom = new HashSet<>(lookups.names());
     // Also from what is not there yet: new entries of its maps and lists.
     madeFrom.add(point.root());
-    synchronized (dependents) {
-      dependents.put(point, madeFrom);
-    }
-    return lookups.result();
+    return new Renewal(
+        lookups.result().values(), madeFrom, lookups.result().failure(), publications);
   }
 }

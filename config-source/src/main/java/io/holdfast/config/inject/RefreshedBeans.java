@@ -9,6 +9,7 @@ import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Bean;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The instances of beans that are {@code @RefreshScoped}, and how they are replaced. Thread-safe.
@@ -201,12 +203,17 @@ final class RefreshedBeans {
     Optional.ofNullable(inputs.get(bean)).ifPresent(known -> known.addAll(values));
   }
 
-  /** Replaces what was made from these properties or mappings, one after the other. */
-  void refresh(
+  /**
+   * Replaces what was made from these properties or mappings, one after the other.
+   *
+   * @param upToDate selects the beans whose instance already has the new values
+   * @return the beans that keep their instance, each with the failure of the new one
+   */
+  Map<Contextual<?>, Throwable> refresh(
       Set<String> changed,
       Set<ValuePoint> renewed,
       Function<Contextual<?>, CreationalContext<?>> contexts,
-      Rejections rejections) {
+      Predicate<Contextual<?>> upToDate) {
     Set<Contextual<?>> concerned;
     synchronized (dependents) {
       concerned = dependents.concernedBy(changed);
@@ -217,10 +224,31 @@ final class RefreshedBeans {
             concerned.add(bean);
           }
         });
+    concerned.removeIf(upToDate);
+    Map<Contextual<?>, Throwable> failures = new HashMap<>();
     Set<Contextual<?>> visited = new HashSet<>();
     for (Contextual<?> bean : List.copyOf(used.keySet())) {
-      inOrder(bean, concerned, visited, one -> replace(one, contexts, rejections));
+      inOrder(
+          bean,
+          concerned,
+          visited,
+          one -> replace(one, contexts).ifPresent(failure -> failures.put(one, failure)));
     }
+    return failures;
+  }
+
+  /** Returns the properties behind a bean, and behind the beans that its creation has used. */
+  Set<String> madeFrom(Contextual<?> bean, Function<ValuePoint, Set<String>> ofValue) {
+    Set<Contextual<?>> all = new HashSet<>();
+    inOrder(bean, new HashSet<>(), all, none -> {});
+    Set<String> names = new HashSet<>();
+    for (Contextual<?> one : all) {
+      synchronized (dependents) {
+        names.addAll(dependents.madeFrom(one));
+      }
+      inputs.getOrDefault(one, Set.of()).forEach(point -> names.addAll(ofValue.apply(point)));
+    }
+    return names;
   }
 
   /** A bean is replaced after those that its creation has used, and whenever one of them is. */
@@ -239,10 +267,8 @@ final class RefreshedBeans {
     }
   }
 
-  private <T> void replace(
-      Contextual<T> bean,
-      Function<Contextual<?>, CreationalContext<?>> contexts,
-      Rejections rejections) {
+  private <T> Optional<Throwable> replace(
+      Contextual<T> bean, Function<Contextual<?>, CreationalContext<?>> contexts) {
     @SuppressWarnings("unchecked") // A container makes the context for this very bean.
     CreationalContext<T> context = (CreationalContext<T>) contexts.apply(bean);
     Held<T> former;
@@ -251,8 +277,7 @@ final class RefreshedBeans {
       former = existing(bean);
       if (former == null) {
         // Destroyed by the application, or never made: it is made when it is wanted again.
-        rejections.report(bean, title(bean), Set.of(), Optional.empty());
-        return;
+        return failure;
       }
       try {
         modules.run(classOf(bean), () -> present.put(bean, make(bean, context)));
@@ -261,16 +286,13 @@ final class RefreshedBeans {
         failure = Optional.of(ofBean);
       }
     }
-    Set<String> madeFrom;
-    synchronized (dependents) {
-      madeFrom = dependents.madeFrom(bean);
-    }
-    rejections.report(bean, title(bean), madeFrom, failure);
+
     if (failure.isEmpty()) {
       replaced.add(former);
       CompletableFuture.delayedExecutor(destroyedAfter.toMillis(), TimeUnit.MILLISECONDS)
           .execute(() -> letGo(former));
     }
+    return failure;
   }
 
   private void letGo(Held<?> former) {
@@ -283,7 +305,7 @@ final class RefreshedBeans {
     return bean instanceof Bean<?> ofClass ? ofClass.getBeanClass() : bean.getClass();
   }
 
-  private static String title(Contextual<?> bean) {
+  static String title(Contextual<?> bean) {
     return bean instanceof Bean<?> ofClass
         ? ofClass.getBeanClass().getSimpleName()
         : bean.toString();

@@ -1,5 +1,6 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.apply.Findings;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
@@ -8,7 +9,6 @@ import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.schema.RuntimeMappings;
-import io.holdfast.formats.rollout.Evidence;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,12 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Tracks the changed properties that something has read once and does not read again. A property
- * leaves the list when it has its former value again. Updated by one thread at a time.
- */
+/** Finds the code that has read a changed property once. Updated by one thread at a time. */
 final class RestartRequired {
-  private static final System.Logger LOG = System.getLogger(RestartRequired.class.getName());
+
   private static final Reader RUNTIME = new Reader("the runtime", Optional.empty(), true, false);
   private static final Reader LISTED =
       new Reader(ListedProperties.READER, Optional.empty(), true, false);
@@ -55,8 +52,10 @@ final class RestartRequired {
    */
   private final Set<ValuePoint> expressions = ConcurrentHashMap.newKeySet();
 
-  /** For each property on the list: who has read it, with the value that it had then. */
-  private final Map<String, Map<Reader, Optional<String>>> stale = new ConcurrentHashMap<>();
+  private final Findings findings;
+
+  /** What the beans have. */
+  private StoreView present;
 
   private boolean scanned;
 
@@ -65,7 +64,9 @@ final class RestartRequired {
       LiveBeans beans,
       BeanCatalog catalog,
       RuntimeMappings mappings,
-      FollowedStores stores) {
+      FollowedStores stores,
+      Findings findings) {
+    this.findings = findings;
     this.values = values;
     this.beans = beans;
     this.catalog = catalog;
@@ -101,7 +102,12 @@ final class RestartRequired {
    * @param changed the changed properties that are not ignored
    * @param changedInputs for each value that was read again, the changed properties it is made of
    */
-  void update(Set<String> changed, Map<ValuePoint, Set<String>> changedInputs, StoreView before) {
+  void update(
+      Set<String> changed,
+      Map<ValuePoint, Set<String>> changedInputs,
+      StoreView before,
+      StoreView after) {
+    present = after;
     Map<String, Set<ValuePoint>> points = new HashMap<>();
     changedInputs.forEach(
         (point, names) ->
@@ -114,35 +120,21 @@ final class RestartRequired {
               .toList();
       if (!readers.isEmpty()) {
         Optional<String> former = before.read(() -> stores.textAtStart(name));
-        Map<Reader, Optional<String>> read = new HashMap<>(stale.getOrDefault(name, Map.of()));
-        readers.forEach(reader -> read.putIfAbsent(reader, former));
-        keepStale(name, read);
-      }
-    }
-    for (String name : List.copyOf(stale.keySet())) {
-      keepStale(name, new HashMap<>(stale.get(name)));
-      if (stale.containsKey(name) && changed.contains(name)) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "restart required: {0} has changed, but is read only once by {1}. "
-                + Evidence.RESTART_SETTINGS,
-            name,
-            String.join(", ", staleReadersOf(name)));
+        readers.forEach(
+            reader ->
+                findings.readOnce(
+                    name, reader, reader.title(), () -> isStale(name, reader, former)));
       }
     }
   }
 
-  /** Lists the property with those of the readers that do not have its present value. */
-  private void keepStale(String name, Map<Reader, Optional<String>> read) {
-    Optional<String> present = stores.textAtStart(name);
-    List<String> observed = stores.onceReaders(name).stream().map(Reads.Reader::title).toList();
-    read.entrySet().removeIf(one -> one.getKey().seesSame(one.getValue(), present));
-    read.keySet().removeIf(reader -> reader.observed() && !observed.contains(reader.title()));
-    if (read.isEmpty()) {
-      stale.remove(name);
-    } else {
-      stale.put(name, read);
-    }
+  /** A lookup that seemed to happen only once may have been repeated since. */
+  private boolean isStale(String name, Reader reader, Optional<String> read) {
+    return !reader.seesSame(read, present.read(() -> stores.textAtStart(name)))
+        && (!reader.observed()
+            || stores.onceReaders(name).stream()
+                .map(Reads.Reader::title)
+                .anyMatch(reader.title()::equals));
   }
 
   /**
@@ -205,18 +197,5 @@ final class RestartRequired {
     return point instanceof ValuePoint.Property property && property.name().equals(name)
         ? property.defaultValue()
         : Optional.empty();
-  }
-
-  /** What still has an earlier value of the property, sorted. Thread-safe. */
-  List<String> staleReadersOf(String name) {
-    return stale.getOrDefault(name, Map.of()).keySet().stream()
-        .map(Reader::title)
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  Set<String> names() {
-    return stale.keySet();
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.config.inject;
 
 import io.holdfast.config.internal.SmallRyeArrays;
 import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.framework.SmallRyeMappings;
 import io.smallrye.config.ConfigValidator;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.Expressions;
@@ -9,9 +10,11 @@ import io.smallrye.config.SecretKeys;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.inject.ConfigProducerUtil;
 import java.lang.reflect.Type;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -67,19 +70,34 @@ final class SmallRyeValues implements ValueReader {
 
   @Override
   public Set<ValuePoint> mappings() {
-    return mappings.map(SmallRyeMappings::registered).orElse(Set.of());
+    Set<ValuePoint> groups = new HashSet<>();
+    mappings.ifPresent(
+        all ->
+            all.forEach(
+                (type, prefix) -> {
+                  if (!Mappings.isOfQuarkus(type) && ValuePoint.group(type).isPresent()) {
+                    groups.add(new ValuePoint.Group(type, prefix));
+                  }
+                }));
+    return groups;
   }
 
   @Override
   public Object read(ValuePoint point) {
     return point instanceof ValuePoint.Group group
-        ? make(group, false)
+        ? make(
+            group,
+            publication -> {
+              if (!mappings.orElseThrow().has(group.type(), group.prefix())) {
+                publication.run();
+              }
+            })
         : read((ValuePoint.Property) point);
   }
 
   @Override
-  public Object renew(ValuePoint point) {
-    return point instanceof ValuePoint.Group group ? make(group, true) : read(point);
+  public Object renew(ValuePoint point, Consumer<Runnable> publications) {
+    return point instanceof ValuePoint.Group group ? make(group, publications) : read(point);
   }
 
   private Object read(ValuePoint.Property property) {
@@ -97,9 +115,12 @@ final class SmallRyeValues implements ValueReader {
     return ConfigProducerUtil.getValue(property.name(), property.type(), defaultValue, config);
   }
 
-  private Object make(ValuePoint.Group group, boolean publish) {
+  private Object make(ValuePoint.Group group, Consumer<Runnable> publications) {
     if (mappings.isPresent()) {
-      return mappings.get().make(group, made -> check(group, made), publish);
+      SmallRyeMappings.Made made = mappings.get().make(group.type(), group.prefix());
+      check(group, made.value());
+      publications.accept(made.publication());
+      return made.value();
     }
     if (group.type().isInterface()) {
       throw new IllegalStateException(

@@ -4,6 +4,7 @@ import io.holdfast.config.internal.evidence.RawValues;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.eclipse.microprofile.config.Config;
 
 /** Reads what an injection point would get at this moment, converted as the runtime does it. */
@@ -15,8 +16,10 @@ interface ValueReader {
    */
   Object read(ValuePoint point);
 
-  /** The same after a change: the runtime hands out this value too, if it keeps one. */
-  default Object renew(ValuePoint point) {
+  /**
+   * The same for a change. If the runtime keeps such values, it also passes what replaces that one.
+   */
+  default Object renew(ValuePoint point, Consumer<Runnable> publications) {
     return read(point);
   }
 

@@ -1,7 +1,7 @@
 package io.holdfast.config.internal;
 
+import io.holdfast.config.internal.framework.ServerLoaders;
 import java.lang.ref.WeakReference;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,8 +112,8 @@ public final class Deployment {
       Optional<Object> found = Optional.empty();
       if (type.equals(WILDFLY_LOADER)) {
         found = nameIn(WILDFLY, Objects.toString(one.getName()));
-      } else if (type.startsWith("com.ibm.ws.classloading.")) {
-        found = nameIn(LIBERTY, keyOf(one));
+      } else if (ServerLoaders.isOfLiberty(one)) {
+        found = nameIn(LIBERTY, ServerLoaders.libertyKey(one));
       } else if (PAYARA.contains(type)) {
         found = Optional.of(one);
       }
@@ -125,16 +125,6 @@ public final class Deployment {
   private static Optional<Object> nameIn(Pattern pattern, String text) {
     Matcher matcher = pattern.matcher(text);
     return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();
-  }
-
-  private static String keyOf(ClassLoader ofLiberty) {
-    try {
-      Method key = ofLiberty.getClass().getMethod("getKey");
-      key.setAccessible(true);
-      return String.valueOf(key.invoke(ofLiberty));
-    } catch (ReflectiveOperationException notOfAnApplication) {
-      return "";
-    }
   }
 
   /** Runs the action when a server has removed the application, also after a failed deployment. */
@@ -178,21 +168,11 @@ public final class Deployment {
     if (startedOrEnded.getCount() == 0 || loader == null) {
       return startedOrEnded.getCount() > 0;
     }
-    try {
-      Object module = loader.getClass().getMethod("getModule").invoke(loader);
-      Method owner = module.getClass().getMethod("getModuleLoader");
-      Method find = owner.getReturnType().getDeclaredMethod("findLoadedModuleLocal", String.class);
-      find.setAccessible(true);
-      Object moduleName = module.getClass().getMethod("getName").invoke(module);
-      return !module.equals(find.invoke(owner.invoke(module), moduleName));
-    } catch (ReflectiveOperationException otherRelease) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "unsupported version of WildFly: a failed deployment keeps its connection to the store until the server restarts",
-          otherRelease);
+    Optional<Boolean> unloaded = ServerLoaders.isUnloadedByWildFly(loader);
+    if (unloaded.isEmpty()) {
       startedOrEnded.countDown();
-      return false;
     }
+    return unloaded.orElse(false);
   }
 
   /** A container has started, and will call {@link #end}. */

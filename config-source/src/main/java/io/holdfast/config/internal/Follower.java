@@ -2,13 +2,17 @@ package io.holdfast.config.internal;
 
 import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
+import io.holdfast.config.core.apply.Adapter;
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Round;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.evidence.Readers;
 import java.util.Set;
 
 /**
  * Keeps the objects of an application up to date. The last two methods are called by the observers'
- * thread, the others by one thread at a time.
+ * thread, the others by one thread at a time. A commit may run beside the validation of a later
+ * change.
  */
 public interface Follower {
   /** The application has started with this view. */
@@ -21,17 +25,27 @@ public interface Follower {
   Readers readers();
 
   /** A change follows. Lookups and property names are still those of the view before it. */
-  void prepare();
+  void findTargets();
 
   /**
-   * Applies a change. Lookups see the view after it.
+   * Validates a change. Lookups see the view after it.
    *
-   * @param names the properties that have changed; none to bring the outcome up to date
+   * @param toLookups publishes the change to lookups
+   * @return what publishes it to lookups and to new beans
    */
-  Outcome apply(Set<String> names, StoreView before, StoreView after);
+  Runnable prepare(
+      Set<String> names, StoreView before, StoreView after, Round round, Runnable toLookups);
 
-  /** The properties behind the injected values that are rejected at present. */
-  Set<String> rejectedInputs();
+  /** See {@link Adapter#takeCommit}. */
+  Adapter.Commit takeCommit(StoreView committed, StoreView published);
+
+  /**
+   * See {@link Adapter#conclude}. Lookups see the view after the change, which may have no names.
+   */
+  Outcome conclude(Set<String> names, StoreView before, StoreView after);
+
+  /** Where the loop and this follower record rejections and restarts. */
+  Findings findings();
 
   /** Notifies the application's observers of a rejection that is new. */
   void rejected(ConfigRejected rejection);

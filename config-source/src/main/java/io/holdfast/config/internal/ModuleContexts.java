@@ -1,5 +1,6 @@
 package io.holdfast.config.internal;
 
+import io.holdfast.config.internal.framework.ServerLoaders;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.inject.Instance;
 import java.util.Map;
@@ -56,6 +57,13 @@ public final class ModuleContexts {
     } catch (NamingException | ReflectiveOperationException absent) {
       LOG.log(System.Logger.Level.DEBUG, "this module has no ContextService", absent);
     }
+  }
+
+  /** Returns a note for the failure of code that had to run without its context, or "". */
+  public String noteOnMissingContext() {
+    return firstCaptured.isEmpty() && mainLoader.filter(ServerLoaders::isOfLiberty).isPresent()
+        ? "; it was called without java:comp, which needs the Liberty features concurrent and jndi"
+        : "";
   }
 
   /** Runs code that belongs to no single module, without a request context. */

@@ -8,6 +8,18 @@ public interface StoreView {
   /** Runs the lookups on this thread against these revisions. */
   <T> T read(Supplier<T> lookups);
 
+  /** Runs the code on this thread against these revisions. */
+  default void run(Runnable code) {
+    read(
+        () -> {
+          code.run();
+          return null;
+        });
+  }
+
+  /** The properties that differ in another view of the same stores. */
+  Set<String> changedIn(StoreView other);
+
   /** The highest of the revisions. */
   long revision();
 

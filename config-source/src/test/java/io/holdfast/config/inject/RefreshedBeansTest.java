@@ -7,7 +7,6 @@ import io.holdfast.config.internal.ModuleContexts;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,7 +41,7 @@ class RefreshedBeansTest {
                   });
 
   private void replace() {
-    beans.refresh(Set.of(), MAPPING, any -> null, new Rejections(name -> Optional.empty()));
+    beans.refresh(Set.of(), MAPPING, any -> null, any -> false);
   }
 
   @Test

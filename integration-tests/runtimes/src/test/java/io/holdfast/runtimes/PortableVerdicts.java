@@ -231,6 +231,7 @@ final class PortableVerdicts {
           stored == updated
               && (stored == injected || (injected && hidesInvalidValue(write.name())));
     }
+    same &= !injection.endsWith("a new bean fails");
     counts.merge(same ? outcome : "different", 1, Integer::sum);
     if (!same) {
       differences.add("%s: stored %s, updated %s, %s".formatted(write, stored, updated, injection));

@@ -72,6 +72,7 @@ final class NativeImageProcessor {
           "io.smallrye.config.SmallRyeConfig",
           "io.smallrye.config.SmallRyeConfig$ConfigSources",
           "io.smallrye.config.SmallRyeConfig$ConfigSources$PropertyNames",
+          "io.smallrye.config.SmallRyeConfig$ConfigSources$PropertyNames$Names",
           "io.smallrye.config.SmallRyeConfig$SmallRyeConfigSourceInterceptorContext",
           "io.smallrye.config.inject.ConfigProducerUtil",
           "jakarta.enterprise.inject.spi.BeanContainer");

@@ -43,6 +43,11 @@ final class KeyReader {
     }
   }
 
+  /** Returns the key that a content type belongs to, or else the argument. */
+  static String ownerOf(String key) {
+    return key.endsWith(TYPE_OF.asUtf8()) ? key.substring(0, key.length() - TYPE_OF.length()) : key;
+  }
+
   static boolean isType(Bytes key) {
     int length = key.length() - TYPE_OF.length();
     return length > 0 && key.byteAt(length) == 0 && key.dropFirst(length).equals(TYPE_OF);

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which keys are in effect: those of the store, and those of each layer that has become
- * empty without evidence of a deletion. Such a layer is retained until the store has a key in it.
+ * Decides which keys are in effect: those of the store, and those of each layer that the store has
+ * lost without evidence of a deletion. They are retained until a {@link Refill} replaces them, or a
+ * deletion empties the layer.
  *
  * <p>Neither the cluster ID nor the revision proves that a store is the same: one that bootstraps
  * with the same flags has the same ID, and soon as many revisions. The evidence of a deletion is
@@ -77,11 +78,25 @@ public final class Retention {
     return revision;
   }
 
-  /** The layers that have keys here, and none in a listing. */
+  /** The layers that have keys here, of which a listing has none that it can have had before. */
   public Set<String> vanishedIn(List<KeyValue> listing) {
     Set<String> vanished = new HashSet<>(sizes.keySet());
-    vanished.removeAll(count(listing).keySet());
+    listing.stream()
+        .filter(this::isOfKnownHistory)
+        .forEach(key -> layerOf(key).ifPresent(vanished::remove));
     return vanished;
+  }
+
+  /**
+   * Whether the store has kept this key, or has it from a backup, and has not been given it again.
+   */
+  private boolean isOfKnownHistory(KeyValue key) {
+    return SourceKeys.name(key)
+        .filter(name -> !known.retained().contains(name))
+        .map(known.keys()::get)
+        .filter(former -> former.createRevision() == key.createRevision())
+        .filter(former -> former.modRevision() != key.modRevision() || known.holds(key))
+        .isPresent();
   }
 
   /**
@@ -96,20 +111,34 @@ public final class Retention {
             || (known.clusterId() != 0 && clusterId != known.clusterId())
             || listing.keyValues().stream().anyMatch(this::contradicts);
     boolean continuous = !contradicted && listing.keyValues().stream().anyMatch(this::hasSurvived);
+    Set<String> filled = count(listing.keyValues()).keySet();
     Set<String> lost = new HashSet<>();
     pasts.forEach(
         (layer, past) -> {
+          boolean wasLost = known.retained().contains(layer);
           boolean deleted =
-              past == Past.HAD_KEYS
-                  || (past == Past.COMPACTED && continuous && !known.retained().contains(layer));
+              filled.contains(layer)
+                  ? !wasLost && !contradicted && past != Past.HAD_NONE
+                  : past == Past.HAD_KEYS || (past == Past.COMPACTED && continuous && !wasLost);
           if (!deleted) {
             lost.add(layer);
           }
         });
-    Set<String> retained = retains ? Set.copyOf(lost) : Set.of();
+    Set<String> retained = new HashSet<>();
     Map<Bytes, KeyValue> merged = new LinkedHashMap<>();
     listing.keyValues().forEach(key -> merged.put(key.key(), key));
-    keysIn(retained).forEach(key -> merged.put(key.key(), key));
+    for (String layer : retains ? lost : Set.<String>of()) {
+      // What this store has had since the loss, it has deleted itself.
+      boolean sameStore =
+          (continuous || (!contradicted && pasts.get(layer) == Past.HAD_KEYS))
+              && known.retained().contains(layer);
+      retain(
+              layer,
+              sameStore ? retainedIn(layer) : keysIn(layer, known.keys().values()),
+              keysIn(layer, listing.keyValues()),
+              retained)
+          .forEach(key -> merged.put(key.key(), key));
+    }
     List<KeyValue> all = List.copyOf(merged.values());
     Map<String, Integer> nextSizes = count(all);
     Optional<Accident> accident =
@@ -122,16 +151,60 @@ public final class Retention {
     return new Step<>(all, accident);
   }
 
-  /** Takes events. The first key in a retained layer deletes the keys that were retained there. */
+  /**
+   * Returns the lost keys of a layer that stay, and adds the entries of {@link
+   * SourceKeys#retained}.
+   */
+  private List<KeyValue> retain(
+      String layer, List<KeyValue> lost, List<KeyValue> stored, Set<String> entries) {
+    List<KeyValue> remaining = new Refill(layers, lost, stored).remaining();
+    if (!remaining.isEmpty()) {
+      entries.add(layer);
+      stored.stream().filter(this::isContent).forEach(key -> entries.add(key.key().asUtf8()));
+    }
+    return remaining;
+  }
+
+  /** Returns the deletions of the retained keys of a layer that a batch replaces. */
+  private List<WatchEvent> replaced(String layer, WatchBatch batch, Set<String> entries) {
+    List<KeyValue> lost = retainedIn(layer);
+    Map<Bytes, KeyValue> stored = new HashMap<>();
+    keysIn(layer, known.keys().values()).forEach(key -> stored.put(key.key(), key));
+    lost.forEach(key -> stored.remove(key.key()));
+    Set<Bytes> deleted = new HashSet<>();
+    for (WatchEvent event : batch.events()) {
+      KeyValue key = event.keyValue();
+      stored.compute(key.key(), (name, former) -> event.type() == WatchEvent.Type.PUT ? key : null);
+      if (event.type() != WatchEvent.Type.PUT) {
+        deleted.add(key.key());
+      }
+    }
+    List<KeyValue> present = keysIn(layer, stored.values());
+    entries.removeIf(entry -> entry.startsWith(layer));
+    Set<KeyValue> remaining =
+        present.stream().noneMatch(this::isContent)
+            ? Set.of()
+            : Set.copyOf(
+                retain(
+                    layer,
+                    lost.stream().filter(key -> !deleted.contains(key.key())).toList(),
+                    present,
+                    entries));
+    return lost.stream()
+        .filter(key -> !remaining.contains(key))
+        .map(key -> new KeyValue(key.key(), Bytes.EMPTY, 0, batch.revision(), 0, 0))
+        .map(gone -> new WatchEvent(WatchEvent.Type.DELETE, gone, Optional.empty()))
+        .toList();
+  }
+
+  /** Takes events, and adds the deletions of the retained keys that they replace. */
   public Step<WatchEvent> changed(WatchBatch batch) {
     Set<String> refilled = new HashSet<>();
     batch.events().forEach(event -> layerOf(event.keyValue()).ifPresent(refilled::add));
     refilled.retainAll(known.retained());
+    Set<String> retained = new HashSet<>(known.retained());
     List<WatchEvent> events = new ArrayList<>();
-    for (KeyValue key : keysIn(refilled)) {
-      KeyValue gone = new KeyValue(key.key(), Bytes.EMPTY, 0, batch.revision(), 0, 0);
-      events.add(new WatchEvent(WatchEvent.Type.DELETE, gone, Optional.empty()));
-    }
+    refilled.forEach(layer -> events.addAll(replaced(layer, batch, retained)));
     events.addAll(batch.events());
     Map<String, Optional<KeyValue>> changes = new HashMap<>();
     for (WatchEvent event : events) {
@@ -146,8 +219,7 @@ public final class Retention {
           after.ifPresent(key -> add(nextSizes, key, 1));
         });
     nextSizes.values().removeIf(size -> size == 0);
-    Set<String> retained = new HashSet<>(known.retained());
-    retained.removeAll(refilled);
+
     Optional<Accident> accident = accident(retained, nextSizes);
     advance(known.keys().with(changes), known.clusterId(), Set.copyOf(retained), accident);
     sizes = nextSizes;
@@ -157,7 +229,7 @@ public final class Retention {
 
   /** A deletion counts if it empties a layer, or takes more than half of the keys. */
   private Optional<Accident> accident(Set<String> retained, Map<String, Integer> nextSizes) {
-    if (!retained.containsAll(known.retained())) {
+    if (!retained.containsAll(known.retainedLayers())) {
       return Optional.of(Accident.REFILLED);
     }
     return !nextSizes.keySet().containsAll(sizes.keySet()) || 2 * sum(nextSizes) < sum(sizes)
@@ -207,13 +279,16 @@ public final class Retention {
     return SourceKeys.name(key).filter(name -> !known.retains(name)).map(known.keys()::get);
   }
 
-  /** The known keys of some layers. The name belongs to the store, and is never retained. */
-  private List<KeyValue> keysIn(Set<String> some) {
-    if (some.isEmpty()) {
-      return List.of();
-    }
-    return known.keys().values().stream()
-        .filter(key -> some.stream().anyMatch(key.key().asUtf8()::startsWith))
+  private List<KeyValue> retainedIn(String layer) {
+    return keysIn(layer, known.keys().values()).stream()
+        .filter(key -> known.retains(key.key().asUtf8()))
+        .toList();
+  }
+
+  /** The keys of a layer. The name belongs to the store, and is never retained. */
+  private List<KeyValue> keysIn(String layer, Collection<KeyValue> keys) {
+    return keys.stream()
+        .filter(key -> key.key().asUtf8().startsWith(layer))
         .filter(key -> !key.key().equals(nameKey))
         .toList();
   }

@@ -9,13 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The keys that the properties of a snapshot come from. Immutable.
  *
  * @param clusterId the cluster that was listed last; 0 if it is unknown
- * @param retained the layers that are empty in the store, and whose former keys are still here
+ * @param retained the layers with keys that the store has lost, and the keys in those layers that
+ *     it has again; only a layer ends with a slash
  * @param accidents how often values were lost in an accident since this instance started
  */
 public record SourceKeys(
@@ -82,8 +84,17 @@ public record SourceKeys(
     return keys.size() == other.keys.size() && keys.values().stream().allMatch(other::holds);
   }
 
+  /** Returns the layers that have retained keys. */
+  public Set<String> retainedLayers() {
+    return retained.stream().filter(one -> one.endsWith("/")).collect(Collectors.toSet());
+  }
+
   boolean retains(String key) {
-    return retained.stream().anyMatch(key::startsWith);
+    boolean inLayer = false;
+    for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', slash + 1)) {
+      inLayer |= retained.contains(key.substring(0, slash + 1));
+    }
+    return inLayer && !retained.contains(KeyReader.ownerOf(key));
   }
 
   /** Omits the values, which may be secrets. */

@@ -8,9 +8,15 @@ import java.util.concurrent.Callable;
  *
  * @param kind {@code readiness}, or the other kind of health check that it is
  * @param title what it is called if it gives no response
+ * @param note follows the message if it fails
  * @param call may block and throw
  */
-public record ReadinessCheck(String kind, String title, Callable<Response> call) {
+public record ReadinessCheck(String kind, String title, String note, Callable<Response> call) {
+  /** Creates one without a note. */
+  public ReadinessCheck(String kind, String title, Callable<Response> call) {
+    this(kind, title, "", call);
+  }
+
   /** Creates one of the kind {@code readiness}. */
   public ReadinessCheck(String title, Callable<Response> call) {
     this("readiness", title, call);

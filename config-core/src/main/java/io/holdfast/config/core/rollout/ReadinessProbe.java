@@ -93,7 +93,8 @@ final class ReadinessProbe {
     Map<ReadinessCheck, Optional<String>> problems = new LinkedHashMap<>();
     for (Call call : round) {
       String subject = "the " + call.check.kind() + " check ";
-      problems.put(call.check, problemOf(call).map(subject::concat));
+      problems.put(
+          call.check, problemOf(call).map(problem -> subject + problem + call.check.note()));
     }
     return problems;
   }

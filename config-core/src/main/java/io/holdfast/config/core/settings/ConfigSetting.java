@@ -138,6 +138,12 @@ public enum ConfigSetting {
       "true",
       "Whether injected values are updated at run time. If `false`, a bean keeps the"
           + " values it was created with. Programmatic lookups are always live."),
+  /** The config interceptors that do not keep the schema from checking values. */
+  PASSIVE_INTERCEPTORS(
+      "holdfast.config.passive-interceptors",
+      "",
+      "Comma-separated class names of the config interceptors or Helidon filters that neither supply, change"
+          + " nor rename values. Any other one keeps the schema from checking values. MicroProfile only."),
   /** The properties that need no restart, whatever the analysis finds. */
   LIVE_PROPERTIES(
       "holdfast.config.live-properties",

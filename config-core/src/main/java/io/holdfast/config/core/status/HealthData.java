@@ -26,6 +26,9 @@ public final class HealthData {
     stores.forEach(status -> data.put(status.store(), state(status, outcome, settled.isPresent())));
     data.put("age-seconds", following.age().toSeconds());
     data.put("lag-seconds", following.lag().toSeconds());
+    if (!PrivateParts.missing().isEmpty()) {
+      data.put("unsupported", String.join("; ", PrivateParts.missing()));
+    }
     List<String> retained =
         stores.stream().flatMap(status -> status.retained().stream()).limit(ENTRIES_MAX).toList();
     if (!retained.isEmpty()) {

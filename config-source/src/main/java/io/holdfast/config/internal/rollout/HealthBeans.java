@@ -90,6 +90,7 @@ public final class HealthBeans {
                 new ReadinessCheck(
                     kinds.get(bean),
                     bean.getBeanClass().getName(),
+                    contexts.noteOnMissingContext(),
                     () -> callInContext(bean, type)))
         .toList();
   }

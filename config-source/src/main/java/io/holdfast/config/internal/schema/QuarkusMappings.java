@@ -2,13 +2,15 @@ package io.holdfast.config.internal.schema;
 
 import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.config.internal.framework.GeneratedConfig;
+import io.holdfast.config.internal.framework.SmallRyeInterceptors;
+import io.holdfast.config.internal.framework.SmallRyeMappings;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -81,10 +83,9 @@ final class QuarkusMappings {
   }
 
   private List<Usage.Group> roots() throws ReflectiveOperationException {
-    Method all = SmallRyeConfig.class.getDeclaredMethod("getMappings");
-    all.setAccessible(true);
+
     List<Usage.Group> roots = new ArrayList<>();
-    ((Map<?, ?>) all.invoke(config))
+    SmallRyeMappings.registeredIn(config)
         .forEach(
             (type, byPrefix) -> {
               if (type instanceof Class<?> mapping && rootOf(mapping).isPresent()) {
@@ -113,7 +114,7 @@ final class QuarkusMappings {
 
   /** Adds the names that relocations and fallbacks read in place of a setting's own. */
   private void addAliases() throws ReflectiveOperationException {
-    List<Function<String, String>> renamings = Interceptors.renamings(config);
+    List<Function<String, String>> renamings = SmallRyeInterceptors.renamings(config);
     int number = 0;
     for (Setting setting : List.copyOf(settings.values())) {
       PropertySchema property = setting.property();
@@ -153,8 +154,8 @@ final class QuarkusMappings {
 
   private List<String> readOnlyByBuild(ClassLoader ofQuarkus) {
     try {
-      GeneratedConfig generated = generated(ofQuarkus);
-      List<Class<?>> legacy = generated.legacyRoots();
+      GeneratedConfig generated = GeneratedConfig.of(ofQuarkus);
+      List<Class<?>> legacy = generated.legacyRoots(type -> rootOf(type).isPresent());
       legacy.forEach(
           type -> unchecked.add("the settings in", type.getSimpleName(), "not a config mapping"));
       Set<String> sections = new HashSet<>();
@@ -173,17 +174,6 @@ final class QuarkusMappings {
           "which settings only the build of Quarkus reads",
           "this release or kind of package does not show them");
       return List.of();
-    }
-  }
-
-  /**
-   * In development mode and in tests, only the application's class loader has generated classes.
-   */
-  private static GeneratedConfig generated(ClassLoader ofQuarkus) throws ClassNotFoundException {
-    try {
-      return new GeneratedConfig(ofQuarkus);
-    } catch (ClassNotFoundException ofApplication) {
-      return new GeneratedConfig(Thread.currentThread().getContextClassLoader());
     }
   }
 }

@@ -6,6 +6,8 @@ import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
+import io.holdfast.config.core.apply.ChangeLoop;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.rollout.ReadinessCheck;
 import io.holdfast.config.core.schema.SchemaPublisher;
@@ -43,7 +45,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   private final AtomicBoolean begun = new AtomicBoolean();
   private volatile boolean following;
 
-  /** What the application was given last. Used by the starting thread, then by the applier's. */
+  /** What the application has started with. */
   private ConfigSnapshot offered = ConfigSnapshot.EMPTY;
 
   private SpringStore(SourceSettings settings, Updater updater) {
@@ -86,9 +88,11 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
       publisher().ifPresent(publisher -> publisher.replace(schema));
       return;
     }
-    applier.publish(Outcome.APPLIED, Map.of(this, offered), Map.of(this, offered));
+    Snapshots first = new Snapshots(Map.of(this, offered));
     applier.begin(
-        this::apply,
+        updater,
+        updater.findings(),
+        new ChangeLoop.Result(first, first, Outcome.APPLIED),
         one ->
             events.publishEvent(
                 new ConfigRejectedEvent(one.revision(), one.target(), one.reason())),
@@ -116,17 +120,6 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
     rollouts().started();
     // Examines the beans now, so that the first change does not wait for it.
     wake();
-  }
-
-  private void apply(Change change) {
-    Map<LiveStore, ConfigSnapshot> before = Map.of(this, offered);
-    offered = change.snapshots().getOrDefault(this, offered);
-    try {
-      applier.publish(updater.apply(offered), before, Map.of(this, offered));
-    } catch (RuntimeException | Error failure) {
-      applier.publish(applier.failed(failure), before, Map.of(this, offered));
-      throw failure;
-    }
   }
 
   /**

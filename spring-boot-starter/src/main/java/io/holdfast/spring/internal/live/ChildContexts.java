@@ -1,8 +1,7 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.spring.internal.framework.SpringInternals;
 import java.lang.ref.Reference;
-import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -14,13 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds, guards and tracks the contexts that libraries create with the application's properties.
@@ -31,7 +26,7 @@ final class ChildContexts {
   private static final String ENVIRONMENT = ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME;
 
   private final Provenance provenance;
-  private final Map<?, ?> factories = springsFactories();
+  private final Map<?, ?> factories = SpringInternals.beanFactories();
   private final Set<Object> seen = ConcurrentHashMap.newKeySet();
   private final Set<ExpressionGuard> guards = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -39,19 +34,6 @@ final class ChildContexts {
 
   ChildContexts(Provenance provenance) {
     this.provenance = provenance;
-  }
-
-  private static Map<?, ?> springsFactories() {
-    Field field =
-        ReflectionUtils.findField(
-            DefaultListableBeanFactory.class, "serializableFactories", Map.class);
-    if (field == null) {
-      throw new IllegalStateException(
-          "the Holdfast starter cannot keep stored text from being run with this version of"
-              + " Spring; use a version of Spring Boot that the starter supports");
-    }
-    ReflectionUtils.makeAccessible(field);
-    return (Map<?, ?>) ReflectionUtils.getField(field, null);
   }
 
   /** Takes no lock unless a context is new. */
@@ -98,7 +80,7 @@ final class ChildContexts {
               one ->
                   !one.factory.equals(factory)
                       && provenance.equals(one.updater.source().provenance()))
-          .flatMap(parent -> contextOf(factory).map(parent::adopt))
+          .flatMap(parent -> SpringInternals.contextOf(factory).map(parent::adopt))
           .ifPresent(refreshing::add);
     }
     seen.retainAll(new HashSet<>(factories.values()));
@@ -113,18 +95,6 @@ final class ChildContexts {
             .findFirst()
             .or(() -> nearestTracker(known.getParentBeanFactory()))
         : Optional.empty();
-  }
-
-  /** A post-processor of each context hands the context to the beans that ask for it. */
-  private static Optional<ConfigurableApplicationContext> contextOf(BeanFactory factory) {
-    List<ApplicationContext> found = new ArrayList<>();
-    ApplicationContextAware probe = found::add;
-    ((AbstractBeanFactory) factory)
-        .getBeanPostProcessors().stream()
-            .filter(
-                one -> one.getClass().getSimpleName().equals("ApplicationContextAwareProcessor"))
-            .forEach(one -> one.postProcessBeforeInitialization(probe, "probe"));
-    return found.stream().findFirst().map(ConfigurableApplicationContext.class::cast);
   }
 
   private boolean readsStore(ConfigurableListableBeanFactory factory) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.spring.internal.framework.SpringInternals;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
@@ -8,7 +9,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinitionVisitor;
 import org.springframework.beans.factory.config.BeanExpressionContext;
@@ -177,9 +177,8 @@ public final class ExpressionGuard
   private void guardResolver() {
     BeanExpressionResolver resolver = factory.getBeanExpressionResolver();
     if (resolver instanceof StandardBeanExpressionResolver standard) {
-      if (new DirectFieldAccessor(standard).getPropertyValue("expressionParser")
-              instanceof ExpressionParser parser
-          && !(parser instanceof GuardedParser)) {
+      ExpressionParser parser = SpringInternals.parserOf(standard, factory.getBeanClassLoader());
+      if (!(parser instanceof GuardedParser)) {
         standard.setExpressionParser(new GuardedParser(parser, provenance));
       }
     } else if (resolver != null && !(resolver instanceof GuardedResolver)) {

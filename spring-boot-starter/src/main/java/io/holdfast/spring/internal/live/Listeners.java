@@ -69,7 +69,7 @@ final class Listeners {
       try {
         call.run();
       } catch (RuntimeException failure) {
-        String reason = Rejection.reasonFor(failure);
+        String reason = TargetFailure.reasonFor(failure);
         LOG.log(
             System.Logger.Level.WARNING,
             "a listener failed on the change of {0}: {1}",

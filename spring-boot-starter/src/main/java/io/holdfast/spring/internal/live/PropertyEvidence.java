@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.RecentChanges;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.formats.keys.ProfileNames;
@@ -9,7 +11,6 @@ import io.holdfast.formats.rollout.Evidence.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,29 +22,25 @@ import java.util.stream.Stream;
 
 /** What the application has done with each changed property. Thread-safe. */
 public final class PropertyEvidence {
-  private static final int RECENT_MAX = 100;
 
   private final StorePropertySource source;
   private final Supplier<Sources> sources;
 
-  /** By stored property, the code that runs with another value than the present one. */
-  private final Map<String, Set<String>> stale = new HashMap<>();
+  private final Findings findings;
 
-  /** The same for code of which that is not known. */
+  /** By stored property, the code that may or may not run with an earlier value. */
   private final Map<String, Set<String>> unknown = new HashMap<>();
 
   private ListedProperties listed = new ListedProperties(List.of(), List.of(), true);
   private Values initial;
 
-  private final Map<String, String> rejectedBy = new HashMap<>();
-
-  /** The properties that have changed last, the oldest first. */
-  private final Set<String> recent = new LinkedHashSet<>();
+  private final RecentChanges<Boolean> recent = new RecentChanges<>();
 
   /** Deleted properties, which are forgotten once no rollout can ask for them. */
   private final Set<String> deleted = new HashSet<>();
 
-  PropertyEvidence(StorePropertySource source, Supplier<Sources> sources) {
+  PropertyEvidence(StorePropertySource source, Supplier<Sources> sources, Findings findings) {
+    this.findings = findings;
     this.source = source;
     this.sources = sources;
     this.initial = source.current();
@@ -60,22 +57,19 @@ public final class PropertyEvidence {
         .flatMap(one -> one.properties().keySet().stream())
         .map(SpringNames::uniform)
         .forEach(source.lookups.unread::add);
-    sources.get().ignoredIn(first).limit(RECENT_MAX).forEach(recent::add);
+    sources.get().ignoredIn(first).limit(RecentChanges.MAX).forEach(name -> recent.add(name, true));
   }
 
   synchronized void changing(Change change) {
     for (String name : change.names) {
-      stale.remove(name);
+      findings.forgetReaders(name);
       unknown.remove(name);
       source.lookups.unread.add(SpringNames.uniform(name));
-      recent.remove(name);
+      recent.remove(name, true);
       if (!change.after.snapshot.isListed(name)) {
         deleted.add(name);
       } else if (change.before.snapshot.stored().differsIn(name, change.after.snapshot.stored())) {
-        recent.add(name);
-      }
-      if (recent.size() > RECENT_MAX) {
-        recent.remove(recent.iterator().next());
+        recent.add(name, true);
       }
     }
     for (Change.Effect effect : change.effects) {
@@ -88,7 +82,7 @@ public final class PropertyEvidence {
               change.after);
         }
         if (listed.needsRestart(effect.name()) && initial.differsIn(name, change.after)) {
-          stale.computeIfAbsent(name, first -> new TreeSet<>()).add(ListedProperties.READER);
+          keptBy(name, ListedProperties.READER);
         }
       }
     }
@@ -105,17 +99,21 @@ public final class PropertyEvidence {
     for (StartupRead read : reads) {
       source.lookups.unread.remove(SpringNames.uniform(name));
       if (read.values().differsIn(name, present) && !listed.isLive(name)) {
-        (read.certain() ? stale : unknown)
-            .computeIfAbsent(name, first -> new TreeSet<>())
-            .add(read.title());
+        if (read.certain()) {
+          keptBy(name, read.title());
+        } else {
+          unknown.computeIfAbsent(name, first -> new TreeSet<>()).add(read.title());
+        }
       }
     }
   }
 
-  synchronized void conclude(List<Rejection> rejections, ConfigSnapshot offered) {
-    rejectedBy.clear();
-    rejections.forEach(
-        one -> one.names().forEach(name -> rejectedBy.put(name, one.target().title())));
+  /** The reader stays stale until the next change of the property, which examines it again. */
+  private void keptBy(String name, String reader) {
+    findings.readOnce(name, reader, reader, () -> true);
+  }
+
+  synchronized void conclude(ConfigSnapshot offered) {
     if (offered.beneath().isEmpty()) {
       deleted.stream()
           .filter(name -> source.current().valueOf(name).isEmpty())
@@ -125,16 +123,10 @@ public final class PropertyEvidence {
     }
   }
 
-  synchronized Set<String> restartRequired() {
-    return new TreeSet<>(stale.keySet());
-  }
-
   synchronized Evidence of(String name) {
-    if (rejectedBy.containsKey(name)) {
-      return new Evidence(name, State.REJECTED, rejectedBy.get(name));
-    }
-    if (stale.containsKey(name)) {
-      return new Evidence(name, State.STARTUP, String.join(", ", stale.get(name)));
+    Optional<Evidence> found = findings.evidenceOf(name);
+    if (found.isPresent()) {
+      return found.get();
     }
     if (Values.isReserved(name)) {
       return new Evidence(
@@ -154,8 +146,7 @@ public final class PropertyEvidence {
 
   /** The latest changes that were not applied. */
   public synchronized List<Evidence> ofRecentChanges() {
-    return recent.stream()
-        .sorted()
+    return recent.all().keySet().stream()
         .map(this::of)
         .filter(one -> one.state() != State.APPLIED)
         .toList();

@@ -2,9 +2,11 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.spring.internal.framework.SpringInternals;
 import io.holdfast.spring.internal.live.Copies.Copy;
 import io.holdfast.spring.internal.live.TracedText.Found;
 import io.holdfast.spring.internal.live.TracedText.Origin;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -165,6 +167,9 @@ public final class Provenance {
     }
     Origin origin = origin(name, property);
     boolean isPlain = PLAIN.matcher(origin.text()).matches();
+    if (!isPlain && !SpringInternals.showsAllEvaluations()) {
+      checkWithoutGuard(origin, property);
+    }
     if (accepted && !isPlain) {
       copies.remember(origin, () -> expanded(origin));
     }
@@ -185,6 +190,34 @@ public final class Provenance {
       }
     } else if (callers.contains(Caller.ENVIRONMENT) && starting) {
       pending().ofEnvironment.add(origin);
+    }
+  }
+
+  /**
+   * Returns the refusal of a value with an expression, if the guard cannot see every evaluation.
+   */
+  Optional<StoredCodeException> refusalWithoutGuard(String name, StoredProperty property) {
+    return !SpringInternals.showsAllEvaluations() && !allows(name) && property.text().contains("#{")
+        ? Optional.of(StoredCodeException.withoutGuard(name))
+        : Optional.empty();
+  }
+
+  /** Only a template that a guarded bean factory is resolving may then get more than plain text. */
+  private void checkWithoutGuard(Origin origin, StoredProperty property) {
+    refusalWithoutGuard(origin.name(), property)
+        .ifPresent(
+            refusal -> {
+              throw refusal;
+            });
+    Set<Caller> callers = callers();
+    boolean guarded =
+        callers.contains(Caller.BEAN_FACTORY)
+            && pending().template.filter(text -> text.contains("${" + origin.name())).isPresent();
+    boolean inserted =
+        !Collections.disjoint(
+            callers, Set.of(Caller.BEAN_FACTORY, Caller.CONFIGURER, Caller.ENVIRONMENT));
+    if (inserted && !guarded && !origin.allowed() && !PLAIN.matcher(expanded(origin)).matches()) {
+      throw StoredCodeException.withoutGuard(origin.name());
     }
   }
 
@@ -209,7 +242,7 @@ public final class Provenance {
       return Caller.BEAN_FACTORY;
     } else if (type.equals(BeanDefinitionVisitor.class.getName())) {
       return Caller.CONFIGURER;
-    } else if (type.endsWith(".condition.OnExpressionCondition")) {
+    } else if (SpringInternals.isExpressionCondition(type)) {
       return Caller.CONDITION;
     } else if (type.equals(ConfigurationClassPostProcessor.class.getName())) {
       return Caller.CONFIGURATION_CLASSES;

@@ -157,7 +157,7 @@ public final class Refresh {
    *
    * @param proceeds false once a rejection requires another round, which takes over the rest
    */
-  void recreate(Consumer<Rejection> rejections, BooleanSupplier proceeds) {
+  void recreate(Consumer<TargetFailure> rejections, BooleanSupplier proceeds) {
     List<ScopedBean> ordered = new ArrayList<>();
     Set<ScopedBean> visited = new HashSet<>();
     scopedBeans().forEach(bean -> addInOrder(bean, visited, ordered));
@@ -179,7 +179,7 @@ public final class Refresh {
   }
 
   /** Notifies the participants of a change, and of the beans that were recreated since the last. */
-  void announce(Change change, Consumer<Rejection> rejections) {
+  void announce(Change change, Consumer<TargetFailure> rejections) {
     List<Object> instances = List.copyOf(recreated);
     recreated.clear();
     for (Participant participant : participants()) {
@@ -200,10 +200,10 @@ public final class Refresh {
         participant.refresh(keys, instances);
       } catch (RuntimeException failure) {
         rejections.accept(
-            new Rejection(
+            new TargetFailure(
                 new Step(participant.title(), name -> change.names.isEmpty()),
                 causes.isEmpty() ? new TreeSet<>(change.names) : causes,
-                Rejection.reasonFor(failure)));
+                TargetFailure.reasonFor(failure)));
       }
     }
   }

@@ -180,7 +180,7 @@ public final class ScopedBean {
   }
 
   /** Returns the new instance, if one was needed and could be created. */
-  Optional<Object> recreateIfStale(List<ScopedBean> all, Consumer<Rejection> rejections) {
+  Optional<Object> recreateIfStale(List<ScopedBean> all, Consumer<TargetFailure> rejections) {
     SortedSet<String> names = new TreeSet<>(causes);
     causes.clear();
     Optional<Created> old = created;
@@ -206,7 +206,7 @@ public final class ScopedBean {
                 title(),
                 uniform ->
                     hasLookedUp(uniform) || inputs.stream().anyMatch(one -> one.reads(uniform)));
-        rejections.accept(new Rejection(step, names, Rejection.reasonFor(failure)));
+        rejections.accept(new TargetFailure(step, names, TargetFailure.reasonFor(failure)));
       }
     }
     copies.report(names);

@@ -8,6 +8,13 @@ final class StoredCodeException extends IllegalStateException {
     super(property + " " + reason);
   }
 
+  static StoredCodeException withoutGuard(String property) {
+    return new StoredCodeException(
+        property,
+        "could be part of an expression, which the starter cannot check with this version of Spring;"
+            + " upgrade the starter, or list the property in holdfast.config.allow-expressions");
+  }
+
   static StoredCodeException expandedAgain(String property) {
     return new StoredCodeException(
         property,

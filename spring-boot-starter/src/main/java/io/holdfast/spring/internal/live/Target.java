@@ -16,7 +16,7 @@ interface Target {
 
   /**
    * Whether the values that it has rejected should be offered again. While the rejection stands,
-   * each {@link Updater#apply} asks.
+   * each run of the loop asks.
    */
   default boolean mayAcceptNow() {
     return false;

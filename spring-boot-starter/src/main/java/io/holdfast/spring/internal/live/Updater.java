@@ -1,17 +1,20 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.core.apply.Adapter;
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Rejection;
+import io.holdfast.config.core.apply.Round;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.status.Outcome;
-import io.holdfast.formats.keys.StoredProperty;
-import io.holdfast.formats.rollout.Evidence;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,17 +23,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies a revision in two steps. First each target that it concerns converts and validates the
- * new values. The properties that one rejects keep their previous values everywhere; then the
- * others take effect.
+ * Connects the beans and the Environment of a Spring application to the loop that applies changes.
  */
-public final class Updater {
+public final class Updater implements Adapter {
   private static final System.Logger LOG = System.getLogger(Updater.class.getName());
 
   /** A target that may have missed the changes since these values. */
   private record Late(Target target, Values values) {}
 
   private final StorePropertySource source;
+  private final Findings findings = new Findings();
   private final PropertyEvidence evidence;
   private final StartupCode code;
   private final Contexts contexts = new Contexts();
@@ -47,15 +49,17 @@ public final class Updater {
   private volatile boolean applying;
 
   // Those of the thread that applies changes.
-  private final List<Rejection> rejections = new ArrayList<>();
-  private Values offered;
+
+  private Values previous;
+  private Values announced;
+  private Commit pending;
 
   public Updater(ConfigurableEnvironment environment) {
     source = new StorePropertySource(environment);
-    offered = source.current();
+
     sources = new Sources(List.of(environment), source);
     code = new StartupCode(source.lookups);
-    evidence = new PropertyEvidence(source, () -> sources);
+    evidence = new PropertyEvidence(source, () -> sources, findings);
   }
 
   public StorePropertySource source() {
@@ -64,6 +68,10 @@ public final class Updater {
 
   public PropertyEvidence evidence() {
     return evidence;
+  }
+
+  public Findings findings() {
+    return findings;
   }
 
   public Contexts contexts() {
@@ -83,11 +91,10 @@ public final class Updater {
     return sources.referencesOf(text);
   }
 
-  /** Sets the first values. {@code requestApply} has {@link #apply} called again. */
+  /** Sets the first values. {@code requestApply} runs the loop again. */
   public void startWith(ConfigSnapshot first, Runnable requestApply) {
     wake = requestApply;
-    offered = new Values(first, NameOrder.of(sources.environment().getPropertySources()));
-    source.publish(offered);
+    source.publish(new Values(first, NameOrder.of(sources.environment().getPropertySources())));
     evidence.startWith(first);
   }
 
@@ -132,159 +139,172 @@ public final class Updater {
     wake.run();
   }
 
-  /** Applies what is valid of a snapshot. Called by one thread at a time. */
-  public Outcome apply(ConfigSnapshot snapshot) {
-    Values before = source.current();
-    List<Rejection> known = List.copyOf(rejections);
-    Set<String> required = evidence.restartRequired();
-    boolean retries = known.stream().anyMatch(one -> one.target().mayAcceptNow());
-    if (retries) {
-      rejections.clear();
-    }
-    applying =
-        retries
-            || snapshot.revision() != offered.snapshot.revision()
-            || !snapshot.differences(offered.snapshot).isEmpty();
+  @Override
+  public void inContext(Runnable steps) {
+    previous = source.current();
+    announced = previous;
     try {
       refresh.progress.applying(true);
-      List<Target> all = contexts.targets();
-      if (applying) {
-        offer(offered.changedTo(snapshot), all);
-      }
-      applying = false;
-      catchUp();
+      // This examines new beans, which must not happen under the lock.
+      contexts.targets();
+      steps.run();
     } finally {
       applying = false;
       refresh.progress.idle();
     }
-    evidence.conclude(rejections, snapshot);
-    listeners.applied(before, source.current());
-    Map<String, String> reasons = listeners.failures();
-    for (Rejection rejection : rejections) {
-      reasons.put(rejection.title(), rejection.reason());
-      if (!known.contains(rejection)) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "{0} rejected the change of {1}: {2}",
-            rejection.target().title(),
-            String.join(", ", rejection.names()),
-            rejection.reason());
-      }
-    }
-    evidence.restartRequired().stream()
-        .filter(name -> !required.contains(name))
-        .forEach(
-            name ->
-                LOG.log(
-                    System.Logger.Level.WARNING,
-                    "restart required for {0}: it was read at startup by {1}. For live updates,"
-                        + " inject a Live<T>. "
-                        + Evidence.RESTART_SETTINGS,
-                    name,
-                    evidence.of(name).detail()));
-    return new Outcome(reasons, evidence.restartRequired(), reasons.isEmpty(), reasons.isEmpty());
   }
 
-  /** Updates the beans that were created during a change. */
-  private void catchUp() {
-    for (Late one = late.poll(); one != null; one = late.poll()) {
-      synchronized (beanLock) {
-        Change change = new Change(sources, one.values, source.current());
-        commit(change, prepare(change, List.of(one.target)));
-      }
-    }
-    refresh.recreate(rejections::add, () -> true);
-    refresh.announce(new Change(sources, source.current(), source.current()), rejections::add);
-  }
-
-  private void offer(Values next, List<Target> all) {
-    if (!rejections.isEmpty()) {
-      Change news = new Change(sources, offered, next);
-      // One rejection may be the result of another, so all are tried again together.
-      if (rejections.stream()
-          .anyMatch(
-              one ->
-                  !Collections.disjoint(one.names(), news.names)
-                      || !news.effectsOn(one.target()).isEmpty())) {
-        rejections.clear();
-      }
-    }
-    offered = next;
-    Values previous = source.current();
-    // Each further round holds back more properties. One after a setter's failure restores the
-    // other beans.
-    Set<String> held;
-    Values announced = previous;
-    do {
-      held = heldNames();
-      Map<String, Optional<StoredProperty>> kept =
-          held.stream().collect(Collectors.toMap(name -> name, previous.snapshot::property));
-      Values candidate =
-          held.isEmpty()
-              ? next
-              : next.changedTo(next.snapshot.with(next.snapshot.revision(), kept));
-      if (takesEffect(new Change(sources, source.current(), candidate), all, held)
-          && refresh.isEnabled()) {
-        refresh.announce(new Change(sources, announced, candidate), rejections::add);
-        announced = candidate;
-      }
-    } while (!held.equals(heldNames()));
-  }
-
-  /** Returns false if further properties have been rejected. */
-  private boolean takesEffect(Change change, List<Target> all, Set<String> held) {
+  @Override
+  public void exclusively(Runnable steps) {
     synchronized (beanLock) {
-      List<Update> updates = prepare(change, all);
-      if (!held.equals(heldNames())) {
-        return false;
-      }
+      steps.run();
+    }
+  }
+
+  /** A properties bean is validated by comparing a new object with the one that a commit sets. */
+  @Override
+  public boolean preparesDuringCommit() {
+    return false;
+  }
+
+  private Values valuesOf(Snapshots snapshots) {
+    return source.current().changedTo(snapshots.byStore().values().iterator().next());
+  }
+
+  @Override
+  public Runnable prepare(Snapshots published, Snapshots candidate, Round round) {
+    applying = true;
+    Change change = new Change(sources, source.current(), valuesOf(candidate));
+    for (String name : change.names) {
+      change
+          .after
+          .find(name)
+          .flatMap(value -> source.provenance().refusalWithoutGuard(name, value))
+          .ifPresent(
+              refusal ->
+                  reject(
+                      round,
+                      new TargetFailure(
+                          new Refresh.Step("the expression guard", any -> false),
+                          new TreeSet<>(Set.of(name)),
+                          refusal.getMessage())));
+    }
+    Prepared prepared = new Prepared(change, contexts.targets(), round);
+    return () -> {
       evidence.changing(change);
       refresh.progress.applying(false);
       source.publish(change.after);
-      commit(change, updates);
-      refresh.progress.applying(true);
-    }
-    refresh.recreate(rejections::add, () -> held.equals(heldNames()));
-    return held.equals(heldNames());
+      pending = prepared;
+    };
   }
 
-  private Set<String> heldNames() {
-    return rejections.stream().flatMap(one -> one.names().stream()).collect(Collectors.toSet());
+  @Override
+  public Commit takeCommit(Snapshots committed, Snapshots published) {
+    return pending;
   }
 
-  private List<Update> prepare(Change change, List<Target> candidates) {
-    List<Update> updates = new ArrayList<>();
-    for (Target target : candidates) {
-      Update update = new Update(source, target, change);
-      if (!update.effects.isEmpty() && succeeds(update, () -> target.prepare(update))) {
-        updates.add(update);
+  /** The validated updates of some targets. */
+  private final class Prepared implements Commit {
+    private final Change change;
+    private final List<Update> updates = new ArrayList<>();
+
+    Prepared(Change change, List<Target> targets, Round round) {
+      this.change = change;
+      for (Target target : targets) {
+        Update update = new Update(source, target, change);
+        if (!update.effects.isEmpty() && succeeds(update, () -> target.prepare(update), round)) {
+          updates.add(update);
+        }
       }
     }
-    return updates;
+
+    @Override
+    public void set(Round round) {
+      run(round);
+      refresh.progress.applying(true);
+    }
+
+    void run(Round round) {
+      // Fields need not be volatile: a thread that sees a new object must see all of its state.
+      VarHandle.releaseFence();
+      updates.forEach(
+          update -> succeeds(update, () -> update.actions.forEach(Runnable::run), round));
+      evidence.add(updates);
+      refresh.committed(change, updates);
+      updates.clear();
+    }
+
+    @Override
+    public void recreate(Round round) {
+      refresh.recreate(failure -> reject(round, failure), round::isFinal);
+      if (round.isFinal() && refresh.isEnabled()) {
+        refresh.announce(
+            new Change(sources, announced, change.after), failure -> reject(round, failure));
+        announced = change.after;
+      }
+    }
   }
 
-  private void commit(Change change, List<Update> updates) {
-    // Fields need not be volatile: a thread that sees a new object must see all of its state.
-    VarHandle.releaseFence();
-    updates.forEach(update -> succeeds(update, () -> update.actions.forEach(Runnable::run)));
-    evidence.add(updates);
-    refresh.committed(change, updates);
+  /** Also updates the beans that were created during the change. */
+  @Override
+  public Outcome conclude(Snapshots before, Snapshots after, Round round) {
+    applying = false;
+    Values current = source.current();
+    for (Late one = late.poll(); one != null; one = late.poll()) {
+      synchronized (beanLock) {
+        new Prepared(new Change(sources, one.values, current), List.of(one.target), round)
+            .run(round);
+      }
+    }
+    refresh.recreate(failure -> reject(round, failure), () -> true);
+    refresh.announce(new Change(sources, current, current), failure -> reject(round, failure));
+    evidence.conclude(current.snapshot);
+    listeners.applied(previous, current);
+    Map<String, String> failures = listeners.failures();
+    return new Outcome(failures, Set.of(), failures.isEmpty(), failures.isEmpty());
   }
 
-  private boolean succeeds(Update update, Runnable step) {
+  private boolean succeeds(Update update, Runnable step, Round round) {
     try {
       step.run();
       return true;
     } catch (RuntimeException failure) {
-      rejections.add(Rejection.of(update, failure));
+      reject(round, TargetFailure.of(update, failure));
       return false;
     }
+  }
+
+  private void reject(Round round, TargetFailure failure) {
+    Target target = failure.target();
+    Rejection.Inputs inputs =
+        new Rejection.Inputs() {
+          @Override
+          public Set<String> changedBetween(Snapshots before, Snapshots after) {
+            return new Change(sources, valuesOf(before), valuesOf(after))
+                .effectsOn(target).stream()
+                    .flatMap(effect -> effect.causes().stream())
+                    .collect(Collectors.toSet());
+          }
+
+          @Override
+          public boolean mayAcceptNow() {
+            return target.mayAcceptNow();
+          }
+        };
+    round.reject(
+        new Rejection(
+            failure.title(),
+            target.title(),
+            failure.names(),
+            failure.reason(),
+            failure.reason(),
+            inputs));
   }
 
   /** Notifies the application's listeners of what has changed since the last call. */
   public void notifyListeners(ApplicationEventPublisher events) {
     Map<String, String> failures = listeners.failures();
-    listeners.announce(events, evidence.restartRequired());
+    listeners.announce(events, findings.restartRequired());
     if (!failures.equals(listeners.failures())) {
       wake.run();
     }

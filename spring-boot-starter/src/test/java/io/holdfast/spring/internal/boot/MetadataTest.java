@@ -27,7 +27,11 @@ class MetadataTest {
     StringJoiner json = new StringJoiner(",\n", "{\"properties\": [\n", "\n]}\n");
     for (ConfigSetting setting :
         EnumSet.complementOf(
-            EnumSet.of(ConfigSetting.MORE, ConfigSetting.ORDINAL, ConfigSetting.DRIVER_PREFIX))) {
+            EnumSet.of(
+                ConfigSetting.MORE,
+                ConfigSetting.ORDINAL,
+                ConfigSetting.PASSIVE_INTERCEPTORS,
+                ConfigSetting.DRIVER_PREFIX))) {
       json.add(
           entry(
               setting.key(),

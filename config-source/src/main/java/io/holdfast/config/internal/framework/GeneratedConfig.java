@@ -1,5 +1,6 @@
-package io.holdfast.config.internal.schema;
+package io.holdfast.config.internal.framework;
 
+import io.holdfast.config.core.status.PrivateParts;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  * runtime of the mappings that only the build reads. It has a method for each prefix, which
  * compares the next segment with string constants, so the names are found by trying those.
  */
-final class GeneratedConfig {
+public final class GeneratedConfig {
   private static final String NAME = "io.quarkus.runtime.generated.Config";
   private static final String ITERATOR = "io.quarkus.runtime.configuration.NameIterator";
   private static final String ROOT_METHOD = "isMapped";
@@ -38,7 +40,26 @@ final class GeneratedConfig {
   /** With underscores for hyphens, as Quarkus 3.33 names them and 3.20 does not. */
   private final Map<String, Method> methods = new HashMap<>();
 
-  GeneratedConfig(ClassLoader loader) throws ClassNotFoundException {
+  /** Finds the class. In dev mode and in tests, only the application's class loader has it. */
+  public static GeneratedConfig of(ClassLoader ofQuarkus) throws ClassNotFoundException {
+    try {
+      return new GeneratedConfig(ofQuarkus);
+    } catch (ClassNotFoundException ofApplication) {
+      return new GeneratedConfig(Thread.currentThread().getContextClassLoader());
+    }
+  }
+
+  static void probe(ClassLoader quarkus) {
+    PrivateParts.find(
+        "Quarkus", "some build-time properties are not recognized", () -> of(quarkus).root());
+  }
+
+  private Method root() throws NoSuchMethodException {
+    return Optional.ofNullable(methods.get(ROOT_METHOD))
+        .orElseThrow(() -> new NoSuchMethodException(ROOT_METHOD));
+  }
+
+  private GeneratedConfig(ClassLoader loader) throws ClassNotFoundException {
     generated = Class.forName(NAME, false, loader);
     for (Method method : generated.getDeclaredMethods()) {
       methods.put(method.getName().replace('-', '_'), method);
@@ -46,10 +67,10 @@ final class GeneratedConfig {
   }
 
   /** The configuration classes that are not mappings, which earlier releases of Quarkus have. */
-  List<Class<?>> legacyRoots() {
+  public List<Class<?>> legacyRoots(Predicate<Class<?>> isRoot) {
     return Stream.of(generated.getDeclaredFields())
         .<Class<?>>map(Field::getType)
-        .filter(type -> !type.isInterface() && QuarkusMappings.rootOf(type).isPresent())
+        .filter(type -> !type.isInterface() && isRoot.test(type))
         .toList();
   }
 
@@ -58,17 +79,16 @@ final class GeneratedConfig {
    *
    * @param whole selects the prefixes that are returned as {@code prefix.*}, without their names
    */
-  List<String> names(Predicate<String> whole) throws IOException, ReflectiveOperationException {
-    if (!methods.containsKey(ROOT_METHOD)) {
-      throw new NoSuchMethodException(ROOT_METHOD);
-    }
+  public List<String> names(Predicate<String> whole)
+      throws IOException, ReflectiveOperationException {
+
     Search search =
         new Search(
             segments(),
             Class.forName(ITERATOR, false, generated.getClassLoader()).getConstructor(String.class),
             whole,
             new ArrayList<>());
-    search(methods.get(ROOT_METHOD), "", search);
+    search(root(), "", search);
     return search.names();
   }
 

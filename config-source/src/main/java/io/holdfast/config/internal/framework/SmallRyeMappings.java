@@ -1,17 +1,15 @@
-package io.holdfast.config.inject;
+package io.holdfast.config.internal.framework;
 
+import io.holdfast.config.core.status.PrivateParts;
 import io.smallrye.config.ConfigMappingClassMapper;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
-import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -19,30 +17,37 @@ import java.util.stream.Stream;
  * make one anew hands it out before anybody has checked it, and drops those of other prefixes; so
  * its two steps are called one by one here.
  */
-record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) {
+public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) {
   /** Empty for a release that has other steps. */
-  static Optional<SmallRyeMappings> of(SmallRyeConfig config) {
-    try {
-      Method build =
-          SmallRyeConfig.class.getDeclaredMethod("buildMappings", SmallRyeConfigBuilder.class);
-      Method all = SmallRyeConfig.class.getDeclaredMethod("getMappings");
-      build.setAccessible(true);
-      all.setAccessible(true);
-      return Optional.of(new SmallRyeMappings(config, build, all));
-    } catch (NoSuchMethodException | InaccessibleObjectException otherRelease) {
-      return Optional.empty();
-    }
+  public static Optional<SmallRyeMappings> of(SmallRyeConfig config) {
+    return PrivateParts.find(
+        Frameworks.SMALLRYE,
+        "changes of config mappings are rejected until a restart",
+        () ->
+            new SmallRyeMappings(
+                config,
+                PrivateParts.method(
+                    SmallRyeConfig.class, "buildMappings", SmallRyeConfigBuilder.class),
+                getter()));
+  }
+
+  private static Method getter() throws NoSuchMethodException {
+    return PrivateParts.method(SmallRyeConfig.class, "getMappings");
+  }
+
+  /** Returns the mappings of a Config, by class and prefix. */
+  public static Map<?, ?> registeredIn(SmallRyeConfig config) throws ReflectiveOperationException {
+    return (Map<?, ?>) getter().invoke(config);
   }
 
   /** Whether the Config has an object of this class, and so knows its defaults for this prefix. */
-  boolean has(ValuePoint.Group group) {
+  public boolean has(Class<?> type, String prefix) {
     return call(all).values().stream()
-        .anyMatch(byPrefix -> group.type().isInstance(unwrapped(byPrefix.get(group.prefix()))));
+        .anyMatch(byPrefix -> type.isInstance(unwrapped(byPrefix.get(prefix))));
   }
 
-  /** The application's mappings and classes of properties that the Config hands out. */
-  Set<ValuePoint> registered() {
-    Set<ValuePoint> groups = new HashSet<>();
+  /** Passes the class and the prefix of each object that the Config hands out. */
+  public void forEach(BiConsumer<Class<?>, String> action) {
     call(all)
         .forEach(
             (type, byPrefix) ->
@@ -50,38 +55,42 @@ record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) {
                     (prefix, held) -> {
                       Object made = unwrapped(held);
                       // A class of properties is registered under a generated interface.
-                      Class<?> declared = type.isInstance(made) ? type : made.getClass();
-                      if (!Mappings.isOfQuarkus(declared)
-                          && ValuePoint.group(declared).isPresent()) {
-                        groups.add(new ValuePoint.Group(declared, prefix));
-                      }
+                      action.accept(type.isInstance(made) ? type : made.getClass(), prefix);
                     }));
-    return groups;
   }
+
+  /** A new object, and what makes the Config hand it out. */
+  public record Made(Object value, Runnable publication) {}
 
   /**
    * Makes the object from the present properties. Unknown properties do not count: they may belong
-   * to a mapping with a longer prefix, and {@link IgnoredProperties} reports the others.
-   *
-   * @param publish whether the Config hands it out from then on, unless the check throws
+   * to a mapping with a longer prefix.
    */
   @SuppressWarnings("removal") // The only form that all supported releases have.
-  Object make(ValuePoint.Group group, Consumer<Object> check, boolean publish) {
+  public Made make(Class<?> type, String prefix) {
     SmallRyeConfigBuilder builder =
         new SmallRyeConfigBuilder()
-            .withMapping(group.type(), group.prefix())
-            .withMappingIgnore(group.prefix().isEmpty() ? "**" : group.prefix() + ".**");
-    boolean known = has(group);
-    if (!known) {
+            .withMapping(type, prefix)
+            .withMappingIgnore(prefix.isEmpty() ? "**" : prefix + ".**");
+    if (!has(type, prefix)) {
       addDefaults(builder);
     }
     Map<Class<?>, Map<String, Object>> built = call(build, builder);
-    Object made = unwrapped(built.values().iterator().next().get(group.prefix()));
-    check.accept(made);
-    if (publish || !known) {
-      built.forEach((type, byPrefix) -> call(all).merge(type, byPrefix, SmallRyeMappings::joined));
-    }
-    return made;
+    return new Made(
+        unwrapped(built.values().iterator().next().get(prefix)),
+        () ->
+            built.forEach(
+                (one, byPrefix) -> call(all).merge(one, byPrefix, SmallRyeMappings::joined)));
+  }
+
+  static void probe() {
+    PrivateParts.find(
+        Frameworks.SMALLRYE,
+        "a Live of a config mapping needs that mapping to be injected directly too",
+        () ->
+            named(
+                SmallRyeConfig.class.getDeclaredMethod("getDefaultValues").getReturnType(),
+                "addDefaults"));
   }
 
   /** The first step of SmallRye's own registration. Its types differ between releases. */

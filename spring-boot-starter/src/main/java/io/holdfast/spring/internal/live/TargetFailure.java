@@ -19,13 +19,13 @@ import org.springframework.validation.FieldError;
  * @param names the stored properties that keep their previous values
  * @param reason never contains a value, which Spring's own messages do
  */
-record Rejection(Target target, SortedSet<String> names, String reason) {
+record TargetFailure(Target target, SortedSet<String> names, String reason) {
   private static final int NAMES_MAX = 5;
 
-  static Rejection of(Update update, RuntimeException failure) {
+  static TargetFailure of(Update update, RuntimeException failure) {
     SortedSet<String> names = new TreeSet<>();
     update.effects.forEach(effect -> names.addAll(effect.causes()));
-    return new Rejection(update.target, names, reasonFor(failure));
+    return new TargetFailure(update.target, names, reasonFor(failure));
   }
 
   /** Starts with a property, as rollouts expect. */

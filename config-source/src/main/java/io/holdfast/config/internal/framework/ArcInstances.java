@@ -1,5 +1,6 @@
-package io.holdfast.config.inject;
+package io.holdfast.config.internal.framework;
 
+import io.holdfast.config.core.status.PrivateParts;
 import jakarta.decorator.Decorator;
 import jakarta.interceptor.Interceptor;
 import java.lang.reflect.Field;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * Finds the interceptors and decorators of a bean on Quarkus. They cannot be intercepted
  * themselves, so their instances are taken from the subclass that Quarkus generates for the bean.
  */
-final class ArcInstances {
+public final class ArcInstances {
   private static final String INTERNALS = "io.quarkus.arc.impl.Intercept";
 
   /** The instance fields that a class declares, accessible. */
@@ -28,22 +29,35 @@ final class ArcInstances {
 
   private ArcInstances() {}
 
+  /** Checks that the classes of this loader hold interceptors as the search expects. */
+  static void probe(ClassLoader quarkus) {
+    PrivateParts.find(
+        "Quarkus",
+        "the configuration fields of interceptors are not updated",
+        () -> {
+          PrivateParts.field(
+              Class.forName(INTERNALS + "edMethodMetadata", false, quarkus), "chain");
+          return PrivateParts.field(
+              Class.forName(INTERNALS + "orInvocation", false, quarkus), "interceptorInstance");
+        });
+  }
+
   /**
    * Passes the bean and each of its interceptors and decorators, with the class that declares it.
    */
-  static void forEach(Object bean, BiConsumer<Object, Class<?>> action) {
+  public static void forEach(Object bean, BiConsumer<Object, Class<?>> action) {
     action.accept(bean, declaredClass(bean));
     if (bean.getClass().isSynthetic()) {
       searchFields(bean, action);
     }
   }
 
-  static boolean isInterceptorOrDecorator(Class<?> type) {
+  public static boolean isInterceptorOrDecorator(Class<?> type) {
     return type.isAnnotationPresent(Interceptor.class) || type.isAnnotationPresent(Decorator.class);
   }
 
   /** Intercepted beans and abstract decorators are instances of generated subclasses. */
-  static Class<?> declaredClass(Object instance) {
+  public static Class<?> declaredClass(Object instance) {
     Class<?> type = instance.getClass();
     Class<?> parent = type.getSuperclass();
     boolean generated =

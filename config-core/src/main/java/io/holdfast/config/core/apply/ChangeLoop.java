@@ -1,0 +1,241 @@
+package io.holdfast.config.core.apply;
+
+import io.holdfast.config.core.status.Outcome;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Applies changes: prepare, hold back what is rejected, publish, commit, report.
+ *
+ * <p>One thread at a time calls {@link #apply}. It releases this object's lock during a commit, so
+ * that another thread can publish later changes while a setter is slow.
+ */
+@SuppressWarnings("ReferenceEquality") // Comparing the contents of snapshots would take long.
+public final class ChangeLoop {
+  /**
+   * The state after a change.
+   *
+   * @param offered what the stores have
+   * @param accepted what the targets have
+   */
+  public record Result(Snapshots offered, Snapshots accepted, Outcome outcome) {}
+
+  private final Adapter adapter;
+  private final Findings findings;
+  private final Supplier<Snapshots> latest;
+  private final Runnable requestPublication;
+  private final List<Rejection> standing = new ArrayList<>();
+  private Snapshots offered;
+  private Snapshots published;
+  private Snapshots committed;
+
+  /** Has the previous values of the properties that are held back. */
+  private Snapshots fallback;
+
+  /** What the targets had before the current change, and get again if they refuse it. */
+  private Snapshots baseline;
+
+  private boolean needsValidation;
+  private boolean needsCommit;
+  private volatile boolean committing;
+
+  /**
+   * Creates the loop of an application that has started with the given values.
+   *
+   * @param latest returns what the stores have now
+   * @param requestPublication makes another thread call {@link #publishDuringCommit}
+   */
+  public ChangeLoop(
+      Adapter adapter,
+      Findings findings,
+      Snapshots first,
+      Supplier<Snapshots> latest,
+      Runnable requestPublication) {
+    this.adapter = adapter;
+    this.findings = findings;
+    this.latest = latest;
+    this.requestPublication = requestPublication;
+    offered = first;
+    published = first;
+    committed = first;
+    fallback = first;
+    baseline = first;
+  }
+
+  /** Notes that the stores have new values. Does not block. */
+  public void arrived() {
+    if (committing && adapter.preparesDuringCommit()) {
+      requestPublication.run();
+    }
+  }
+
+  /** Lets lookups see the latest valid values, if the targets are still busy with earlier ones. */
+  public synchronized void publishDuringCommit() {
+    if (committing) {
+      adapter.inContext(this::publishWhatIsValid);
+    }
+  }
+
+  /** Applies what is valid of the latest values, and reports the result. */
+  public void apply(Consumer<Result> report) {
+    adapter.inContext(
+        () -> {
+          Snapshots before = begin();
+          Attempt attempt;
+          do {
+            attempt = new Attempt();
+            attempt.run();
+          } while (attempt.mustBeUndone());
+          report.accept(attempt.conclude(before));
+        });
+  }
+
+  private synchronized Snapshots begin() {
+    baseline = committed;
+    if (!standing.isEmpty()) {
+      retry(offered, one -> one.inputs().mayAcceptNow());
+    }
+    return committed;
+  }
+
+  private void publishWhatIsValid() {
+    Snapshots next = latest.get();
+    if (next != offered) {
+      retry(next, one -> false);
+      offered = next;
+      needsValidation = true;
+    }
+    // Each further round holds back more properties, so this ends.
+    while (needsValidation) {
+      Set<String> held = unitsOf(standing);
+      Snapshots candidate = offered.keeping(held, fallback);
+      Round round = new Round(held);
+      Runnable publication = adapter.prepare(published, candidate, round);
+      if (round.isFinal()) {
+        // A target may refuse a previous value beside a new one. Then the new one is undone too.
+        round.rejections.replaceAll(
+            one -> one.alsoHolding(one.inputs().changedBetween(baseline, candidate)));
+        Set<String> undone = unitsOf(round.rejections);
+        undone.removeAll(held);
+        fallback = fallback.keeping(undone, baseline);
+      }
+      standing.addAll(round.rejections);
+      if (round.isFinal()) {
+        publication.run();
+        published = candidate;
+        fallback = candidate;
+        needsValidation = false;
+        needsCommit = true;
+      }
+    }
+  }
+
+  /** Drops the rejections whose inputs change, also because another rejection is dropped. */
+  private void retry(Snapshots next, Predicate<Rejection> inAnyCase) {
+    List<Rejection> dropped = new ArrayList<>();
+    while (!standing.isEmpty()) {
+      Snapshots tried = offered.keeping(unitsOf(dropped), fallback);
+      Set<String> changed =
+          tried.changedIn(next).stream().map(Rejection::unit).collect(Collectors.toSet());
+      List<Rejection> concerned =
+          standing.stream()
+              .filter(
+                  one ->
+                      inAnyCase.test(one)
+                          || one.units().anyMatch(changed::contains)
+                          || (!changed.isEmpty()
+                              && !one.inputs().changedBetween(tried, next).isEmpty()))
+              .toList();
+      if (concerned.isEmpty()) {
+        return;
+      }
+      standing.removeAll(concerned);
+      dropped.addAll(concerned);
+      needsValidation = true;
+    }
+  }
+
+  private static Set<String> unitsOf(List<Rejection> rejections) {
+    Set<String> units = new HashSet<>();
+    rejections.forEach(one -> one.units().forEach(units::add));
+    return units;
+  }
+
+  /** One commit, with the state at its beginning: later changes may be published meanwhile. */
+  private final class Attempt {
+    private Optional<Adapter.Commit> commit = Optional.empty();
+    private Snapshots stored;
+    private List<Rejection> rejected;
+    private Round round;
+
+    void run() {
+      try {
+        adapter.exclusively(
+            () -> {
+              start();
+              commit.ifPresent(one -> one.set(round));
+            });
+        commit.ifPresent(one -> one.recreate(round));
+      } finally {
+        committing = false;
+      }
+    }
+
+    private void start() {
+      synchronized (ChangeLoop.this) {
+        publishWhatIsValid();
+        stored = offered;
+        rejected = new ArrayList<>(standing);
+        round = new Round(unitsOf(standing));
+        if (needsCommit) {
+          commit = Optional.of(adapter.takeCommit(committed, published));
+          committed = published;
+          needsCommit = false;
+          committing = true;
+          if (latest.get() != offered) {
+            arrived();
+          }
+        }
+      }
+    }
+
+    boolean mustBeUndone() {
+      if (round.isFinal()) {
+        return false;
+      }
+      synchronized (ChangeLoop.this) {
+        Set<String> refused = unitsOf(round.rejections);
+        standing.addAll(round.rejections);
+        fallback = fallback.keeping(refused, baseline);
+        if (latest.get() != stored) {
+          baseline = committed.keeping(refused, baseline);
+        }
+        // What has arrived since may already correct the refused values.
+        offered = stored;
+        needsValidation = true;
+        return true;
+      }
+    }
+
+    Result conclude(Snapshots before) {
+      synchronized (ChangeLoop.this) {
+        Outcome others = adapter.conclude(before, committed, round);
+        rejected.addAll(round.rejections);
+        if (standing.addAll(round.rejections)) {
+          offered = stored;
+        }
+        return new Result(
+            stored,
+            committed,
+            findings.conclude(rejected, others, stored.revision(), before.changedIn(committed)));
+      }
+    }
+  }
+}

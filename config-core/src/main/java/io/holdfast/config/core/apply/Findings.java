@@ -1,0 +1,137 @@
+package io.holdfast.config.core.apply;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.formats.rollout.Evidence;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Records which changes are rejected and which need a restart, logs them, and gives the evidence
+ * for them. One thread at a time updates it, and any thread may read it.
+ */
+public final class Findings {
+  private static final System.Logger LOG = Loggers.named("Findings");
+
+  private record Reader(String title, BooleanSupplier isStale) {}
+
+  /** By property and reader, the code that has read an earlier value and will not read again. */
+  private final Map<String, Map<Object, Reader>> stale = new ConcurrentHashMap<>();
+
+  private Set<String> logged = Set.of();
+  private volatile List<Rejection> rejections = List.of();
+
+  /**
+   * Notes that some code has read a changed property only once. Its first read counts.
+   *
+   * @param isStale whether it has another value than the present one; asked after each change
+   */
+  public void readOnce(String name, Object reader, String title, BooleanSupplier isStale) {
+    if (isStale.getAsBoolean()) {
+      stale
+          .computeIfAbsent(name, first -> new ConcurrentHashMap<>())
+          .putIfAbsent(reader, new Reader(title, isStale));
+    }
+  }
+
+  /** Forgets the readers of a property, for an adapter that finds them again at each change. */
+  public void forgetReaders(String name) {
+    stale.remove(name);
+  }
+
+  /** Returns what still has an earlier value of the property, sorted. */
+  public List<String> staleReadersOf(String name) {
+    return stale.getOrDefault(name, Map.of()).values().stream()
+        .map(Reader::title)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  public Set<String> restartRequired() {
+    return new TreeSet<>(stale.keySet());
+  }
+
+  /** Returns the targets of the matching rejections, sorted. */
+  public List<String> rejecting(Predicate<Rejection> matches) {
+    return rejections.stream().filter(matches).map(Rejection::target).distinct().sorted().toList();
+  }
+
+  /** Returns the evidence for a property that is rejected or needs a restart. */
+  public Optional<Evidence> evidenceOf(String name) {
+    List<String> targets = rejecting(one -> one.holds(name));
+    if (!targets.isEmpty()) {
+      return Optional.of(new Evidence(name, Evidence.State.REJECTED, String.join(", ", targets)));
+    }
+    return Optional.of(staleReadersOf(name))
+        .filter(readers -> !readers.isEmpty())
+        .map(readers -> new Evidence(name, Evidence.State.STARTUP, String.join(", ", readers)));
+  }
+
+  Outcome conclude(List<Rejection> standing, Outcome others, long revision, Set<String> changed) {
+    Map<String, String> known = byTitle(Rejection::reason);
+    rejections = List.copyOf(standing);
+    Map<String, String> reasons = byTitle(Rejection::reason);
+    reasons.forEach(
+        (title, reason) -> {
+          if (!reason.equals(known.remove(title))) {
+            LOG.log(
+                System.Logger.Level.WARNING,
+                "{0} keeps its previous value; the value of revision {1} is rejected: {2}",
+                title,
+                Long.toString(revision),
+                reason);
+          }
+        });
+    if (reasons.isEmpty()) {
+      known
+          .keySet()
+          .forEach(
+              title ->
+                  LOG.log(System.Logger.Level.INFO, "{0} is valid again and up to date", title));
+    }
+    updateRestarts(changed);
+    Map<String, String> published = byTitle(Rejection::published);
+    reasons.putAll(others.rejected());
+    published.putAll(others.published());
+    return new Outcome(
+        reasons,
+        published,
+        logged,
+        standing.isEmpty() && others.complete(),
+        standing.isEmpty() && others.startable());
+  }
+
+  private Map<String, String> byTitle(Function<Rejection, String> text) {
+    Map<String, String> texts = new HashMap<>();
+    rejections.forEach(one -> texts.putIfAbsent(one.title(), text.apply(one)));
+    return texts;
+  }
+
+  private void updateRestarts(Set<String> changed) {
+    stale
+        .values()
+        .forEach(readers -> readers.values().removeIf(one -> !one.isStale().getAsBoolean()));
+    stale.values().removeIf(Map::isEmpty);
+    Set<String> required = restartRequired();
+    for (String name : required) {
+      if (changed.contains(name) || !logged.contains(name)) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "restart required: {0} has changed, but is read only once by {1}. "
+                + Evidence.RESTART_SETTINGS,
+            name,
+            String.join(", ", staleReadersOf(name)));
+      }
+    }
+    logged = required;
+  }
+}

@@ -1,0 +1,35 @@
+package io.holdfast.config.core.apply;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The properties that have changed last, whose evidence health checks and reports show.
+ * Thread-safe.
+ *
+ * @param <T> what an adapter notes about each
+ */
+public final class RecentChanges<T> {
+  public static final int MAX = 100;
+
+  private final Map<String, T> notes = new LinkedHashMap<>();
+
+  public synchronized void add(String name, T note) {
+    notes.remove(name);
+    notes.put(name, note);
+    if (notes.size() > MAX) {
+      notes.remove(notes.keySet().iterator().next());
+    }
+  }
+
+  /** Removes a property, unless it has changed again and has another note. */
+  public synchronized void remove(String name, T note) {
+    notes.remove(name, note);
+  }
+
+  /** Returns a copy, sorted by name. */
+  public synchronized Map<String, T> all() {
+    return new TreeMap<>(notes);
+  }
+}

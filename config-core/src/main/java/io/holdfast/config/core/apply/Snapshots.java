@@ -1,0 +1,81 @@
+package io.holdfast.config.core.apply;
+
+import io.holdfast.config.core.LiveStore;
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One snapshot of each store that an application reads. Immutable. */
+public record Snapshots(Map<LiveStore, ConfigSnapshot> byStore) {
+  public static final Snapshots NONE = new Snapshots(Map.of());
+
+  public ConfigSnapshot of(LiveStore store) {
+    return byStore.get(store);
+  }
+
+  /** Returns these snapshots, with later ones for some stores. */
+  public Snapshots with(Map<LiveStore, ConfigSnapshot> later) {
+    if (later.isEmpty()) {
+      return this;
+    }
+    Map<LiveStore, ConfigSnapshot> all = new HashMap<>(byStore);
+    all.putAll(later);
+    return new Snapshots(all);
+  }
+
+  /** Returns the highest revision. */
+  public long revision() {
+    long highest = 0;
+    for (ConfigSnapshot snapshot : byStore.values()) {
+      highest = Math.max(highest, snapshot.revision());
+    }
+    return highest;
+  }
+
+  /** Returns the properties that have another value there, or another place in their document. */
+  public Set<String> changedIn(Snapshots other) {
+    Set<String> names = new HashSet<>();
+    byStore.forEach(
+        (store, own) -> {
+          ConfigSnapshot theirs = other.of(store);
+          for (String name : own.differences(theirs)) {
+            if (own.differsIn(name, theirs) || !own.orderOf(name).equals(theirs.orderOf(name))) {
+              names.add(name);
+            }
+          }
+        });
+    return names;
+  }
+
+  /** Returns whether the other snapshots list the same property names. */
+  public boolean hasNamesOf(Snapshots other) {
+    for (Map.Entry<LiveStore, ConfigSnapshot> own : byStore.entrySet()) {
+      ConfigSnapshot theirs = other.of(own.getKey());
+      for (String name : own.getValue().differences(theirs)) {
+        if (own.getValue().isListed(name) != theirs.isListed(name)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Returns these snapshots, with some {@link Rejection#unit units} as they were earlier. */
+  Snapshots keeping(Set<String> units, Snapshots earlier) {
+    if (units.isEmpty()) {
+      return this;
+    }
+    Map<LiveStore, ConfigSnapshot> all = new HashMap<>(byStore);
+    all.replaceAll(
+        (store, own) ->
+            own.with(
+                own.revision(),
+                own.differences(earlier.of(store)).stream()
+                    .filter(name -> units.contains(Rejection.unit(name)))
+                    .collect(Collectors.toMap(name -> name, earlier.of(store)::property))));
+    return new Snapshots(all);
+  }
+}

@@ -1,0 +1,76 @@
+package io.holdfast.config.core.keys;
+
+import io.holdfast.driver.KeyValue;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which lost keys of a layer are replaced by those that the store has now. It compares
+ * properties, because the same ones can be written as a document, or under another spelling.
+ */
+final class Refill {
+  private final Layers layers;
+  private final KeyReader reader;
+  private final List<KeyValue> lost;
+  private final List<KeyValue> stored;
+
+  Refill(Layers layers, List<KeyValue> lost, List<KeyValue> stored) {
+    this.layers = layers;
+    this.lost = lost;
+    this.stored = stored;
+    reader = new KeyReader(layers, true, Stream.concat(lost.stream(), stored.stream()).toList());
+  }
+
+  /** Returns the lost keys that stay in effect, with their content types. */
+  List<KeyValue> remaining() {
+    Map<Long, Set<String>> byRevision = new HashMap<>();
+    Set<String> written = new HashSet<>();
+    for (KeyValue key : stored) {
+      Set<String> names = propertiesOf(key);
+      written.addAll(names);
+      byRevision.computeIfAbsent(key.modRevision(), first -> new HashSet<>()).addAll(names);
+    }
+    Set<String> missed = new HashSet<>();
+    Set<String> staying = new HashSet<>();
+    for (KeyValue key : lost) {
+      Set<String> names = propertiesOf(key);
+      missed.addAll(names);
+      if (stored.isEmpty() || !names.stream().allMatch(name -> isIn(written, name))) {
+        staying.add(key.key().asUtf8());
+      }
+    }
+    stored.forEach(key -> staying.remove(key.key().asUtf8()));
+    boolean whole =
+        byRevision.values().stream()
+            .anyMatch(
+                names -> {
+                  long replaced = names.stream().filter(missed::contains).count();
+                  long others = written.size() - names.size();
+                  return replaced > 1 && 2 * replaced > missed.size() + others;
+                });
+    return whole
+        ? List.of()
+        : lost.stream()
+            .filter(key -> staying.contains(KeyReader.ownerOf(key.key().asUtf8())))
+            .toList();
+  }
+
+  /** The comma-separated form of a list and its elements replace each other. */
+  private boolean isIn(Set<String> written, String name) {
+    return written.contains(name)
+        || written.contains(layers.dialect().root(name))
+        || written.contains(layers.dialect().uniform(name + "[0]"));
+  }
+
+  private Set<String> propertiesOf(KeyValue key) {
+    return reader.read(key, List::of).claims().stream()
+        .filter(claim -> claim.property().isListed())
+        .map(claim -> layers.dialect().uniform(claim.name()))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,83 @@
+package io.holdfast.config;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.internal.framework.SmallRyeCalls;
+import java.lang.ref.WeakReference;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * SmallRye Config reads a list or map in two steps: it lists the names, and looks up each. If a
+ * change is published in between, this class gives the lookups the snapshot of the listing.
+ * Thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality") // An overlay changes the snapshot, and not its revision.
+final class CollectionReads {
+  /** Bounds how long an idle thread keeps a replaced snapshot in memory. */
+  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The last listing of one thread. */
+  private static final class Listing {
+    volatile ConfigSnapshot snapshot;
+    private long nanos;
+
+    synchronized void set(ConfigSnapshot listed) {
+      snapshot = listed;
+      nanos = System.nanoTime();
+    }
+
+    synchronized boolean expire() {
+      if (System.nanoTime() - nanos > KEPT_NANOS) {
+        snapshot = null;
+      }
+      return snapshot == null;
+    }
+  }
+
+  /** Owns the listings, because the threads of a server must not keep an application's classes. */
+  private final Map<Thread, Listing> listings = Collections.synchronizedMap(new WeakHashMap<>());
+
+  @SuppressWarnings("ThreadLocalUsage") // Each store needs its own state.
+  private final ThreadLocal<WeakReference<Listing>> own = new ThreadLocal<>();
+
+  /** Notes that this thread lists the names of a snapshot. */
+  void listed(ConfigSnapshot snapshot) {
+    Listing listing = ofThread();
+    if (listing == null) {
+      listing = new Listing();
+      listings.put(Thread.currentThread(), listing);
+      own.set(new WeakReference<>(listing));
+    }
+    listing.set(snapshot);
+  }
+
+  private Listing ofThread() {
+    WeakReference<Listing> reference = own.get();
+    return reference == null ? null : reference.get();
+  }
+
+  /** Returns the snapshot in which this thread is to look up a name. */
+  ConfigSnapshot snapshotFor(String name, ConfigSnapshot current) {
+    Listing listing = ofThread();
+    ConfigSnapshot listed = listing == null ? null : listing.snapshot;
+    if (listed == null || listed == current || listing.expire()) {
+      return current;
+    }
+    return switch (SmallRyeCalls.current()) {
+      case MAP -> listed;
+      // Some releases try the comma-separated form before they list the names.
+      case LIST -> name.endsWith("]") ? listed : current;
+      case SINGLE_VALUE -> {
+        listing.snapshot = null;
+        yield current;
+      }
+    };
+  }
+
+  /** Releases the snapshots that no lookup can still need. */
+  void expire() {
+    listings.values().forEach(Listing::expire);
+  }
+}

@@ -1,0 +1,125 @@
+package io.holdfast.config.inject;
+
+import io.holdfast.config.core.apply.Rejection;
+import io.holdfast.config.core.apply.Round;
+import io.holdfast.config.core.status.Outcome;
+import io.holdfast.formats.keys.Secrets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Turns the exceptions of one round into rejections, whose reasons contain no value. */
+final class TargetFailures {
+  private static final String HIDDEN = "***";
+  private static final int NAMES_MAX = 5;
+
+  /** Shorter values are replaced only where they stand in quotes: they occur in any sentence. */
+  private static final int DISTINCT_LENGTH = 6;
+
+  private static final int CHANGED_NAMES_MAX = 20;
+
+  private final Function<String, Optional<String>> values;
+  private final Set<String> changed;
+  private final Round round;
+
+  /**
+   * @param values looks up the new value of a property
+   * @param changed the properties that this round changes
+   */
+  TargetFailures(Function<String, Optional<String>> values, Set<String> changed, Round round) {
+    this.values = values;
+    this.changed = changed;
+    this.round = round;
+  }
+
+  boolean holdsBack(String name) {
+    return round.holdsBack(name);
+  }
+
+  /** Rejects the changed properties among those that a target is made from, and returns them. */
+  Set<String> report(String target, Set<String> madeFrom, Throwable failure) {
+    Set<String> names = changed.stream().filter(madeFrom::contains).collect(Collectors.toSet());
+    if (names.isEmpty()) {
+      names = among(changed, madeFrom);
+    }
+    String shown =
+        names.stream().sorted().limit(CHANGED_NAMES_MAX).collect(Collectors.joining(", "));
+    String published =
+        "cannot apply the change" + (names.isEmpty() ? "" : " of " + shown) + Outcome.SEE_LOG;
+    round.reject(
+        new Rejection(
+            target,
+            target,
+            names,
+            reason(failure, madeFrom),
+            published,
+            (before, after) -> among(before.changedIn(after), madeFrom)));
+    return names;
+  }
+
+  /** Returns the names that are among the inputs, or entries of their maps and lists. */
+  static Set<String> among(Set<String> names, Set<String> inputs) {
+    return names.stream()
+        .filter(
+            name ->
+                inputs.contains(name)
+                    || IntStream.range(1, name.length())
+                        .anyMatch(
+                            end ->
+                                ".[".indexOf(name.charAt(end)) >= 0
+                                    && inputs.contains(name.substring(0, end))))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Converters quote the value, or any part of it. Known values are removed from the message; if a
+   * secret is involved, only the names of properties are kept.
+   */
+  private String reason(Throwable failure, Set<String> madeFrom) {
+    String message = Objects.toString(failure.getMessage(), "");
+    List<String> texts = madeFrom.stream().flatMap(name -> values.apply(name).stream()).toList();
+    if (message.isEmpty()
+        || Secrets.isName(message)
+        || Secrets.isIn(message)
+        || madeFrom.stream().anyMatch(Secrets::isName)
+        || texts.stream().anyMatch(Secrets::isIn)) {
+      String names =
+          madeFrom.stream()
+              .filter(name -> !name.isEmpty() && message.contains(name + " "))
+              // A name that nothing defines may be a part of a password with "${" in it.
+              .filter(name -> Secrets.isName(name) || values.apply(name).isPresent())
+              .sorted()
+              .limit(NAMES_MAX)
+              .collect(Collectors.joining(", "));
+      return failure.getClass().getSimpleName()
+          + (names.isEmpty() ? "" : " for " + names)
+          + (message.isEmpty() ? "" : "; the message is hidden, as it may contain a secret");
+    }
+    return withoutValues(message, texts);
+  }
+
+  private static String withoutValues(String message, List<String> texts) {
+    List<String> longestFirst =
+        texts.stream()
+            .flatMap(text -> Stream.concat(Stream.of(text), Stream.of(text.split(",", -1))))
+            .map(String::strip)
+            .filter(text -> !text.isEmpty())
+            .distinct()
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .toList();
+    String result = message;
+    for (String text : longestFirst) {
+      result =
+          text.length() < DISTINCT_LENGTH
+              ? result.replace('"' + text + '"', '"' + HIDDEN + '"')
+              : result.replace(text, HIDDEN);
+    }
+    return result;
+  }
+}

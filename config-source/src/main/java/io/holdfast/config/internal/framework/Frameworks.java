@@ -1,0 +1,35 @@
+package io.holdfast.config.internal.framework;
+
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * Probes at startup the non-public parts that would otherwise be missed only when they are needed.
+ */
+public final class Frameworks {
+  static final String SMALLRYE = "SmallRye Config";
+
+  private Frameworks() {}
+
+  /**
+   * Probes the implementation of a Config.
+   *
+   * @param visible whether the classes of SmallRye Config are visible to this library
+   */
+  public static void probe(Config config, boolean visible) {
+    if (SmallRyeInterceptors.isA(config, "SmallRyeConfig")) {
+      SmallRyeInterceptors.of(config);
+      if (visible) {
+        SmallRyeMappings.probe();
+      }
+    }
+  }
+
+  /** Probes the Quarkus of this class loader. */
+  public static void probeQuarkus(ClassLoader loader) {
+    ArcInstances.probe(loader);
+    // A native image has no class files, so the generated class is of no use there.
+    if (System.getProperty("org.graalvm.nativeimage.imagecode") == null) {
+      GeneratedConfig.probe(loader);
+    }
+  }
+}

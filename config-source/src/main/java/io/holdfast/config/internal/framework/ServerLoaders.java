@@ -1,0 +1,50 @@
+package io.holdfast.config.internal.framework;
+
+import io.holdfast.config.core.status.PrivateParts;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the class loaders of Open Liberty and WildFly. */
+public final class ServerLoaders {
+  private ServerLoaders() {}
+
+  public static boolean isOfLiberty(ClassLoader loader) {
+    return loader.getClass().getName().startsWith("com.ibm.ws.classloading.");
+  }
+
+  /** Returns the name of a module's loader, such as {@code WebModule:shop#front.war}, or "". */
+  public static String libertyKey(ClassLoader loader) {
+    boolean hasKey =
+        Stream.of(loader.getClass().getMethods()).anyMatch(one -> one.getName().equals("getKey"));
+    if (!hasKey && !loader.getClass().getSimpleName().equals("AppClassLoader")) {
+      return "";
+    }
+    return PrivateParts.find(
+            "Open Liberty",
+            "each module of an EAR counts as an instance of its own",
+            () -> {
+              Method key = loader.getClass().getMethod("getKey");
+              key.setAccessible(true);
+              return String.valueOf(key.invoke(loader));
+            })
+        .orElse("");
+  }
+
+  /**
+   * Returns whether WildFly has unloaded the module of a loader; empty if it does not show that.
+   */
+  public static Optional<Boolean> isUnloadedByWildFly(ClassLoader loader) {
+    return PrivateParts.find(
+        "WildFly",
+        "a failed deployment keeps its connection to the store until the server restarts",
+        () -> {
+          Object module = loader.getClass().getMethod("getModule").invoke(loader);
+          Method owner = module.getClass().getMethod("getModuleLoader");
+          Method find =
+              PrivateParts.method(owner.getReturnType(), "findLoadedModuleLocal", String.class);
+          Object name = module.getClass().getMethod("getName").invoke(module);
+          return !module.equals(find.invoke(owner.invoke(module), name));
+        });
+  }
+}

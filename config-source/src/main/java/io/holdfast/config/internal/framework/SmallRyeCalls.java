@@ -1,0 +1,57 @@
+package io.holdfast.config.internal.framework;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Finds out from the call stack whether SmallRye Config is assembling a list or a map. */
+public final class SmallRyeCalls {
+  private static final int FRAMES_MAX = 200;
+  private static final Pattern OF_MAP =
+      Pattern.compile("getMap(Indexed)?Values|lambda.convertMapValues.*");
+  private static final Pattern OF_LIST =
+      Pattern.compile("get(Indexed)?(Optional)?Values|(lambda.)?convertValues.*");
+
+  /** What the calling thread is looking up. */
+  public enum Kind {
+    MAP,
+    LIST,
+    SINGLE_VALUE
+  }
+
+  private SmallRyeCalls() {}
+
+  /** Examines the stack of the calling thread. */
+  public static Kind current() {
+    List<StackWalker.StackFrame> frames =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(
+                all ->
+                    all.limit(FRAMES_MAX)
+                        .filter(one -> one.getClassName().startsWith("io.smallrye.config."))
+                        .toList());
+    Kind kind = Kind.SINGLE_VALUE;
+    String called = "";
+    for (StackWalker.StackFrame frame : frames) {
+      String method = frame.getMethodName();
+      if (OF_MAP.matcher(method).matches()) {
+        return Kind.MAP;
+      } else if (OF_LIST.matcher(method).matches()
+          || (called.equals("getConfigValue") && takesClass(frame))) {
+        kind = Kind.LIST;
+      }
+      called = method;
+    }
+    return kind;
+  }
+
+  /**
+   * A lookup by class reads values itself only for an array, and otherwise passes on a converter.
+   */
+  private static boolean takesClass(StackWalker.StackFrame frame) {
+    try {
+      return frame.getDescriptor().startsWith("(Ljava/lang/String;Ljava/lang/Class;)");
+    } catch (UnsupportedOperationException inNativeImage) {
+      return false;
+    }
+  }
+}

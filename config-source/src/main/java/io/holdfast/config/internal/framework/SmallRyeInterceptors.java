@@ -1,0 +1,112 @@
+package io.holdfast.config.internal.framework;
+
+import io.holdfast.config.core.status.PrivateParts;
+import io.holdfast.config.internal.RuntimeSettings;
+import io.holdfast.formats.keys.ProfileNames;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+
+/** Lists the interceptors of a SmallRye Config, by name: Open Liberty hides its classes. */
+public final class SmallRyeInterceptors {
+  /** Their interceptors concern only the runtime's own settings. */
+  private static final Pattern PLATFORM =
+      Pattern.compile("io\\.(smallrye|quarkus(?!\\.(sample|workshop)))\\..*");
+
+  private static final String SMALLRYE = "io.smallrye.config";
+
+  private SmallRyeInterceptors() {}
+
+  /**
+   * The interceptors of a Config.
+   *
+   * @param custom the class names of those that are not the platform's
+   * @param expands whether one of them expands property expressions
+   */
+  public record Chain(List<String> custom, boolean expands) {}
+
+  /** Returns the interceptors of a Config; empty if this release does not show them. */
+  public static Optional<Chain> of(Config config) {
+    return PrivateParts.find(
+        Frameworks.SMALLRYE,
+        "the schema checks no values",
+        () -> {
+          List<String> custom = new ArrayList<>();
+          boolean expands = false;
+          for (Object interceptor : chain(config)) {
+            if (!isStandard(interceptor)) {
+              // The name of a lambda's class differs between JVMs.
+              custom.add(interceptor.getClass().getName().replaceFirst("\\$\\$Lambda.*", ""));
+            }
+            expands |=
+                isA(interceptor, "ExpressionConfigSourceInterceptor")
+                    && PrivateParts.read(interceptor, "enabled").equals(true);
+          }
+          return new Chain(custom, expands);
+        });
+  }
+
+  static boolean isA(Object object, String simpleName) {
+    return Stream.<Class<?>>iterate(object.getClass(), type -> type != null, Class::getSuperclass)
+        .anyMatch(type -> type.getName().equals(SMALLRYE + "." + simpleName));
+  }
+
+  /** The functions that give the other name of a property, for relocations and fallbacks. */
+  @SuppressWarnings("unchecked") // The field is declared so.
+  public static List<Function<String, String>> renamings(Config config)
+      throws ReflectiveOperationException {
+    List<Function<String, String>> renamings = new ArrayList<>();
+    for (Object interceptor : chain(config)) {
+      if (isA(interceptor, "AbstractMappingConfigSourceInterceptor")) {
+        renamings.add((Function<String, String>) PrivateParts.read(interceptor, "mapping"));
+      }
+    }
+    return renamings;
+  }
+
+  private static List<Object> chain(Config config) throws ReflectiveOperationException {
+    List<Object> chain = new ArrayList<>();
+    Class<?> context =
+        Class.forName(
+            SMALLRYE + ".ConfigSourceInterceptorContext",
+            false,
+            config.getClass().getClassLoader());
+    Object sources = PrivateParts.read(config, "configSources");
+    for (Object link = PrivateParts.read(sources, "interceptorChain");
+        context.isInstance(link);
+        link = PrivateParts.read(link, "next")) {
+      chain.add(PrivateParts.read(link, "interceptor"));
+    }
+    return chain;
+  }
+
+  private static boolean isStandard(Object interceptor) throws ReflectiveOperationException {
+    if (!isA(interceptor, "AbstractMappingConfigSourceInterceptor")
+        || !interceptor.getClass().getPackageName().equals(SMALLRYE)) {
+      return interceptor.getClass().getName().equals("io.holdfast.config.internal.StoreInterceptor")
+          || isOfPlatform(interceptor);
+    }
+    // Anybody can create SmallRye's interceptors for relocation, with a function or a map.
+    Object function = PrivateParts.read(interceptor, "mapping");
+    for (Field captured : function.getClass().getDeclaredFields()) {
+      if (captured.getType() == Map.class
+          && function.getClass().getPackageName().equals(SMALLRYE)) {
+        return ((Map<?, ?>) PrivateParts.read(function, captured.getName()))
+            .keySet().stream()
+                .map(Object::toString)
+                .allMatch(name -> ProfileNames.isMarked(name) || RuntimeSettings.isOne(name));
+      }
+    }
+    return isOfPlatform(function);
+  }
+
+  private static boolean isOfPlatform(Object object) {
+    return PLATFORM.matcher(object.getClass().getName()).matches();
+  }
+}

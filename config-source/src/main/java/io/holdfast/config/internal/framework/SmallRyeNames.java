@@ -1,0 +1,227 @@
+package io.holdfast.config.internal.framework;
+
+import io.holdfast.config.core.status.PrivateParts;
+import io.smallrye.config.SmallRyeConfig;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * SmallRye Config caches the names of all properties, and finds lists and maps by them. One cache
+ * cannot serve threads that see different revisions, so this class replaces its collections with
+ * views. Loaded only where SmallRye is present. Thread-safe.
+ */
+public final class SmallRyeNames {
+  /** The collections of a filled cache, in the order of its fields. */
+  public record Names(List<Object> collections) {}
+
+  private final Object cache;
+  private final List<Field> fields;
+  private final List<Object> views = new ArrayList<>();
+
+  private SmallRyeNames(Config config, Supplier<Names> ofThread, Runnable invalidate)
+      throws ReflectiveOperationException {
+    cache = PrivateParts.read(PrivateParts.read(config, "configSources"), "propertyNames");
+    fields =
+        Stream.of(holderOf(cache).getClass().getDeclaredFields())
+            .filter(SmallRyeNames::isCollection)
+            .toList();
+    for (Field field : fields) {
+      field.setAccessible(true);
+      int index = views.size();
+      Supplier<Object> collection = () -> ofThread.get().collections().get(index);
+      views.add(
+          field.getType() == Map.class
+              ? new ListsView(collection)
+              : new NamesView(collection, invalidate));
+    }
+    emptyCopy();
+    PrivateParts.method(cache.getClass(), "latest");
+  }
+
+  /**
+   * Finds the cache of a Config; empty if it has none that this class knows.
+   *
+   * @param ofThread returns the result of {@link #list} for the values that the calling thread sees
+   * @param invalidate is called when the application asks for the latest names
+   */
+  public static Optional<SmallRyeNames> of(
+      Config config, Supplier<Names> ofThread, Runnable invalidate) {
+    return hasCache(config)
+        ? probe(() -> new SmallRyeNames(config, ofThread, invalidate))
+        : Optional.empty();
+  }
+
+  private static <T> Optional<T> probe(Callable<T> access) {
+    return PrivateParts.find(
+        Frameworks.SMALLRYE, "a lookup of a list or map can fail while its size changes", access);
+  }
+
+  private static boolean hasCache(Config config) {
+    return config instanceof SmallRyeConfig
+        && Stream.of(SmallRyeConfig.class.getMethods())
+            .anyMatch(one -> one.getName().equals("getLatestPropertyNames"));
+  }
+
+  /** Without the views, gives all threads the names that this one sees. */
+  public static void renewForAllThreads(Config config) {
+    if (hasCache(config)) {
+      ((SmallRyeConfig) config).getLatestPropertyNames();
+    }
+  }
+
+  private static boolean isCollection(Field field) {
+    return Set.of("names", "secretNames", "indexed").contains(field.getName());
+  }
+
+  /** Newer releases keep the collections in a record, and older ones in the cache itself. */
+  private static Object holderOf(Object cache) throws ReflectiveOperationException {
+    return PrivateParts.read(cache, "names") instanceof AtomicReference<?> newer
+        ? newer.get()
+        : cache;
+  }
+
+  /**
+   * Installs the views, which newer releases drop when the application asks for the latest names.
+   */
+  @SuppressWarnings("unchecked") // The reference gets another instance of the class that it holds.
+  public boolean install(Runnable ifAbsent) {
+    return probe(
+            () -> {
+              Object holder = holderOf(cache);
+              if (fields.get(0).get(holder) instanceof NamesView) {
+                return true;
+              }
+              ifAbsent.run();
+              if (PrivateParts.read(cache, "names") instanceof AtomicReference<?> newer) {
+                ((AtomicReference<Object>) newer)
+                    .set(constructorOf(holder).newInstance(views.toArray()));
+              } else {
+                for (int index = 0; index < fields.size(); index++) {
+                  fields.get(index).set(cache, views.get(index));
+                }
+              }
+              return true;
+            })
+        .isPresent();
+  }
+
+  /** Asks all sources for their names, in a cache that no other thread reads. */
+  public Names list() {
+    try {
+      Object fresh = emptyCopy();
+      PrivateParts.method(fresh.getClass(), "latest").invoke(fresh);
+      List<Object> collections = new ArrayList<>();
+      for (Field field : fields) {
+        collections.add(field.get(holderOf(fresh)));
+      }
+      return new Names(collections);
+    } catch (ReflectiveOperationException ofSource) {
+      throw new IllegalStateException("the property names cannot be listed", ofSource);
+    }
+  }
+
+  /** Calls the constructor again, with the arguments that the cache has kept in its fields. */
+  private Object emptyCopy() throws ReflectiveOperationException {
+    Constructor<?> constructor = constructorOf(cache);
+    List<Object> arguments = new ArrayList<>();
+    for (Class<?> parameter : constructor.getParameterTypes()) {
+      Field kept =
+          Stream.of(cache.getClass().getDeclaredFields())
+              .filter(field -> field.getType() == parameter && !isCollection(field))
+              .findFirst()
+              .orElseThrow(() -> new NoSuchFieldException(parameter.getName()));
+      arguments.add(PrivateParts.read(cache, kept.getName()));
+    }
+    return constructor.newInstance(arguments.toArray());
+  }
+
+  private static Constructor<?> constructorOf(Object instance) {
+    Constructor<?> constructor = instance.getClass().getDeclaredConstructors()[0];
+    constructor.setAccessible(true);
+    return constructor;
+  }
+
+  /**
+   * Older releases refill their cache in place, which only invalidates what is behind this view.
+   */
+  private static final class NamesView extends AbstractSet<Object> {
+    private final Supplier<Object> names;
+    private final Runnable invalidate;
+
+    NamesView(Supplier<Object> names, Runnable invalidate) {
+      this.names = names;
+      this.invalidate = invalidate;
+    }
+
+    @Override
+    public Iterator<Object> iterator() {
+      return Collections.<Object>unmodifiableSet((Set<?>) names.get()).iterator();
+    }
+
+    @Override
+    public int size() {
+      return ((Set<?>) names.get()).size();
+    }
+
+    /** SmallRye would take an empty cache for one that it has to fill. */
+    @Override
+    public boolean isEmpty() {
+      return false;
+    }
+
+    @Override
+    public void clear() {
+      invalidate.run();
+    }
+
+    @Override
+    public boolean add(Object name) {
+      return false;
+    }
+
+    @Override
+    public boolean remove(Object name) {
+      return false;
+    }
+  }
+
+  /** The elements of each list. */
+  private static final class ListsView extends AbstractMap<Object, Object> {
+    private final Supplier<Object> lists;
+
+    ListsView(Supplier<Object> lists) {
+      this.lists = lists;
+    }
+
+    @Override
+    public Object get(Object list) {
+      return ((Map<?, ?>) lists.get()).get(list);
+    }
+
+    @Override
+    public Set<Map.Entry<Object, Object>> entrySet() {
+      return new HashMap<Object, Object>((Map<?, ?>) lists.get()).entrySet();
+    }
+
+    @Override
+    public Object computeIfAbsent(Object list, Function<? super Object, ?> discarded) {
+      return discarded.apply(list);
+    }
+  }
+}
