@@ -5,7 +5,7 @@
 build_programs() {
   local example
   if [ ! -f "$cache/debian.tar" ]; then
-    mmdebstrap --quiet --variant=essential --include=passwd bookworm "$cache/part.tar"
+    mmdebstrap --quiet --variant=essential --include=libstdc++6,passwd bookworm "$cache/part.tar"
     mv "$cache/part.tar" "$cache/debian.tar"
   fi
   [ "${HOLDFAST_BUILD:-}" = never ] ||
