@@ -184,8 +184,9 @@ class JourneyIT {
   void aRolloutRestartsTheInstancesAndAFailedStartReachesOnlyOne(Example example) {
     Supervisor supervisor = new Supervisor(journey.application(example));
     String good = journey.propose(example, "workers=12");
+    // A report that an earlier step has left behind would count as a missing instance.
     journey.editor.run(
-        "until [ $(holdfast rollout status %s | grep -c '^supervised.* waiting') = 3 ]; do sleep 1; done"
+        "until [ \"$(holdfast rollout status %s | grep ' waiting' | cut -c 1-3 | xargs)\" = 'sup sup sup' ]; do sleep 1; done"
             .formatted(good));
     String options = "--restart --stages 1,100% --bake 1s";
     assertEquals(

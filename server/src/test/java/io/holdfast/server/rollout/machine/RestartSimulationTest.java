@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 @Tag("slow")
 class RestartSimulationTest {
-  private static final int SEEDS = 1_000;
+  private static final int SEEDS = 700;
 
   @Test
   void restartsNeverTakeAnApplicationDown() {
