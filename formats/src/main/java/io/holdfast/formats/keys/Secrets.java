@@ -34,7 +34,7 @@ public final class Secrets {
 
   /** These do so only at the end of the name, before an index at most. */
   private static final String LAST_WORDS =
-      "(?:%s|%s|salt|pepper|dsn|hmac|mnemonic|webhook(?:[._/-]?ur[li])?|(?:^|[._/-])(?:pw|psk|creds))"
+      "(?:%s|%s|bindpw|storepass|keypass|salt|pepper|dsn|hmac|mnemonic|webhook(?:[._/-]?ur[li])?|(?:^|[._/-])(?:pw|psk|creds))"
               .formatted(KEY, AUTH)
           + "(?:\\[\\d{1,9}])?";
 

@@ -58,7 +58,7 @@ final class ApplicationCreation {
     }
     List<ApprovalRule> rules = administration.rollouts().approvalRules();
     Plans.misspelling(store, keys.root(), keys.application()).ifPresent(output::complain);
-    users.writePasswords();
+    users.writePasswords(output::complain);
     // This is the first change, because only the attempt shows whether the members have a key.
     if (encrypted) {
       encrypt(hasValues);

@@ -127,7 +127,10 @@ final class ApplicationDeleteCommand implements Callable<Integer> {
       publish(rollouts, new Draft(DRAFT, keys.target(), override.message(), values, true));
     }
     parts.delete();
-    store.explain("Application " + name + " deleted.\n");
+    store.explain(
+        "Application "
+            + name
+            + " deleted. Delete its password files too, or application create reuses them.\n");
     return 0;
   }
 
@@ -160,7 +163,7 @@ final class ApplicationDeleteCommand implements Callable<Integer> {
           "nothing is deleted yet: the draft " + DRAFT + " needs approval",
           "Have someone else run holdfast draft approve "
               + draft
-              + ", then run this command again.");
+              + ", then run this command again. Any change to the values requires a new approval.");
     }
     rollouts.start(draft, Plan.AT_ONCE);
   }

@@ -112,7 +112,11 @@ final class ApplicationParts {
                     "encryption rule " + own,
                     () -> administration.encryption().stop(Bytes.utf8(own))));
     if (!lines.isEmpty()) {
-      lines.add("history" + (keepRevisions ? "" : ", with a compaction of the whole store"));
+      lines.add(
+          "history"
+              + (keepRevisions
+                  ? ""
+                  : ", and the earlier revisions of all keys in the store unless you add --keep-revisions"));
     }
     return lines;
   }

@@ -55,7 +55,21 @@ record InstanceUsers(NewApplication application, Users users) {
   }
 
   /** Precedes {@link #create}, so that an interrupted run leaves no user with a lost password. */
-  void writePasswords() {
+  void writePasswords(Consumer<String> warnings) {
+    for (String profile : application.profiles()) {
+      String user = application.user(profile);
+      application
+          .passwordFile(profile)
+          .filter(file -> Files.exists(file) && users.get(user).isEmpty())
+          .ifPresent(
+              file ->
+                  warnings.accept(
+                      "warning: the new user "
+                          + user
+                          + " gets the existing password in "
+                          + file
+                          + "; if it is that of a deleted application, delete the user and the file, and repeat this command"));
+    }
     application.profiles().stream()
         .flatMap(profile -> application.passwordFile(profile).stream())
         .filter(file -> !Files.exists(file))

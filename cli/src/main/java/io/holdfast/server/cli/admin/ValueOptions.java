@@ -40,12 +40,7 @@ final class ValueOptions {
       Schemas schemas, ApplicationKeys keys, List<String> profiles, Dialect dialect, boolean json) {
     if (expand || isFile()) {
       return schemas.expandedProperties(
-          keys.root(),
-          keys.application(),
-          profiles,
-          reveal,
-          dialect.toString(),
-          !json && !isFile());
+          keys.root(), keys.application(), profiles, reveal, dialect.toString(), !json || isFile());
     }
     return json
         ? schemas.properties(keys.root(), keys.application(), profiles, reveal, dialect.toString())

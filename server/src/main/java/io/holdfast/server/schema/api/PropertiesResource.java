@@ -160,7 +160,7 @@ public class PropertiesResource {
             .addAllProfiles(CommaList.of(Objects.requireNonNullElse(profile, "")))
             .setReveal(reveal)
             .setExpand(expand || file.isPresent())
-            .setMaskEncrypted(maskEncrypted)
+            .setMaskEncrypted(maskEncrypted || file.isPresent())
             .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
     return exchange

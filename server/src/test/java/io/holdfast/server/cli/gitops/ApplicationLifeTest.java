@@ -221,7 +221,9 @@ class ApplicationLifeTest extends GitOpsFixture {
     admin("application delete gone").exits(1).says("no application");
 
     admin("user list").says("gus").omits("gone-");
-    admin("application create gone").exits(0);
+    run(new ApplicationCommand(), "create", "gone", "--password-dir=" + work, ROOT)
+        .exits(0)
+        .says("gone-prod gets the existing password");
     admin("config history gone").exits(0).omits("former");
     admin("draft create again --application=gone --set=a=1 " + editor).exits(5);
     admin("draft create again --application=gone --set=a=1 " + approver).exits(5);
@@ -254,6 +256,11 @@ class ApplicationLifeTest extends GitOpsFixture {
             "${loop}")
         .forEach((key, value) -> put("py" + key, value));
     String show = "config show py --profile=prod ";
+    List.of("ldap.bindpw", "ssl.storepass", "ssl.keypass")
+        .forEach(name -> put("py/" + name, "hunter"));
+    admin(show + "--expand").exits(0).omits("db1");
+    admin(show + "--format=env").exits(0).omits("db1");
+    admin("encryption unmask --application=py --yes").exits(0);
     admin(show + "--format=env")
         .exits(0)
         .says("DB_URL='pg://db1:5432'\n", "login is left out", "loop still", "--reveal")
@@ -261,7 +268,7 @@ class ApplicationLifeTest extends GitOpsFixture {
     admin(show + "--format=properties --reveal").says("login=a hunter\n");
     admin(show + "--format=json").says("\"db.url\": \"pg://db1:5432\"").omits("hunter");
     admin(show + "--expand -w json").says("pg://db1:5432").omits("hunter");
-    admin(show + "--expand").exits(0).omits("db1");
+
     assertEquals(
         "", admin(show + "--format=env " + user("paul", "py", "viewer", "dev")).exits(5).out());
   }
@@ -288,6 +295,7 @@ class ApplicationLifeTest extends GitOpsFixture {
             "a-b",
             "2")
         .forEach((key, value) -> put("sh/" + key, value));
+    admin("encryption unmask --application=sh --yes").exits(0);
     file(
         "env",
         admin("config show sh --format=env")
