@@ -38,8 +38,12 @@ public class StoreHealth implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
+    boolean restarting = RequestedExit.hasBegun();
     HealthCheckResponseBuilder response =
-        HealthCheckResponse.named("holdfast-config").status(!RequestedExit.hasBegun());
+        HealthCheckResponse.named("holdfast-config").status(!restarting);
+    if (restarting) {
+      response.withData("restarting", "a rollout has asked this instance to exit");
+    }
     HealthData.of(following)
         .forEach(
             (name, value) -> {

@@ -30,6 +30,8 @@ final class ApplicationSettings {
           "holdfast.config.driver.followMembers=true",
           "holdfast.config.in-tests=disabled",
           "holdfast.config.in-dev-mode=read-only",
+          "# Where Kubernetes or systemd starts the process again, rollouts can restart it:",
+          "# holdfast.config.restart=exit",
           "# After a failed start, a service can use its last good values, which may be outdated:",
           "# holdfast.config.on-failed-start=last-good");
 

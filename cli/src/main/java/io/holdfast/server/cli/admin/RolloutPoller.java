@@ -77,6 +77,9 @@ final class RolloutPoller implements Restarter.Store {
     if (!line.equals(shown)) {
       store.complain(line);
       shown = line;
+      if (!rollout.state().isActive()) {
+        explained = "";
+      }
     }
     String progress = RolloutFindings.progress(rollout);
     if (!progress.isEmpty() && !progress.equals(explained)) {

@@ -160,6 +160,7 @@ function settings(framework, place, places, {isSecure, hosts}) {
     `holdfast.config.application=${place.application}`, place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`,
     'holdfast.config.report=true', 'holdfast.config.publish-schema=true', 'holdfast.config.local-cache=true', 'holdfast.config.driver.followMembers=true',
     'holdfast.config.in-tests=disabled', 'holdfast.config.in-dev-mode=read-only',
+    '# Where Kubernetes or systemd starts the process again, rollouts can restart it:', '# holdfast.config.restart=exit',
     '# After a failed start, a service can use its last good values, which may be outdated:', '# holdfast.config.on-failed-start=last-good',
   ];
   return lines.flat(2).filter(Boolean).join('\n');
