@@ -78,6 +78,7 @@ public final class Findings {
 
   Outcome conclude(List<Rejection> standing, Outcome others, long revision, Set<String> changed) {
     Map<String, String> known = byTitle(Rejection::reason);
+    List<Rejection> former = rejections;
     rejections = List.copyOf(standing);
     Map<String, String> reasons = byTitle(Rejection::reason);
     reasons.forEach(
@@ -91,12 +92,12 @@ public final class Findings {
                 reason);
           }
         });
-    if (reasons.isEmpty()) {
-      known
-          .keySet()
-          .forEach(
-              title ->
-                  LOG.log(System.Logger.Level.INFO, "{0} is valid again and up to date", title));
+    for (Rejection one : former) {
+      // The title of a rejection that goes on may have changed with its properties.
+      if (known.remove(one.title()) != null
+          && rejecting(other -> other.target().equals(one.target())).isEmpty()) {
+        LOG.log(System.Logger.Level.INFO, "{0} is valid again and up to date", one.title());
+      }
     }
     updateRestarts(changed);
     Map<String, String> published = byTitle(Rejection::published);
