@@ -46,7 +46,7 @@ final class ApplicationCreation {
         new ApplicationSettings(
             application, authenticated, administration.members().list(), access.authority());
     boolean hasValues = keys.ownPrefixes().stream().anyMatch(this::hasValues);
-    InstanceUsers users = new InstanceUsers(application, administration.users());
+    InstanceUsers users = new InstanceUsers(application, administration.users(), store);
     if (authenticated) {
       new ApplicationConflicts(application, administration).check(hasValues);
       users.check(access);
@@ -58,7 +58,7 @@ final class ApplicationCreation {
     }
     List<ApprovalRule> rules = administration.rollouts().approvalRules();
     Plans.misspelling(store, keys.root(), keys.application()).ifPresent(output::complain);
-    users.writePasswords(output::complain);
+    users.writePasswords();
     // This is the first change, because only the attempt shows whether the members have a key.
     if (encrypted) {
       encrypt(hasValues);

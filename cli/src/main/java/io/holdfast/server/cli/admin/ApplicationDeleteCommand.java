@@ -127,10 +127,7 @@ final class ApplicationDeleteCommand implements Callable<Integer> {
       publish(rollouts, new Draft(DRAFT, keys.target(), override.message(), values, true));
     }
     parts.delete();
-    store.explain(
-        "Application "
-            + name
-            + " deleted. Delete its password files too, or application create reuses them.\n");
+    store.explain("Application " + name + " deleted. Delete its password files too.\n");
     return 0;
   }
 

@@ -276,6 +276,9 @@ final class ApplicationParts {
               .get(name)
               .filter(user -> !user.roles().isEmpty() && deletedRoles.containsAll(user.roles()))
               .isPresent()) {
+        if (!name.startsWith(NewApplication.SERVICE_ACCOUNT)) {
+          steps.add(() -> store.put(InstanceUsers.deletedKey(name), ""));
+        }
         add("user " + name, () -> users.delete(name));
       }
     }

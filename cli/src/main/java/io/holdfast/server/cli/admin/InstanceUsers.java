@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Users;
 import io.holdfast.server.cli.access.Access;
@@ -18,7 +19,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The users of a new application's instances, with their password files. */
-record InstanceUsers(NewApplication application, Users users) {
+record InstanceUsers(NewApplication application, Users users, Connection store) {
+  /** Returns the key that marks a user of a deleted application, whose password must not return. */
+  static String deletedKey(String user) {
+    return "holdfast/deleted-users/" + user;
+  }
+
   /** Refuses to give access to an existing user, unless the caller has that user's password. */
   void check(Access access) {
     for (String profile : application.profiles()) {
@@ -31,6 +37,15 @@ record InstanceUsers(NewApplication application, Users users) {
   private void check(Access access, String user, Path file) {
     Optional<String> password =
         Files.exists(file) ? Optional.of(new String(read(user, file))) : Optional.empty();
+    if (password.isPresent()
+        && users.get(user).isEmpty()
+        && store.get(deletedKey(user)).isPresent()) {
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          file
+              + " may hold the password of a deleted application, whose instances could then read this one",
+          "Delete the file, and run this command again.");
+    }
     if (users.get(user).isPresent()
         && (password.isEmpty() || !signsIn(access.as(user, password.get()), user))) {
       throw new CommandFailure(
@@ -55,21 +70,7 @@ record InstanceUsers(NewApplication application, Users users) {
   }
 
   /** Precedes {@link #create}, so that an interrupted run leaves no user with a lost password. */
-  void writePasswords(Consumer<String> warnings) {
-    for (String profile : application.profiles()) {
-      String user = application.user(profile);
-      application
-          .passwordFile(profile)
-          .filter(file -> Files.exists(file) && users.get(user).isEmpty())
-          .ifPresent(
-              file ->
-                  warnings.accept(
-                      "warning: the new user "
-                          + user
-                          + " gets the existing password in "
-                          + file
-                          + "; if it is that of a deleted application, delete the user and the file, and repeat this command"));
-    }
+  void writePasswords() {
     application.profiles().stream()
         .flatMap(profile -> application.passwordFile(profile).stream())
         .filter(file -> !Files.exists(file))
@@ -104,6 +105,9 @@ record InstanceUsers(NewApplication application, Users users) {
     if (file.isPresent()) {
       if (users.get(user).isEmpty()) {
         users.add(user, read(user, file.get()));
+        if (store.get(deletedKey(user)).isPresent()) {
+          store.delete(deletedKey(user));
+        }
       }
       users.grantRole(user, role);
       notes.accept("The password of the user " + user + " is in " + file.get() + ".");

@@ -137,7 +137,10 @@ public final class PreviewOptions {
       if ((atSource.contains(origin.apply(one.key()).asUtf8())
               || atTarget.contains(one.key().asUtf8()))
           && skipped.add(name.apply(one))) {
-        Notes.print(spec, one.key().asUtf8() + " holds a secret and is left out");
+        Notes.print(
+            spec,
+            one.key().asUtf8()
+                + " holds a secret and is left out; set it separately if it is needed");
       }
     }
     List<Change> kept =

@@ -50,7 +50,7 @@ final class Refill {
             .anyMatch(
                 names -> {
                   long replaced = names.stream().filter(missed::contains).count();
-                  long others = written.size() - names.size();
+                  long others = (long) written.size() - names.size();
                   return replaced > 1 && 2 * replaced > missed.size() + others;
                 });
     return whole

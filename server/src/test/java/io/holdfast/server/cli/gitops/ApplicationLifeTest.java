@@ -222,8 +222,11 @@ class ApplicationLifeTest extends GitOpsFixture {
 
     admin("user list").says("gus").omits("gone-");
     run(new ApplicationCommand(), "create", "gone", "--password-dir=" + work, ROOT)
-        .exits(0)
-        .says("gone-prod gets the existing password");
+        .exits(1)
+        .says("password of a deleted application");
+    run(new ApplicationCommand(), "create", "gone", "--password-dir=" + work.resolve("new"), ROOT)
+        .exits(0);
+    assertTrue(store.get("holdfast/deleted-users/gone-prod").isEmpty());
     admin("config history gone").exits(0).omits("former");
     admin("draft create again --application=gone --set=a=1 " + editor).exits(5);
     admin("draft create again --application=gone --set=a=1 " + approver).exits(5);

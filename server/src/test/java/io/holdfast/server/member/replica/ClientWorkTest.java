@@ -185,6 +185,7 @@ class ClientWorkTest {
                     new ApplicationKeys("config/", "shop"),
                     List.of(),
                     Optional.empty(),
+                    false,
                     false)));
   }
 
