@@ -2,6 +2,7 @@ package io.holdfast.harness;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,8 @@ public final class WebhookReceiver implements AutoCloseable {
   public record Message(HttpHeaders headers, String body) {}
 
   private final Queue<Message> messages = new ConcurrentLinkedQueue<>();
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
   public WebhookReceiver() throws IOException {
     server.createContext(

@@ -18,6 +18,7 @@ import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ class WebhookTest extends GitOpsFixture {
   @BeforeEach
   void listen() throws IOException {
     prefix = "config/";
-    receiver = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     receiver.createContext(
         "/",
         exchange -> {
