@@ -42,7 +42,7 @@ class MessageTextTest {
           // They reword or mask the messages of a validator, of picocli and of converters.
           "JsonSchemaRule",
           "WrongCommandLine",
-          "Rejections",
+          "TargetFailures",
           // They skip a warning that equals an earlier one.
           "ConnectionCalls",
           "MemberDiscovery",
