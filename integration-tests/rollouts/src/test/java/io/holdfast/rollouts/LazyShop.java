@@ -1,6 +1,7 @@
 package io.holdfast.rollouts;
 
 import io.holdfast.config.ConfigChanged;
+import io.holdfast.config.ConfigRejected;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -19,6 +20,10 @@ public final class LazyShop {
     @Inject
     @ConfigProperty(name = "workers")
     int workers;
+
+    void rejected(@Observes ConfigRejected rejected) {
+      System.out.println("a new bean has workers: " + workers);
+    }
 
     void changed(@Observes ConfigChanged changed) {
       System.out.println("a new bean has workers: " + workers);
