@@ -216,7 +216,7 @@ class LiveChangeIT {
   }
 
   @Test
-  void anotherStoreAtTheSameAddressReplacesAllValues() throws Exception {
+  void theValuesOfAWipedStoreStayUntilTheirLayerIsDeleted() throws Exception {
     connection.put("config/demo/greeting", "old");
     connection.put("config/demo/harbour/name", "old");
     try (DemoProcess demo =
@@ -227,6 +227,9 @@ class LiveChangeIT {
       store.replace();
       connection.put("config/demo/greeting", "new");
       demo.awaitGreeting("new");
+      awaitChanges(demo, Set.of("greeting"));
+      assertTrue(demo.harbour().contains("old"), demo.harbour());
+      connection.delete("config/demo/greeting");
       awaitChanges(demo, Set.of("greeting", "harbour.name"));
       assertEquals("{\"name\":\"\",\"instance\":\"\",\"berths\":[],\"lights\":{}}", demo.harbour());
     }
