@@ -60,7 +60,9 @@ for part in "${parts[@]}"; do
       if [ "$part" = field ] && [ -n "${BESIDE:-}" ]; then
         other=$(printf '%s:' "$BESIDE"/config-source/target/holdfast-config-source-*.jar)
         echo "with the ConfigSource of $BESIDE:"
-        "$java" -XX:+UseParallelGC -cp "$other$path" io.holdfast.benchmarks.ChangeMeasurement field 2>/dev/null
+        # The container must find the library's beans in one jar only.
+        rest=$(find benchmarks/target/lib -name '*.jar' ! -name 'holdfast-config-source-*' | paste -sd: -)
+        "$java" -XX:+UseParallelGC -cp "${other}benchmarks/target/classes:$rest" io.holdfast.benchmarks.ChangeMeasurement field 2>/dev/null
       fi
       ;;
     start)
