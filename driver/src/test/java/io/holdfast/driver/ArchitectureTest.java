@@ -38,6 +38,7 @@ class ArchitectureTest {
     ROOT,
     ROOT + ".admin",
     ROOT + ".barrier",
+    ROOT + ".coordination",
     ROOT + ".rollout",
     ROOT + ".data",
     ROOT + ".discovery",

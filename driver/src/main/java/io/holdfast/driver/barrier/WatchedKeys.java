@@ -12,6 +12,7 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class WatchedKeys implements WatchListener, AutoCloseable {
   /** Watches until it is closed. */
   static WatchedKeys open(Connection connection, KeyRange range) {
     WatchedKeys opened = new WatchedKeys(connection);
-    Watch watch = connection.watch(WatchRequest.of(range).listingFirst(), opened);
+    Watch watch = RetryingWatch.open(connection, WatchRequest.of(range).listingFirst(), opened);
     opened.watch = Optional.of(watch);
     if (watch.isClosed()) {
       opened.onClosed(Optional.empty());

@@ -10,6 +10,7 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,9 @@ public final class CachedMap<K, V> implements AutoCloseable {
     this.connection = connection;
     this.space = space;
     this.freshness = new Freshness("the cached map of " + space.prefix());
-    this.watch = connection.watch(WatchRequest.of(space.range()).listingFirst(), new Follower());
+    this.watch =
+        RetryingWatch.open(
+            connection, WatchRequest.of(space.range()).listingFirst(), new Follower());
   }
 
   static <K, V> CachedMap<K, V> open(Connection connection, KeySpace<K, V> space) {
@@ -159,7 +162,7 @@ public final class CachedMap<K, V> implements AutoCloseable {
       gone.addAll(unusable.keySet());
       gone.removeIf(listed::contains);
       gone.forEach(this::removed);
-      if (resync.initial()) {
+      if (freshness.revision() == 0) {
         // Nobody has this map yet who could be told; unusable() has them.
         refused.clear();
       }

@@ -15,6 +15,7 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.data.IdempotentWrite.Seen;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.Retries;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -199,9 +200,17 @@ final class QueueHead<T> {
     if (taken.isPresent() || timeoutNanos <= 0) {
       return taken;
     }
+    Retries retries = new Retries(keys.prefix().toString());
     try (QueueSignal bell = new QueueSignal(connection, keys)) {
       while (taken.isEmpty() && bell.await(timeoutNanos - (System.nanoTime() - begin))) {
-        taken = attempt.get();
+        try {
+          taken = attempt.get();
+        } catch (HoldfastException failed) {
+          if (failed.outcomeUnknown() || !Retries.canPass(failed)) {
+            throw failed;
+          }
+          bell.ringAfter(retries.pauseMillis(failed));
+        }
       }
       return taken;
     }

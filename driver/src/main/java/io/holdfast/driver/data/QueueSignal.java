@@ -7,6 +7,8 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.RetryingWatch;
+import io.holdfast.driver.shared.internal.Threads;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,7 @@ final class QueueSignal implements WatchListener, AutoCloseable {
 
   QueueSignal(Connection connection, QueueKeys keys) {
     this.keys = keys;
-    this.watch = connection.watch(WatchRequest.of(keys.all()), this);
+    this.watch = RetryingWatch.open(connection, WatchRequest.of(keys.all()), this);
   }
 
   /**
@@ -41,6 +43,11 @@ final class QueueSignal implements WatchListener, AutoCloseable {
       throw Calls.ended("a consumer of the queue " + keys.prefix(), failure);
     }
     return true;
+  }
+
+  /** Rings after a pause, for another attempt. */
+  void ringAfter(long millis) {
+    Threads.later(millis, rings::release);
   }
 
   @Override

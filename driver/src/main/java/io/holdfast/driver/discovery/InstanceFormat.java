@@ -3,9 +3,9 @@ package io.holdfast.driver.discovery;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.JsonText;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +23,7 @@ final class InstanceFormat {
 
   /** One part of a key, without a slash in it. */
   static String escape(String name) {
-    return URLEncoder.encode(name, StandardCharsets.UTF_8)
-        .replace("+", "%20")
-        .replace("*", "%2A")
-        .replace("%7E", "~");
+    return CoordinationKeys.escape(name);
   }
 
   static Bytes write(ServiceInstance instance) {

@@ -17,6 +17,8 @@ import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.OpenRecipes;
+import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,6 +44,7 @@ final class LeasedRegistration implements Registration {
   private final ServiceInstance instance;
   private final Duration ttl;
   private final ListenerCalls calls;
+  private final OpenRecipes recipes;
   private Optional<Lease> lease = Optional.empty();
   private Optional<Watch> watch = Optional.empty();
   private int leaseNumber;
@@ -73,16 +76,20 @@ final class LeasedRegistration implements Registration {
     this.key = key;
     this.instance = instance;
     this.ttl = ttl;
+    this.recipes = OpenRecipes.of(connection);
     this.calls = new ListenerCalls(listener);
   }
 
   void start() {
     Watch opened =
-        connection.watch(
-            WatchRequest.of(KeyRange.single(key)).listingFirst(), new KeyListener(this));
+        RetryingWatch.open(
+            connection,
+            WatchRequest.of(KeyRange.single(key)).listingFirst(),
+            new KeyListener(this));
     synchronized (this) {
       watch = Optional.of(opened);
     }
+    recipes.add(this, this::close);
     step();
   }
 
@@ -197,10 +204,13 @@ final class LeasedRegistration implements Registration {
       step();
       return;
     }
-    calls.notListed(Failures.known(failure));
+    calls.notListed(Failures.naming(key.toString(), failure));
     calls.deliver();
     if (state != ErrorState.CONNECTION_CLOSED) {
-      Threads.later(PAUSE_MILLIS << Math.min(before, DOUBLINGS_MAX), this::step);
+      // After an outage, the key must be back before the lists give the instance up.
+      long pauseMillis =
+          Math.min(PAUSE_MILLIS << Math.min(before, DOUBLINGS_MAX), ttl.toMillis() / 4);
+      Threads.later(pauseMillis, this::step);
     }
   }
 
@@ -306,6 +316,7 @@ final class LeasedRegistration implements Registration {
       open = watch;
       notifyAll();
     }
+    recipes.remove(this);
     calls.end();
     open.ifPresent(Watch::close);
     try {

@@ -10,7 +10,8 @@ import java.util.Optional;
  * Keep and reuse it: reading it sends no request.
  *
  * <p>While the store is unreachable, the list keeps the last known instances, because they may
- * still be running; see {@link #staleSince()}.
+ * still be running; see {@link #staleSince()}. After an outage in which leases may have expired,
+ * they have one more TTL to register again. A list that the store refuses keeps trying.
  */
 public interface ServiceList extends AutoCloseable {
   /** Returns the current instances in key order; empty until the list is first loaded. */
@@ -30,8 +31,8 @@ public interface ServiceList extends AutoCloseable {
   Optional<ServiceInstance> next();
 
   /**
-   * Returns the instance whose last reported failure is the oldest. Instances that never failed
-   * come first, in round-robin order.
+   * Returns the instance whose last reported failure is the oldest. Instances without a failure in
+   * the last ten seconds come first, in round-robin order.
    */
   Optional<ServiceInstance> leastRecentlyFailed();
 

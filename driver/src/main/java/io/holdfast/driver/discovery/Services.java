@@ -4,12 +4,21 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.Lease;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.TimeToLive;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Service registration and discovery. Immutable and thread-safe; it holds no resources.
@@ -21,16 +30,19 @@ import java.util.Objects;
  */
 public final class Services {
   private static final String DEFAULT_ROOT = "services";
+  private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final System.Logger LOG = System.getLogger(Services.class.getName());
 
   private final Connection connection;
   private final String root;
   private final Duration ttl;
+  private final Optional<String> ownService;
 
-  private Services(Connection connection, String root, Duration ttl) {
+  private Services(Connection connection, String root, Duration ttl, Optional<String> ownService) {
     this.connection = connection;
     this.root = root;
     this.ttl = ttl;
+    this.ownService = ownService;
   }
 
   /** Returns the services under {@code services/}, with leases of {@link Lease#DEFAULT_TTL}. */
@@ -44,7 +56,7 @@ public final class Services {
     if (root.isEmpty()) {
       throw HoldfastException.invalidArgument("the root prefix for services must not be empty");
     }
-    return new Services(connection, root, Lease.DEFAULT_TTL);
+    return new Services(connection, root, Lease.DEFAULT_TTL, Optional.empty());
   }
 
   /**
@@ -53,7 +65,30 @@ public final class Services {
    * @param ttl how long an instance stays listed after its process exits; at least one second
    */
   public Services withTtl(Duration ttl) {
-    return new Services(connection, root, TimeToLive.checked(ttl));
+    return new Services(connection, root, TimeToLive.checked(ttl), ownService);
+  }
+
+  /** Returns a copy that refuses to register instances of any other service. */
+  public Services registeringOnly(String service) {
+    return new Services(connection, root, ttl, Optional.of(service));
+  }
+
+  /** Returns the sorted names of the services that have an instance. Blocks while it reads them. */
+  public List<String> names() {
+    String start = root + "/";
+    try (Stream<KeyValue> all =
+        connection.stream(RangeRequest.of(KeyRange.prefix(start)).keysOnly())) {
+      return all.map(found -> found.key().asUtf8().substring(start.length()))
+          .filter(rest -> rest.indexOf('/') > 0)
+          .map(rest -> rest.substring(0, rest.indexOf('/')))
+          .filter(BROKEN_ESCAPE.asPredicate().negate())
+          .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+          .distinct()
+          .sorted()
+          .toList();
+    } catch (HoldfastException failed) {
+      throw Failures.naming(start, failed);
+    }
   }
 
   /** Registers an instance, and logs when it is not listed. */
@@ -77,6 +112,13 @@ public final class Services {
   public Registration register(
       String service, ServiceInstance instance, RegistrationListener listener) {
     Objects.requireNonNull(listener, "listener");
+    if (ownService.isPresent() && !ownService.get().equals(service)) {
+      throw HoldfastException.invalidArgument(
+          "cannot register as "
+              + service
+              + "; this application registers only as "
+              + ownService.get());
+    }
     Bytes key = prefix(service).concat(Bytes.utf8(InstanceFormat.escape(instance.id())));
     LeasedRegistration registration =
         new LeasedRegistration(connection, key, instance, ttl, listener);
@@ -96,9 +138,10 @@ public final class Services {
   public ServiceList list(String service, ServiceListener listener) {
     Objects.requireNonNull(listener, "listener");
     Bytes prefix = prefix(service);
-    WatchedServiceList list = new WatchedServiceList(connection, prefix, listener);
+    WatchedServiceList list = new WatchedServiceList(connection, prefix, listener, ttl);
     list.follow(
-        connection.watch(WatchRequest.of(KeyRange.prefix(prefix)).listingFirst(), list.watcher()));
+        RetryingWatch.open(
+            connection, WatchRequest.of(KeyRange.prefix(prefix)).listingFirst(), list.watcher()));
     return list;
   }
 

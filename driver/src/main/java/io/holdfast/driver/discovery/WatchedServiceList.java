@@ -9,13 +9,16 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,28 +27,37 @@ import java.util.concurrent.TimeUnit;
 final class WatchedServiceList implements ServiceList {
   private static final System.Logger LOG = System.getLogger(WatchedServiceList.class.getName());
 
+  private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The number grows with each failure, even if the clock does not. */
+  private record Failure(long number, long nanos) {}
+
   private final Connection connection;
   private final Bytes prefix;
   private final ServiceListener listener;
+  private final Duration ttl;
+  private final OpenRecipes recipes;
   private final CountDownLatch listed = new CountDownLatch(1);
   private volatile Optional<Instant> staleSince = Optional.of(Instant.now());
   private volatile List<ServiceInstance> instances = List.of();
   private volatile Optional<Watch> watch = Optional.empty();
 
-  /** When each instance failed last, as a number that grows with each failure. */
-  private final Map<ServiceInstance, Long> failures = new HashMap<>();
+  private final Map<ServiceInstance, Failure> failures = new HashMap<>();
 
   private long failureCount;
   private int turn;
 
-  WatchedServiceList(Connection connection, Bytes prefix, ServiceListener listener) {
+  WatchedServiceList(Connection connection, Bytes prefix, ServiceListener listener, Duration ttl) {
     this.connection = connection;
     this.prefix = prefix;
     this.listener = listener;
+    this.ttl = ttl;
+    this.recipes = OpenRecipes.of(connection);
   }
 
   void follow(Watch opened) {
     watch = Optional.of(opened);
+    recipes.add(this, this::close);
   }
 
   WatchListener watcher() {
@@ -84,18 +96,20 @@ final class WatchedServiceList implements ServiceList {
   @Override
   public synchronized Optional<ServiceInstance> leastRecentlyFailed() {
     List<ServiceInstance> present = instances;
+    failures.values().removeIf(failure -> System.nanoTime() - failure.nanos() >= FAILURE_NANOS);
     long oldest = present.stream().mapToLong(this::lastFailure).min().orElse(0);
     return inTurn(present.stream().filter(one -> lastFailure(one) == oldest).toList());
   }
 
   private long lastFailure(ServiceInstance instance) {
-    return failures.getOrDefault(instance, 0L);
+    Failure last = failures.get(instance);
+    return last == null ? 0 : last.number();
   }
 
   @Override
   public synchronized void reportFailure(ServiceInstance instance) {
     if (instances.contains(instance)) {
-      failures.put(instance, ++failureCount);
+      failures.put(instance, new Failure(++failureCount, System.nanoTime()));
     }
   }
 
@@ -106,19 +120,33 @@ final class WatchedServiceList implements ServiceList {
 
   @Override
   public void close() {
+    recipes.remove(this);
     watch.ifPresent(Watch::close);
   }
 
-  /** Keeps what the keys hold; its calls come one after the other. */
+  /**
+   * Keeps what the keys hold. A long outage is followed by a grace period, in which a key that
+   * disappears may only have lost its lease.
+   */
   private final class Watcher implements WatchListener {
     private final Map<Bytes, ServiceInstance> found = new TreeMap<>();
 
+    /** During the grace period, the keys that were not written since the outage. */
+    private final Set<Bytes> unconfirmed = new HashSet<>();
+
+    /** Those of them that are deleted, and still listed. */
+    private final Set<Bytes> vanished = new HashSet<>();
+
+    private long disconnectedNanos;
+    private int gracePeriods;
+
     @Override
-    public void onEvents(WatchBatch batch) {
+    public synchronized void onEvents(WatchBatch batch) {
       for (WatchEvent event : batch.events()) {
         if (event.type() == WatchEvent.Type.DELETE) {
-          found.remove(event.keyValue().key());
+          deleted(event.keyValue().key());
         } else {
+          unconfirmed.remove(event.keyValue().key());
           read(event.keyValue());
         }
       }
@@ -126,11 +154,11 @@ final class WatchedServiceList implements ServiceList {
     }
 
     @Override
-    public void onResync(WatchResync resync) {
-      found.clear();
+    public synchronized void onResync(WatchResync resync) {
+      connected(resync.storeReplaced());
+      List.copyOf(found.keySet()).forEach(this::deleted);
       resync.keyValues().forEach(this::read);
-      staleSince = Optional.empty();
-      if (resync.initial()) {
+      if (listed.getCount() > 0) {
         replace(List.copyOf(found.values()));
         listed.countDown();
         call(() -> listener.onChange(instances));
@@ -139,7 +167,46 @@ final class WatchedServiceList implements ServiceList {
       }
     }
 
+    private void deleted(Bytes key) {
+      if (unconfirmed.contains(key)) {
+        vanished.add(key);
+      } else {
+        found.remove(key);
+      }
+    }
+
+    /**
+     * A short interruption costs no lease, so an instance that leaves after it is removed at once.
+     */
+    private void connected(boolean storeReplaced) {
+      boolean wasStale = staleSince.isPresent();
+      staleSince = Optional.empty();
+      if (storeReplaced
+          || (wasStale && System.nanoTime() - disconnectedNanos >= ttl.toNanos() / 2)) {
+        unconfirmed.addAll(found.keySet());
+      }
+      if ((storeReplaced || wasStale) && !unconfirmed.isEmpty()) {
+        int period = ++gracePeriods;
+        Threads.later(ttl.toMillis(), () -> endGraceOnCallbackThread(period));
+      }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The read only leads to a callback thread.
+    private void endGraceOnCallbackThread(int period) {
+      connection.async().get(prefix).whenComplete((nothing, failure) -> endGrace(period));
+    }
+
+    private synchronized void endGrace(int period) {
+      if (period == gracePeriods && staleSince.isEmpty()) {
+        found.keySet().removeAll(vanished);
+        vanished.clear();
+        unconfirmed.clear();
+        tell();
+      }
+    }
+
     private void read(KeyValue stored) {
+      vanished.remove(stored.key());
       try {
         found.put(stored.key(), InstanceFormat.read(prefix, stored));
       } catch (HoldfastException unusable) {
@@ -157,8 +224,8 @@ final class WatchedServiceList implements ServiceList {
     }
 
     @Override
-    public void onConnected(String endpoint) {
-      staleSince = Optional.empty();
+    public synchronized void onConnected(String endpoint) {
+      connected(false);
     }
 
     @Override
@@ -186,8 +253,9 @@ final class WatchedServiceList implements ServiceList {
       }
     }
 
-    private void markStale() {
+    private synchronized void markStale() {
       if (staleSince.isEmpty()) {
+        disconnectedNanos = System.nanoTime();
         staleSince = Optional.of(Instant.now());
       }
     }

@@ -17,12 +17,15 @@ import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.OpenRecipes;
+import io.holdfast.driver.shared.internal.Retries;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
@@ -30,16 +33,20 @@ import java.util.function.Consumer;
  * before its own. A place that is lost is replaced by a new one, at the end of the queue.
  *
  * <p>Before the first lease is granted every failure ends the campaign: the caller should know that
- * the store cannot be reached. After that it goes on through interruptions.
+ * the store cannot be reached. After that it goes on through interruptions, and once it has waited,
+ * through refusals too.
  */
 final class Campaign {
-  private static final long RETRY_MILLIS = 250;
 
   private final Connection connection;
   private final String name;
   private final Duration ttl;
   private final Bytes proclamation;
   private final CompletableFuture<Term> won = new CompletableFuture<>();
+  private final CountDownLatch attempted = new CountDownLatch(1);
+  private final Retries retries;
+  private final OpenRecipes recipes;
+  private volatile boolean hasWaited;
   private Optional<Bytes> formerKey;
   private Optional<Place> place = Optional.empty();
 
@@ -60,13 +67,40 @@ final class Campaign {
     this.ttl = ttl;
     this.proclamation = Bytes.utf8(proclamation);
     this.formerKey = formerKey;
+    this.retries = new Retries(name + "/");
+    this.recipes = OpenRecipes.of(connection);
   }
 
   /** Begins; whoever completes or cancels the answer otherwise withdraws the candidate. */
   CompletableFuture<Term> start() {
-    won.whenComplete((term, failure) -> current().ifPresent(Place::leave));
+    won.whenComplete(
+        (term, failure) -> {
+          attempted.countDown();
+          current().ifPresent(Place::leave);
+        });
     join();
     return won;
+  }
+
+  /** Begins a campaign that ends, as does its term, when the connection's recipes are closed. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The caller gets the outcome.
+  CompletableFuture<Term> startTracked() {
+    recipes.add(this, this::close);
+    won.thenCompose(Term::ended).whenComplete((end, failure) -> recipes.remove(this));
+    return start();
+  }
+
+  private void close() {
+    won.completeExceptionally(
+        new HoldfastException(ErrorState.CONNECTION_CLOSED, "the application is shutting down"));
+    if (!won.isCompletedExceptionally()) {
+      won.join().close();
+    }
+  }
+
+  /** Opens once it has to wait, has failed once, or has ended. */
+  CountDownLatch attempted() {
+    return attempted;
   }
 
   private synchronized Optional<Place> current() {
@@ -92,14 +126,13 @@ final class Campaign {
   }
 
   private void failed(Throwable failure, Runnable retry) {
-    Throwable cause = Failures.cause(failure);
-    boolean goOn =
-        cause instanceof HoldfastException known && known.isTransient() && current().isPresent();
-    if (goOn) {
-      Threads.later(RETRY_MILLIS, retry);
+    HoldfastException cause = Failures.known(failure);
+    if (hasWaited ? Retries.canPass(cause) : cause.isTransient() && current().isPresent()) {
+      Threads.later(retries.pauseMillis(cause), retry);
     } else {
-      won.completeExceptionally(cause);
+      won.completeExceptionally(Failures.naming(name + "/", cause));
     }
+    attempted.countDown();
   }
 
   /** A lease and its key. What is told of a place that was left is of no interest any more. */
@@ -107,6 +140,7 @@ final class Campaign {
     private Lease lease;
     private Bytes key;
     private long createRevision;
+    private long limit = 1;
     private boolean left;
     private Optional<HeldTerm> term = Optional.empty();
     private Optional<KeyWatch> predecessor = Optional.empty();
@@ -196,8 +230,7 @@ final class Campaign {
           RangeRequest.of(KeyRange.prefix(name + "/"))
               .createRevisionBetween(0, createRevision - 1)
               .sortBy(RangeRequest.SortTarget.CREATE_REVISION, RangeRequest.SortOrder.DESCENDING)
-              .limit(1)
-              .keysOnly()
+              .limit(limit)
               .consistency(Consistency.LINEARIZABLE);
       Compare stillThere =
           Compare.number(
@@ -214,14 +247,22 @@ final class Campaign {
     private void looked(TxnResult answer) {
       if (!answer.succeeded()) {
         joinAgain();
-      } else if (keys(answer).isEmpty()) {
-        lead(answer.revision());
+        return;
+      }
+      Optional<KeyValue> before = Election.firstCandidate(name, keys(answer));
+      if (before.isPresent()) {
+        await(before.get(), answer.revision());
+      } else if (((RangeResult) answer.results().get(0)).more()) {
+        limit *= Election.SEARCH_GROWTH;
+        look();
       } else {
-        await(keys(answer).get(0), answer.revision());
+        lead(answer.revision());
       }
     }
 
     private void await(KeyValue before, long revision) {
+      hasWaited = true;
+      attempted.countDown();
       KeyWatch watch =
           new KeyWatch(
               before.key(),
@@ -286,7 +327,7 @@ final class Campaign {
         waiting = predecessor;
       }
       waiting.ifPresent(KeyWatch::close);
-      lease.revoke();
+      recipes.addPending(lease.revoke());
       return true;
     }
   }

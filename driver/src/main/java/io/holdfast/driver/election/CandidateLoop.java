@@ -4,6 +4,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.Threads;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ final class CandidateLoop implements Candidacy {
   private final String proclamation;
   private final LeaderTask task;
   private final Thread thread;
+  private final OpenRecipes recipes;
   private Optional<HeldTerm> current = Optional.empty();
   private Optional<Bytes> formerKey = Optional.empty();
   private boolean closing;
@@ -36,11 +38,13 @@ final class CandidateLoop implements Candidacy {
     this.connection = connection;
     this.proclamation = proclamation;
     this.task = task;
+    this.recipes = OpenRecipes.of(connection);
     this.thread = new Thread(this::stand, "holdfast-election-" + election.name());
     this.thread.setDaemon(true);
   }
 
   void start() {
+    recipes.add(this, this::close);
     thread.start();
   }
 
@@ -141,6 +145,7 @@ final class CandidateLoop implements Candidacy {
 
   @Override
   public void close() {
+    recipes.remove(this);
     synchronized (this) {
       closing = true;
       current.ifPresent(term -> term.stop(Term.End.RESIGNED));

@@ -5,19 +5,23 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Consistency;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.shared.internal.Contenders;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.Threads;
 import io.holdfast.driver.shared.internal.TimeToLive;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -25,13 +29,16 @@ import java.util.concurrent.TimeoutException;
  * thread-safe; it holds no resources.
  *
  * <p>Each candidate has a key {@code name/<lease id in hex>}, and the oldest key wins. etcd uses
- * the same keys, so {@code etcdctl elect} and clients in other languages can take part. Do not nest
- * names, such as {@code a} and {@code a/b}: their candidates would mix.
+ * the same keys, so {@code etcdctl elect} and clients in other languages can take part. Other keys
+ * below the name are ignored here, but etcd's clients take them for candidates.
  *
  * <p>Each candidate watches only its predecessor's key. It keeps its position across connection
  * failures; if it loses its lease while waiting, it rejoins at the end of the queue.
  */
 public final class Election {
+  /** How many times more keys the next read asks for, if none so far was a candidate. */
+  static final int SEARCH_GROWTH = 8;
+
   private final Connection connection;
   private final String name;
   private final Duration ttl;
@@ -68,12 +75,16 @@ public final class Election {
    * @throws HoldfastException if the store is unreachable at the start, or rejects a request
    */
   public Term campaign(String proclamation) throws InterruptedException {
-    return campaign(proclamation, Optional.empty());
+    Threads.checkMayBlock(connection);
+    return await(campaignAsync(proclamation));
   }
 
+  /** For a candidacy, which resigns only after its task has returned. */
   Term campaign(String proclamation, Optional<Bytes> formerKey) throws InterruptedException {
-    Threads.checkMayBlock(connection);
-    CompletableFuture<Term> won = begin(proclamation, formerKey);
+    return await(newCampaign(proclamation, formerKey).start());
+  }
+
+  private static Term await(CompletableFuture<Term> won) throws InterruptedException {
     try {
       return won.get();
     } catch (InterruptedException interrupted) {
@@ -85,7 +96,7 @@ public final class Election {
   }
 
   /**
-   * Campaigns and waits up to {@code timeout}, which must allow for at least three requests.
+   * Campaigns and waits up to {@code timeout}. One attempt is always completed.
    *
    * @return the term; empty if the timeout elapsed, in which case the candidate is withdrawn
    * @throws InterruptedException if the thread is interrupted; the candidate is withdrawn
@@ -94,11 +105,14 @@ public final class Election {
   public Optional<Term> campaign(String proclamation, Duration timeout)
       throws InterruptedException {
     Threads.checkMayBlock(connection);
-    CompletableFuture<Term> won = begin(proclamation, Optional.empty());
+    Campaign campaign = newCampaign(proclamation, Optional.empty());
+    CompletableFuture<Term> won = campaign.startTracked();
     try {
-      return Optional.of(won.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS));
+      return Optional.of(Threads.awaitAttempt(won, campaign.attempted(), timeout));
     } catch (TimeoutException over) {
-      return won.cancel(false) ? Optional.empty() : Optional.of(won.join());
+      return won.cancel(false) || won.isCompletedExceptionally()
+          ? Optional.empty()
+          : Optional.of(won.join());
     } catch (InterruptedException interrupted) {
       withdraw(won);
       throw interrupted;
@@ -114,11 +128,11 @@ public final class Election {
    *     completing it withdraws the candidate
    */
   public CompletableFuture<Term> campaignAsync(String proclamation) {
-    return begin(proclamation, Optional.empty());
+    return newCampaign(proclamation, Optional.empty()).startTracked();
   }
 
-  private CompletableFuture<Term> begin(String proclamation, Optional<Bytes> formerKey) {
-    return new Campaign(connection, name, ttl, proclamation, formerKey).start();
+  private Campaign newCampaign(String proclamation, Optional<Bytes> formerKey) {
+    return new Campaign(connection, name, ttl, proclamation, formerKey);
   }
 
   /** A term that was won in the very moment is given up again. */
@@ -143,24 +157,40 @@ public final class Election {
     return candidate;
   }
 
-  /** Returns the current leader. Blocks for one read. */
+  /** Returns the current leader. Blocks, usually for one read. */
   public Optional<Leader> leader() {
     RangeRequest oldest =
         RangeRequest.of(candidates())
             .sortBy(RangeRequest.SortTarget.CREATE_REVISION, RangeRequest.SortOrder.ASCENDING)
-            .limit(1)
             .consistency(Consistency.LINEARIZABLE);
-    return connection.range(oldest).keyValues().stream().findFirst().map(Leader::new);
+    try {
+      for (long limit = 1; ; limit *= SEARCH_GROWTH) {
+        RangeResult found = connection.range(oldest.limit(limit));
+        Optional<KeyValue> first = firstCandidate(name, found.keyValues());
+        if (first.isPresent() || !found.more()) {
+          return first.map(Leader::new);
+        }
+      }
+    } catch (HoldfastException failed) {
+      throw Failures.naming(name + "/", failed);
+    }
+  }
+
+  static Optional<KeyValue> firstCandidate(String name, List<KeyValue> keys) {
+    return keys.stream().filter(key -> Contenders.isOfElection(name, key)).findFirst();
   }
 
   /**
    * Reports the current leader and every change until the watch is closed. Returns immediately. The
-   * watch resumes after a connection failure, during which the last report may be stale.
+   * watch resumes after a connection failure or a refusal, during which the last report may be
+   * stale.
    */
   public Watch observe(LeaderListener listener) {
     Objects.requireNonNull(listener, "listener");
-    return connection.watch(
-        WatchRequest.of(candidates()).listingFirst(), new LeaderTracker(listener));
+    return RetryingWatch.open(
+        connection,
+        WatchRequest.of(candidates()).listingFirst(),
+        new LeaderTracker(name, listener));
   }
 
   private KeyRange candidates() {

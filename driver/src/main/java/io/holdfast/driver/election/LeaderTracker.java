@@ -6,6 +6,7 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.Contenders;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,11 +14,14 @@ import java.util.Optional;
 
 /** Keeps the candidates of an election, and tells when the oldest one changes. */
 final class LeaderTracker implements WatchListener {
+  private final String name;
   private final LeaderListener listener;
   private final Map<Bytes, KeyValue> candidates = new HashMap<>();
   private Optional<Leader> told = Optional.empty();
+  private boolean listed;
 
-  LeaderTracker(LeaderListener listener) {
+  LeaderTracker(String name, LeaderListener listener) {
+    this.name = name;
     this.listener = listener;
   }
 
@@ -44,7 +48,8 @@ final class LeaderTracker implements WatchListener {
   public void onResync(WatchResync resync) {
     candidates.clear();
     resync.keyValues().forEach(found -> candidates.put(found.key(), found));
-    if (resync.initial()) {
+    if (!listed) {
+      listed = true;
       told = leader();
       listener.onLeader(told);
     } else {
@@ -62,6 +67,7 @@ final class LeaderTracker implements WatchListener {
 
   private Optional<Leader> leader() {
     return candidates.values().stream()
+        .filter(found -> Contenders.isOfElection(name, found))
         .min(Comparator.comparingLong(KeyValue::createRevision))
         .map(Leader::new);
   }

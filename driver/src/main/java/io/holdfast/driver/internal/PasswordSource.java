@@ -7,20 +7,16 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.credential.PemFile;
 import io.holdfast.driver.internal.credential.SecretFile;
-import io.holdfast.driver.internal.settings.PropertyValues;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Where the password is from: a property, a file or the application. The last two may give another
@@ -43,41 +39,7 @@ final class PasswordSource {
     this.settings = settings;
     this.threads = threads;
     this.given = settings.passwords().stream().findFirst();
-    this.provider = settings.credentialsProvider().map(PasswordSource::provider).orElse(null);
-  }
-
-  private static CredentialsProvider provider(String name) {
-    try {
-      return find(name);
-    } catch (ServiceConfigurationError broken) {
-      throw PropertyValues.unusable(
-          DriverProperty.CREDENTIALS_PROVIDER, "cannot be used: " + broken.getMessage());
-    }
-  }
-
-  private static CredentialsProvider find(String name) {
-    // The driver's own class loader first: frameworks often have a context with less.
-    List<ServiceLoader.Provider<CredentialsProvider>> installed =
-        Stream.of(
-                ServiceLoader.load(
-                    CredentialsProvider.class, CredentialsProvider.class.getClassLoader()),
-                ServiceLoader.load(CredentialsProvider.class))
-            .flatMap(ServiceLoader::stream)
-            .toList();
-    return installed.stream()
-        .filter(each -> each.type().getName().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                PropertyValues.unusable(
-                    DriverProperty.CREDENTIALS_PROVIDER,
-                    "refers to `"
-                        + name
-                        + "`, which ServiceLoader did not find among "
-                        + installed.stream().map(each -> each.type().getName()).distinct().toList()
-                        + "; list it in META-INF/services/"
-                        + CredentialsProvider.class.getName()))
-        .get();
+    this.provider = settings.credentialsProvider().map(CredentialsProviders::find).orElse(null);
   }
 
   /** What to try after a password was refused; the same one if there is no other. */
@@ -164,7 +126,7 @@ final class PasswordSource {
     String source =
         provider == null
             ? "the file of " + fileProperty().propertyName()
-            : "the credentials provider " + provider.getClass().getName();
+            : "the credentials provider " + settings.credentialsProvider().orElseThrow();
     String message = "cannot authenticate: " + source + " " + what;
     return new HoldfastException(
         ErrorState.INVALID_AUTHORISATION, reason, message, message, "", List.of(), 0, false, cause);

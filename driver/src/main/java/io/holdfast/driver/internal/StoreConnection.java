@@ -28,6 +28,7 @@ import io.holdfast.driver.internal.thread.BlockingCalls;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.internal.wire.Wire;
 import io.holdfast.driver.shared.internal.KnownMembers;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.StartCalls;
 import java.time.Duration;
 import java.util.Comparator;
@@ -59,6 +60,7 @@ public final class StoreConnection implements Connection {
   private final BlockingCalls waiting;
   private final Set<ManagedWatch> watches = ConcurrentHashMap.newKeySet();
   private final Set<ManagedLease> leases = ConcurrentHashMap.newKeySet();
+  private final OpenRecipes recipes = new OpenRecipes();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CountDownLatch released = new CountDownLatch(1);
 
@@ -201,6 +203,9 @@ public final class StoreConnection implements Connection {
 
   @Override
   public <T> T unwrap(Class<T> type) {
+    if (type == OpenRecipes.class) {
+      return type.cast(recipes);
+    }
     if (type == KnownMembers.class) {
       return type.cast((KnownMembers) endpoints::resume);
     }
@@ -221,6 +226,7 @@ public final class StoreConnection implements Connection {
 
   @Override
   public void close() {
+    recipes.connectionCloses();
     if (!closed.compareAndSet(false, true)) {
       return;
     }

@@ -5,8 +5,11 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.Retries;
+import io.holdfast.driver.shared.internal.Threads;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Somebody's wish for one hold, over as many places in the line as it takes: a lease that ends
@@ -20,7 +23,10 @@ final class Acquisition {
   private final LockQueue line;
   private final boolean patient;
   private final CompletableFuture<Hold> result = new CompletableFuture<>();
+  private final CountDownLatch attempted = new CountDownLatch(1);
+  private final Retries retries;
   private volatile LockQueueEntry place;
+  private volatile boolean hasWaited;
 
   /**
    * A wish.
@@ -31,12 +37,23 @@ final class Acquisition {
     this.locks = locks;
     this.line = line;
     this.patient = patient;
+    this.retries = new Retries(line.keys());
     result.whenComplete((hold, failure) -> leaveUnless(failure == null));
   }
 
   /** Whoever completes it otherwise, for example by cancelling it, ends the claim. */
   CompletableFuture<Hold> result() {
     return result;
+  }
+
+  /** Opens once it has to wait, has failed once, or has its result. */
+  CountDownLatch attempted() {
+    return attempted;
+  }
+
+  private void waits() {
+    hasWaited = true;
+    attempted.countDown();
   }
 
   void start() {
@@ -48,6 +65,7 @@ final class Acquisition {
   }
 
   private void leaveUnless(boolean fulfilled) {
+    attempted.countDown();
     LockQueueEntry taken = place;
     if (!fulfilled && taken != null) {
       taken.free();
@@ -63,7 +81,7 @@ final class Acquisition {
         .whenComplete(
             (seen, failure) -> {
               if (failure != null) {
-                result.completeExceptionally(Failures.known(failure));
+                result.completeExceptionally(Failures.naming(line.keys(), failure));
               } else if (line.sight(seen.revision(), seen.results()).obstacle().isPresent()) {
                 result.complete(null);
               } else {
@@ -84,7 +102,7 @@ final class Acquisition {
       return;
     }
     taken
-        .take(locks.ttl(), patient)
+        .take(locks.ttl(), patient, this::waits)
         .whenComplete(
             (since, failure) -> {
               if (failure == null) {
@@ -111,8 +129,11 @@ final class Acquisition {
     CompletableFuture<Void> freed = taken.free();
     if (mayEnterAgain && (wasInLine || entry < ENTRIES_MAX)) {
       freed.thenRun(() -> enter(wasInLine ? 1 : entry + 1));
+    } else if (hasWaited && (mayEnterAgain || Retries.canPass(cause))) {
+      Threads.later(retries.pauseMillis(cause), () -> enter(1));
     } else {
-      result.completeExceptionally(cause);
+      result.completeExceptionally(Failures.naming(line.keys(), cause));
     }
+    attempted.countDown();
   }
 }

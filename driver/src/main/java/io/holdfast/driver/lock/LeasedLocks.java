@@ -3,6 +3,7 @@ package io.holdfast.driver.lock;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ final class LeasedLocks implements Locks {
   private final Set<Acquisition> claims = ConcurrentHashMap.newKeySet();
   private final Set<LockQueueEntry> places = ConcurrentHashMap.newKeySet();
   private final Map<ThreadLock.Owner, ThreadLock.Owned> owned = new ConcurrentHashMap<>();
+  private final Runnable closer = this::close;
   private volatile boolean closed;
 
   LeasedLocks(Connection connection, Duration ttl) {
@@ -56,7 +58,7 @@ final class LeasedLocks implements Locks {
   }
 
   /** Begins to acquire. */
-  CompletableFuture<Hold> claim(LockQueue line, boolean patient) {
+  Acquisition claim(LockQueue line, boolean patient) {
     Acquisition claim = new Acquisition(this, line, patient);
     claims.add(claim);
     claim.result().whenComplete((hold, failure) -> claims.remove(claim));
@@ -65,12 +67,21 @@ final class LeasedLocks implements Locks {
     } else {
       claim.start();
     }
-    return claim.result();
+    return claim;
   }
 
   LockQueueEntry newPlace(LockQueue line) {
-    LockQueueEntry place = new LockQueueEntry(connection, line, places::remove);
+    OpenRecipes recipes = OpenRecipes.of(connection);
+    LockQueueEntry place =
+        new LockQueueEntry(
+            connection,
+            line,
+            ended -> {
+              places.remove(ended);
+              recipes.remove(ended);
+            });
     places.add(place);
+    recipes.add(place, closer);
     return place;
   }
 

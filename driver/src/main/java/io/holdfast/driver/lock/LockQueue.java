@@ -11,6 +11,7 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.RangeResult;
+import io.holdfast.driver.shared.internal.Contenders;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,9 +65,6 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   private static final int FIRST_PAGE = 4;
 
   private static final int FURTHER_PAGE = 100;
-
-  /** The upper half of the ids of the leases that Holdfast grants for a tenant's default TTL. */
-  private static final long DEFAULT_TTL_LEASES = 0x7FFF_FFFEL;
 
   static LockQueue lock(String name) {
     String keys = checked(name) + "/";
@@ -184,7 +182,7 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
       RangeResult found = (RangeResult) answers.get(index);
       String prefix = rivals.get(index);
       Optional<KeyValue> rival =
-          found.keyValues().stream().filter(each -> isInLine(prefix, each)).findFirst();
+          found.keyValues().stream().filter(each -> Contenders.isOfLock(prefix, each)).findFirst();
       rival.ifPresent(inTheWay::add);
       if (rival.isEmpty() && found.more()) {
         List<KeyValue> seen = found.keyValues();
@@ -205,17 +203,5 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
     return seats
         .filter(all -> ((RangeResult) answers.get(rivals.size())).count() >= all.permits())
         .map(all -> KeyRange.prefix(all.keys()));
-  }
-
-  /**
-   * Whether a key stands in the line itself. Other locks, and data, may have longer names. Data has
-   * no lease, or that of a default TTL, after which it is not named as a contender's key is.
-   */
-  private static boolean isInLine(String prefix, KeyValue candidate) {
-    String rest = candidate.key().asUtf8().substring(prefix.length());
-    long lease = candidate.leaseId();
-    boolean defaultTtl =
-        (lease >>> Integer.SIZE) == DEFAULT_TTL_LEASES && !rest.equals(Long.toHexString(lease));
-    return lease != 0 && !defaultTtl && rest.indexOf('/') < 0;
   }
 }

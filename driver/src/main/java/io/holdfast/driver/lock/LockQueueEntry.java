@@ -47,6 +47,7 @@ final class LockQueueEntry {
   /** Completes when the place is lost, exceptionally when it is given up; the first one counts. */
   private final CompletableFuture<Loss> end = new CompletableFuture<>();
 
+  private volatile Runnable onWait;
   private volatile Lease lease;
   private volatile Bytes key;
   private volatile long revision;
@@ -87,9 +88,11 @@ final class LockQueueEntry {
    * Goes to the end of the line and waits until it is its turn.
    *
    * @param patient whether to wait if it is not at once
+   * @param onWait called before each wait
    * @return the revision since which it holds; empty if it was not its turn
    */
-  CompletionStage<Optional<Long>> take(Duration ttl, boolean patient) {
+  CompletionStage<Optional<Long>> take(Duration ttl, boolean patient, Runnable onWait) {
+    this.onWait = onWait;
     return connection
         .async()
         .lease(ttl, (reason, deadline) -> lose(new Loss(reason, deadline)))
@@ -137,6 +140,7 @@ final class LockQueueEntry {
     if (!patient) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
+    onWait.run();
     return nextSight(sight.obstacle().get(), sight.revision(), before)
         .thenCompose(next -> proceed(next, before, true));
   }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The ways to wait for a hold. */
@@ -29,7 +28,7 @@ abstract class QueuedAcquirable implements Acquirable {
 
   @Override
   public Hold acquire() throws InterruptedException {
-    CompletableFuture<Hold> claim = claimInterruptibly(true);
+    CompletableFuture<Hold> claim = claimInterruptibly(true).result();
     try {
       return claim.get();
     } catch (ExecutionException failed) {
@@ -44,7 +43,7 @@ abstract class QueuedAcquirable implements Acquirable {
   Hold acquireUninterruptibly() {
     Threads.checkMayBlock(locks.connection());
     try {
-      return locks.claim(line, true).join();
+      return locks.claim(line, true).result().join();
     } catch (CompletionException failed) {
       throw Failures.thrown(failed);
     }
@@ -53,7 +52,7 @@ abstract class QueuedAcquirable implements Acquirable {
   @Override
   public Optional<Hold> tryAcquire() {
     Threads.checkMayBlock(locks.connection());
-    CompletableFuture<Hold> claim = locks.claim(line, false);
+    CompletableFuture<Hold> claim = locks.claim(line, false).result();
     try {
       return Optional.ofNullable(claim.get());
     } catch (ExecutionException failed) {
@@ -69,12 +68,11 @@ abstract class QueuedAcquirable implements Acquirable {
   @Override
   public Optional<Hold> tryAcquire(Duration timeout) throws InterruptedException {
     boolean patient = !timeout.isNegative() && !timeout.isZero();
-    CompletableFuture<Hold> claim = claimInterruptibly(patient);
+    Acquisition acquisition = claimInterruptibly(patient);
+    CompletableFuture<Hold> claim = acquisition.result();
     try {
       return Optional.ofNullable(
-          patient
-              ? claim.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-              : claim.get());
+          patient ? Threads.awaitAttempt(claim, acquisition.attempted(), timeout) : claim.get());
     } catch (TimeoutException late) {
       leave(claim);
       return Optional.empty();
@@ -88,10 +86,10 @@ abstract class QueuedAcquirable implements Acquirable {
 
   @Override
   public CompletionStage<Hold> acquireAsync() {
-    return locks.claim(line, true);
+    return locks.claim(line, true).result();
   }
 
-  private CompletableFuture<Hold> claimInterruptibly(boolean patient) throws InterruptedException {
+  private Acquisition claimInterruptibly(boolean patient) throws InterruptedException {
     Threads.checkMayBlock(locks.connection());
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -34,6 +34,22 @@ public final class Failures {
         : known(failure);
   }
 
+  /** Adds the keys and the remedy to a denied request; other failures stay as they are. */
+  public static HoldfastException naming(String keys, Throwable failure) {
+    HoldfastException known = known(failure);
+    return known.errorState() == ErrorState.PERMISSION_DENIED
+        ? with(
+            known, "cannot use `" + keys + "`: " + known.getMessage() + "; " + remedy(keys), false)
+        : known;
+  }
+
+  private static String remedy(String keys) {
+    return CoordinationKeys.contains(keys)
+        ? "as root, repeat `holdfast application create`, or run `holdfast role grant-application`"
+            + " with --as coordinator and this profile"
+        : "grant the user's role access to these keys";
+  }
+
   /** The same failure in other words, with the stack of the present thread. */
   public static HoldfastException with(
       HoldfastException known, String message, boolean outcomeUnknown) {

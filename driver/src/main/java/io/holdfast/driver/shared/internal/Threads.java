@@ -3,8 +3,12 @@ package io.holdfast.driver.shared.internal;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Which threads may wait, and how to wait without one. */
 public final class Threads {
@@ -28,6 +32,30 @@ public final class Threads {
         return false;
       }
       throw refused;
+    }
+  }
+
+  /**
+   * Waits for a result until the timeout has elapsed and the first attempt has ended.
+   *
+   * @param attempted opens when an attempt has not succeeded, or the result is complete
+   * @throws TimeoutException also if the store turns out to be unreachable after the timeout
+   */
+  public static <T> T awaitAttempt(
+      CompletableFuture<T> result, CountDownLatch attempted, Duration timeout)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    try {
+      return result.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException late) {
+      attempted.await();
+      try {
+        return result.get(0, TimeUnit.NANOSECONDS);
+      } catch (ExecutionException failed) {
+        if (Failures.known(failed.getCause()).isTransient()) {
+          throw late;
+        }
+        throw failed;
+      }
     }
   }
 

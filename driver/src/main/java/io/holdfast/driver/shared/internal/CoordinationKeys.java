@@ -1,0 +1,68 @@
+package io.holdfast.driver.shared.internal;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Where the applications below a root coordinate, for {@code config/}, shop and prod:
+ *
+ * <pre>
+ * holdfast/coordination/config/shop,prod/
+ * holdfast/services/config/&#64;prod/shop/ID
+ * </pre>
+ *
+ * @param root what the application's layers start with
+ */
+public record CoordinationKeys(String root, String application) {
+  /** The profile of an application that has none. */
+  public static final String DEFAULT_PROFILE = "default";
+
+  private static final String OWN = "holdfast/coordination/";
+  private static final String SERVICES = "holdfast/services/";
+
+  public CoordinationKeys {
+    root = root.isEmpty() || root.endsWith("/") ? root : root + "/";
+  }
+
+  static boolean contains(String key) {
+    return key.startsWith(OWN) || key.startsWith(SERVICES);
+  }
+
+  /** What the application's own keys start with, in all profiles. */
+  public String own() {
+    return OWN + root + application + ",";
+  }
+
+  public String own(String profile) {
+    return own() + profile + "/";
+  }
+
+  /** What the registrations of all applications and profiles start with. */
+  public String services() {
+    return SERVICES + root + "@";
+  }
+
+  /** The root of a profile's services, without the final slash. */
+  public String services(String profile) {
+    return services() + profile;
+  }
+
+  /** What the application's registrations in a profile start with. */
+  public String instances(String profile) {
+    return services(profile) + "/" + escape(application) + "/";
+  }
+
+  /** Whether the key belongs to the application's registrations in any profile. */
+  public boolean isInstance(String key) {
+    int end = key.indexOf('/', services().length());
+    return end >= 0 && key.startsWith(instances(key.substring(services().length(), end)));
+  }
+
+  /** Encodes the name of a service or an instance as one segment of a key. */
+  public static String escape(String name) {
+    return URLEncoder.encode(name, StandardCharsets.UTF_8)
+        .replace("+", "%20")
+        .replace("*", "%2A")
+        .replace("%7E", "~");
+  }
+}

@@ -1,0 +1,95 @@
+package io.holdfast.driver.shared.internal;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** The locks, candidates, registrations and service lists of one connection. Thread-safe. */
+public final class OpenRecipes {
+  private static final System.Logger LOG = System.getLogger(OpenRecipes.class.getName());
+  private static final long WAIT_SECONDS = 5;
+
+  private final Map<Object, Runnable> closers = new ConcurrentHashMap<>();
+  private volatile boolean closedWithConnection;
+
+  /** Another driver's connection keeps no such list, so nothing closes its recipes. */
+  public static OpenRecipes of(Connection connection) {
+    try {
+      return connection.unwrap(OpenRecipes.class);
+    } catch (HoldfastException otherDriver) {
+      return new OpenRecipes();
+    }
+  }
+
+  /** The closer may block. One that several recipes share runs once. */
+  public void add(Object recipe, Runnable closer) {
+    closers.put(recipe, closer);
+  }
+
+  public void remove(Object recipe) {
+    closers.remove(recipe);
+  }
+
+  /** Lets {@link #close} wait for a request that gives a key up. */
+  @SuppressWarnings("FutureReturnValueIgnored") // If the request fails, the lease expires.
+  public void addPending(CompletionStage<Void> request) {
+    CompletableFuture<?> ended = request.exceptionally(failure -> null).toCompletableFuture();
+    add(ended, ended::join);
+    ended.thenRun(() -> remove(ended));
+  }
+
+  /** Marks the connection of a container, which closes it when the application has stopped. */
+  public void closeWithConnection() {
+    closedWithConnection = true;
+  }
+
+  /** Called by the connection while it can still send requests. */
+  public void connectionCloses() {
+    if (closedWithConnection) {
+      close();
+    }
+  }
+
+  /** Closes all in parallel, because the store may be unreachable, or a task may not return. */
+  public void close() {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
+    try {
+      while (!closers.isEmpty()) {
+        for (Thread thread : startClosers()) {
+          TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
+        }
+        if (deadlineNanos - System.nanoTime() <= 0) {
+          LOG.log(
+              System.Logger.Level.WARNING,
+              "not all locks, elections and registrations were released within {0} s, because the"
+                  + " store or a leader task did not respond; they expire with their leases",
+              WAIT_SECONDS);
+          return;
+        }
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<Thread> startClosers() {
+    Map<Object, Runnable> open = new HashMap<>(closers);
+    open.keySet().forEach(closers::remove);
+    List<Thread> threads = new ArrayList<>();
+    for (Runnable closer : Set.copyOf(open.values())) {
+      Thread thread = new Thread(closer, "holdfast-release");
+      thread.setDaemon(true);
+      thread.start();
+      threads.add(thread);
+    }
+    return threads;
+  }
+}

@@ -1,0 +1,48 @@
+package io.holdfast.driver.shared.internal;
+
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Decides when a recipe that is already waiting or watching tries again. Thread-safe. */
+public final class Retries {
+  private static final System.Logger LOG = System.getLogger(Retries.class.getName());
+  private static final long OUTAGE_MILLIS = 250;
+
+  /** Longer, because the audit log records each refusal. */
+  private static final long REFUSAL_MILLIS = 3000;
+
+  private final String keys;
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  public Retries(String keys) {
+    this.keys = keys;
+  }
+
+  /** Whether the failure can end without any change in this process. */
+  public static boolean canPass(HoldfastException failure) {
+    return failure.isTransient() || isRefusal(failure);
+  }
+
+  static boolean isRefusal(HoldfastException failure) {
+    return failure.errorState() == ErrorState.PERMISSION_DENIED
+        || failure.errorState() == ErrorState.INVALID_AUTHORISATION;
+  }
+
+  /** Returns the pause before the next attempt, and logs the first refusal. */
+  public long pauseMillis(HoldfastException failure) {
+    if (!isRefusal(failure)) {
+      return OUTAGE_MILLIS;
+    }
+    if (!warned.getAndSet(true)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "retrying until the store allows it: " + Failures.naming(keys, failure).getMessage());
+    }
+    return REFUSAL_MILLIS;
+  }
+
+  void succeeded() {
+    warned.set(false);
+  }
+}

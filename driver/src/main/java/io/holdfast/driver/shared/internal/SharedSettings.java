@@ -1,0 +1,84 @@
+package io.holdfast.driver.shared.internal;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+
+/**
+ * The settings of an application's configuration store, for the beans that are injected. They pass
+ * from the ConfigSource to the CDI extension as a map, because each has its own copy of this class.
+ *
+ * @param application empty if the application has no name
+ * @param profiles the profile to coordinate in, or several if that is ambiguous
+ * @param test whether the store was started for a test
+ * @param readOnly whether libraries must not write on their own
+ */
+public record SharedSettings(
+    String url,
+    Map<String, String> properties,
+    String root,
+    String application,
+    List<String> profiles,
+    boolean test,
+    boolean readOnly) {
+  /** The names of the driver's properties never begin with an at sign. */
+  public Map<String, String> toMap() {
+    Map<String, String> all = new HashMap<>(properties);
+    all.put("@url", url);
+    all.put("@root", root);
+    all.put("@application", application);
+    all.put("@profiles", String.join(",", profiles));
+    all.put("@test", Boolean.toString(test));
+    all.put("@readOnly", Boolean.toString(readOnly));
+    return all;
+  }
+
+  public static SharedSettings fromMap(Map<?, ?> all) {
+    Map<String, String> properties = new HashMap<>();
+    all.forEach((name, value) -> properties.put((String) name, (String) value));
+    properties.keySet().removeIf(name -> name.startsWith("@"));
+    return new SharedSettings(
+        (String) all.get("@url"),
+        properties,
+        (String) all.get("@root"),
+        (String) all.get("@application"),
+        List.of(((String) all.get("@profiles")).split(",", -1)),
+        "true".equals(all.get("@test")),
+        "true".equals(all.get("@readOnly")));
+  }
+
+  /** Opens a connection, which sends nothing yet. */
+  public Connection connect() {
+    Properties given = new Properties();
+    given.putAll(properties);
+    return Drivers.connect(url, given);
+  }
+
+  /**
+   * Returns the profile to coordinate in.
+   *
+   * @throws IllegalStateException if unrelated instances could end up with the same locks
+   */
+  public String checkedProfile() {
+    if (application.isEmpty()) {
+      throw new IllegalStateException(
+          "locks, elections and services belong to an application; set holdfast.config.application");
+    }
+    if (profiles.size() > 1) {
+      throw new IllegalStateException(
+          "locks, elections and services belong to one profile, but "
+              + profiles
+              + " are active; set holdfast.config.coordination-profile to the one that names the environment");
+    }
+    return profiles.get(0);
+  }
+
+  /** Shows neither the URL nor the properties, which may hold a password. */
+  @Override
+  public String toString() {
+    return "SharedSettings[" + application + "]";
+  }
+}
