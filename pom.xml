@@ -23,6 +23,7 @@
     <module>formats</module>
     <module>driver</module>
     <module>driver-cdi</module>
+    <module>coordination</module>
     <module>jdbc</module>
     <module>config-core</module>
     <module>config-source</module>

@@ -4,6 +4,7 @@ import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.ValueSaver;
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
@@ -37,7 +39,11 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * nothing refers to the source any more, or when it is closed.
  */
 class HoldfastConfigSource
-    implements ConfigSource, FollowedStores.Source, ChangeListener, AutoCloseable {
+    implements ConfigSource,
+        FollowedStores.Source,
+        ChangeListener,
+        Supplier<Map<String, String>>,
+        AutoCloseable {
   /** Asked of sources by Payara, which otherwise keeps values for a minute. 0: not at all. */
   private static final String CACHE_DURATION = "mp.config.cache.duration";
 
@@ -51,6 +57,7 @@ class HoldfastConfigSource
   private final List<ChangeListener> containers = new CopyOnWriteArrayList<>();
   private final LogLevels logLevels = new LogLevels();
   private volatile boolean changedNames;
+  private volatile Optional<SourceSettings> shared = Optional.empty();
 
   // Guarded by this.
   private final Map<Config, PropertyNames> names = new HashMap<>();
@@ -90,6 +97,19 @@ class HoldfastConfigSource
   /** Returns the names of this source's Config, which all its watches share. */
   synchronized PropertyNames namesOf(Config config) {
     return names.computeIfAbsent(config, PropertyNames::new);
+  }
+
+  /** Makes this the main source, whose settings the injected beans use. */
+  void share(SourceSettings settings) {
+    shared = Optional.of(settings);
+  }
+
+  /**
+   * Gives holdfast-driver-cdi the main source's settings. The two jars share only the JDK's types.
+   */
+  @Override
+  public Map<String, String> get() {
+    return shared.map(settings -> settings.shared().toMap()).orElse(Map.of());
   }
 
   MicroProfileStore store() {

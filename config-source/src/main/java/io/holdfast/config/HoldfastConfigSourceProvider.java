@@ -72,7 +72,13 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
     try {
       Settings settings = settings(loader, sources, unset);
       List<ConfigSource> opened = new ArrayList<>();
-      settings.stores().forEach(store -> opened.add(source(loader, store)));
+      for (SourceSettings store : settings.stores()) {
+        HoldfastConfigSource source = source(loader, store);
+        if (opened.isEmpty()) {
+          source.share(store);
+        }
+        opened.add(source);
+      }
       settings.schemaFile().ifPresent(opened::add);
       return List.copyOf(opened);
     } catch (IllegalArgumentException invalid) {

@@ -9,6 +9,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.lock.Locks;
 import io.holdfast.driver.testing.StoreProcess;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -150,6 +152,46 @@ class RealContainerTest {
       }
       forgetConfig();
     }
+  }
+
+  /** Takes locks. */
+  @Singleton
+  static class Reporter {
+    @Inject Locks locks;
+  }
+
+  /** Makes its own locks. */
+  @Singleton
+  static class OwnLocks {
+    @Produces
+    Locks locks(Connection connection) {
+      return Locks.of(connection);
+    }
+  }
+
+  @Test
+  void locksNeedTheConfigSourceUnlessTheApplicationProducesThem() {
+    String message = failedStart(Map.of("holdfast.url", store.url()), Reporter.class);
+    assertTrue(message.contains("holdfast.config.url"), message);
+    forgetConfig();
+    try (SeContainer application =
+        start(Map.of("holdfast.url", store.url()), Reporter.class, OwnLocks.class)) {
+      assertTrue(
+          application.select(Reporter.class).get().locks.lock("own").tryAcquire().isPresent());
+    }
+  }
+
+  @Test
+  void theStartSaysThatReadinessDependsOnTheStore() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("io.holdfast.driver.cdi.internal.ConnectionCheck");
+    logger.setFilter(line -> lines.add(new SimpleFormatter().formatMessage(line)));
+    try {
+      start(Map.of("holdfast.url", store.url()), Greeter.class).close();
+    } finally {
+      logger.setFilter(null);
+    }
+    assertTrue(lines.toString().contains("holdfast.health.enabled=false"), lines::toString);
   }
 
   @Test

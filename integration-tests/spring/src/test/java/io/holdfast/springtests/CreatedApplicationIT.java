@@ -1,7 +1,16 @@
 package io.holdfast.springtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.driver.discovery.ServiceInstance;
+import io.holdfast.driver.discovery.Services;
+import io.holdfast.driver.election.Election;
+import io.holdfast.driver.election.Elections;
+import io.holdfast.driver.lock.Locks;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Flavor;
 import io.holdfast.harness.Ports;
@@ -21,7 +30,7 @@ class CreatedApplicationIT extends WithStore {
   @TempDir Path folder;
 
   @Test
-  void thePrintedLinesWorkUnchanged() throws IOException {
+  void thePrintedLinesWorkUnchanged() throws IOException, InterruptedException {
     run("holdfast init n1=localhost:" + Ports.consecutive(3));
     Process member =
         new ProcessBuilder(
@@ -67,7 +76,20 @@ class CreatedApplicationIT extends WithStore {
       await(() -> bean(Greeter.class).greet().equals("ahoy!"));
       awaitOutput("holdfast get --prefix holdfast/schemas/config/shop/", "times");
       awaitOutput("holdfast get --prefix holdfast/instances/shop/", "@mysql,prod@");
+      bean(Locks.class).lock("report").acquire();
+      bean(Elections.class).election("sender").campaign("me");
+      Election.of(bean(Connection.class), bean(Coordination.class).prefix() + "data/own")
+          .withTtl(TIMEOUT)
+          .campaign("me");
+      assertTrue(
+          bean(Services.class)
+              .withTtl(TIMEOUT)
+              .register("shop", ServiceInstance.of("one", "127.0.0.1", 80))
+              .awaitListed(TIMEOUT));
+      assertEquals("prod", bean(Coordination.class).profile());
       context.close();
+      String left = run("holdfast get --prefix holdfast/ --keys-only");
+      assertFalse(left.contains("/coordination/") || left.contains("/services/"), left);
     } finally {
       member.destroyForcibly().onExit().join();
     }

@@ -1,6 +1,7 @@
 package io.holdfast.server.input;
 
 import io.holdfast.driver.admin.Permission;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
@@ -30,6 +31,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   /** What the role's users do. */
   public enum Kind {
     INSTANCE,
+    COORDINATOR,
     VIEWER,
     EDITOR,
     APPROVER,
@@ -45,7 +47,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
                   new IllegalArgumentException(
                       "invalid kind of access: "
                           + name
-                          + "; use instance, viewer, editor, approver or owner"));
+                          + "; use instance, coordinator, viewer, editor, approver or owner"));
     }
   }
 
@@ -55,6 +57,10 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
     profiles = profiles.stream().map(String::strip).distinct().toList();
     checkName("application", application);
     profiles.stream().filter(name -> !name.equals(ALL)).forEach(name -> checkName("profile", name));
+    if (kind == Kind.COORDINATOR && profiles.contains(ALL)) {
+      throw new IllegalArgumentException(
+          "locks, elections and services belong to one profile; name each instead of *");
+    }
     if (profiles.size() > PROFILES_MAX) {
       throw new IllegalArgumentException("more than 32 profiles; use * for all of them");
     }
@@ -81,6 +87,16 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   /** The permissions, by key prefix. */
   public SortedMap<String, Permission.Kind> permissions() {
     SortedMap<String, Permission.Kind> all = new TreeMap<>();
+    if (kind == Kind.COORDINATOR) {
+      CoordinationKeys keys = new CoordinationKeys(root, application);
+      for (String profile :
+          profiles.isEmpty() ? List.of(CoordinationKeys.DEFAULT_PROFILE) : profiles) {
+        all.put(keys.own(profile), Permission.Kind.READ_WRITE);
+        all.put(keys.services(profile) + "/", Permission.Kind.READ);
+        all.put(keys.instances(profile), Permission.Kind.READ_WRITE);
+      }
+      return all;
+    }
     ApplicationKeys own = new ApplicationKeys(root, application);
     for (ApplicationKeys owner : own.owners()) {
       all.put(owner.target(), Permission.Kind.READ);

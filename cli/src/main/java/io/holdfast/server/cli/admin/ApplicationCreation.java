@@ -127,6 +127,12 @@ final class ApplicationCreation {
     application
         .roles()
         .forEach((role, grant) -> RoleCommand.grant(administration.roles(), role, grant));
+    for (String profile : application.profiles()) {
+      RoleCommand.grant(
+          administration.roles(),
+          application.role(profile, ApplicationGrant.Kind.INSTANCE),
+          application.coordination(profile));
+    }
     Permission secrets =
         Permission.readWrite(
             KeyRange.prefix(new SchemaKey(keys.target(), SchemaKey.Kind.SECRET, "").key()));

@@ -19,6 +19,7 @@ import io.holdfast.driver.rollout.Alerts;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
@@ -45,6 +46,7 @@ final class ApplicationParts {
   private final ApplicationKeys keys;
   private final Consumer<String> warnings;
   private final List<String> schemas;
+  private final CoordinationKeys coordination;
   private final List<String> lines = new ArrayList<>();
   private final List<Runnable> steps = new ArrayList<>();
 
@@ -53,6 +55,7 @@ final class ApplicationParts {
     this.administration = Administration.of(store);
     this.keys = keys;
     this.warnings = warnings;
+    this.coordination = new CoordinationKeys(keys.root(), keys.application());
     this.schemas = keys.ownPrefixes().stream().map(own -> SchemaKey.PREFIX + own).toList();
   }
 
@@ -68,6 +71,7 @@ final class ApplicationParts {
         .filter(keys::isOwn)
         .forEach(rule -> add("approval rule " + rule, () -> rollouts.removeApproval(rule)));
     findKeys(rules.stream().allMatch(keys::isOwn));
+    findCoordination();
     rollouts
         .list(keys.target())
         .forEach(
@@ -157,6 +161,25 @@ final class ApplicationParts {
     steps.add(() -> store.txn(new TxnRequest(List.of(), deletes, List.of())));
   }
 
+  private void findCoordination() {
+    List<KeyValue> registrations = registrations();
+    int count = keysUnder(List.of(coordination.own())).size() + registrations.size();
+    if (count > 0) {
+      add(
+          "locks, elections, jobs and registrations in " + Changes.keys(count),
+          () -> {
+            store.delete(DeleteRequest.of(KeyRange.prefix(coordination.own())));
+            registrations.forEach(one -> store.delete(one.key()));
+          });
+    }
+  }
+
+  private List<KeyValue> registrations() {
+    return keysUnder(List.of(coordination.services())).stream()
+        .filter(one -> coordination.isInstance(one.key().asUtf8()))
+        .toList();
+  }
+
   private boolean isValue(KeyValue pair) {
     return keys.ownLayerOf(pair.key().asUtf8()).isPresent();
   }
@@ -231,6 +254,11 @@ final class ApplicationParts {
   private List<Permission> ownPermissions(Role role) {
     List<String> prefixes = new ArrayList<>(schemas);
     prefixes.addAll(keys.ownPrefixes());
+    prefixes.add(coordination.own());
+    role.permissions().stream()
+        .map(one -> one.range().key().asUtf8())
+        .filter(coordination::isInstance)
+        .forEach(prefixes::add);
     // The keys of reports and assignments do not name the root.
     List<String> byName =
         List.of(ReportKey.prefixOf(keys.application()), Assignment.PREFIX + keys.readers());
@@ -254,7 +282,8 @@ final class ApplicationParts {
             .allMatch(
                 one ->
                     one.kind() == Permission.Kind.READ
-                        && isWithin(one, keys.shared().ownPrefixes()));
+                        && (isWithin(one, keys.shared().ownPrefixes())
+                            || isWithin(one, List.of(coordination.services()))));
   }
 
   private static boolean isWithin(Permission permission, List<String> prefixes) {

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.admin.Member;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
@@ -35,6 +36,7 @@ final class ApplicationSettings {
           "# After a failed start, a service can use its last good values, which may be outdated:",
           "# holdfast.config.on-failed-start=last-good");
 
+  private static final String COORDINATION = "holdfast.config.coordination-profile";
   private static final String POD_SECRETS = "/var/run/secrets/holdfast/";
 
   private final NewApplication application;
@@ -85,6 +87,16 @@ final class ApplicationSettings {
       } else {
         lines.add(ProfileNames.under(profile, "holdfast.config.url") + "=" + url(profile));
       }
+      // Otherwise, the name of the user tells which profile of the group is the first.
+      if (application.group(profile).size() > 1
+          && !application.serviceAccountUsers(profile).isEmpty()) {
+        lines.add(
+            (framework == Framework.spring
+                    ? COORDINATION
+                    : ProfileNames.under(profile, COORDINATION))
+                + "="
+                + profile);
+      }
     }
     // The last document has no profile, so lines that are added later apply to all of them.
     if (framework == Framework.spring) {
@@ -92,6 +104,9 @@ final class ApplicationSettings {
     }
     if (ownUrls.isEmpty()) {
       lines.add("holdfast.config.url=" + url(""));
+      if (authenticated) {
+        lines.add(COORDINATION + "=" + CoordinationKeys.DEFAULT_PROFILE);
+      }
     }
     lines.add("holdfast.config.application=" + keys.application());
     if (!keys.root().equals(Layer.DEFAULT_ROOT)) {

@@ -127,7 +127,7 @@ final class NewApplication {
   }
 
   /** Returns a profile and those that are active with it. */
-  private List<String> group(String profile) {
+  List<String> group(String profile) {
     return groups().stream()
         .filter(group -> group.get(0).equals(profile))
         .findFirst()
@@ -157,6 +157,12 @@ final class NewApplication {
   private ApplicationGrant grant(String profile, Kind kind) {
     return new ApplicationGrant(
         kind, prefix, name, profile.isEmpty() ? List.of("*") : group(profile));
+  }
+
+  /** Only the first profile of a group, because other groups may share the rest. */
+  ApplicationGrant coordination(String profile) {
+    return new ApplicationGrant(
+        Kind.COORDINATOR, prefix, name, profile.isEmpty() ? List.of() : List.of(profile));
   }
 
   String role(String profile, Kind kind) {

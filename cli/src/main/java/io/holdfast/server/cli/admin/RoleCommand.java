@@ -192,7 +192,7 @@ public final class RoleCommand extends Group {
               names = "--as",
               required = true,
               paramLabel = "kind",
-              description = "instance, viewer, editor, approver or owner.")
+              description = "instance, coordinator, viewer, editor, approver or owner.")
           String kind,
       @Option(
               names = "--profile",

@@ -42,6 +42,12 @@ public enum ConfigSetting {
       "",
       "Comma-separated list of profiles; later ones take precedence. Defaults to the"
           + " runtime's active profiles."),
+  /** Separates the locks of environments. */
+  COORDINATION_PROFILE(
+      "holdfast.config.coordination-profile",
+      "",
+      "The profile whose instances share [locks, elections and services](injection.md#profiles)."
+          + " Defaults to the active profile."),
   /** The first part of every key. */
   PREFIX(
       "holdfast.config.prefix",

@@ -5,8 +5,11 @@ import io.holdfast.config.core.schema.SchemaOutput;
 import io.holdfast.config.core.schema.SchemaTarget;
 import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.driver.shared.internal.SharedSettings;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.layers.ApplicationKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +41,8 @@ import java.util.stream.Stream;
  * @param restart present if a rollout may ask the instance to exit
  * @param listed the properties that the application lists as live or as requiring a restart
  * @param schema what the schema is published for, if it is
+ * @param coordinationProfile the profile of locks, elections and services, if it is set
+ * @param temporary whether the store ends with the process
  */
 public record SourceSettings(
     String url,
@@ -59,7 +64,9 @@ public record SourceSettings(
     boolean rollouts,
     Optional<RestartSettings> restart,
     ListedProperties listed,
-    Optional<SchemaTarget> schema) {
+    Optional<SchemaTarget> schema,
+    Optional<String> coordinationProfile,
+    boolean temporary) {
   public static final String QUARKUS_APPLICATION = "quarkus.application.name";
 
   /** Where the profiles are looked for if the runtime reports none. */
@@ -91,6 +98,8 @@ public record SourceSettings(
       return Optional.empty();
     }
     boolean readOnly = use == StoreUse.Extent.READ_ONLY;
+    Optional<String> coordinationProfile = settings.given(ConfigSetting.COORDINATION_PROFILE.key());
+    coordinationProfile.ifPresent(name -> check(name, ConfigSetting.COORDINATION_PROFILE));
     Optional<Path> savedValues = settings.path(ConfigSetting.SAVED_VALUES);
     Layers layers = layers(settings, runtimeProfiles, Optional.empty()).readAs(dialect);
     return Optional.of(
@@ -121,7 +130,36 @@ public record SourceSettings(
             ListedProperties.read(settings, dialect),
             settings.flag(ConfigSetting.PUBLISH_SCHEMA) && !readOnly
                 ? schemaTarget(settings, layers)
-                : Optional.empty()));
+                : Optional.empty(),
+            coordinationProfile,
+            use == StoreUse.Extent.TEMPORARY));
+  }
+
+  /** The settings for the connection, locks, elections and services that are injected. */
+  public SharedSettings shared() {
+    ApplicationKeys keys = layers.application();
+    return new SharedSettings(
+        url,
+        driverProperties,
+        keys.root(),
+        keys.isShared() && !temporary ? "" : keys.application(),
+        coordinationProfile.map(List::of).orElseGet(this::environments),
+        temporary && RunMode.current(layers.profiles()) != RunMode.DEV,
+        readOnly);
+  }
+
+  /** In a group such as prod+mysql, the environment is the profile that names the user. */
+  private List<String> environments() {
+    List<String> active = layers.profiles();
+    for (String profile : active) {
+      String user = layers.application().application() + "-" + profile;
+      if (temporary
+          || url.contains("://" + user + "@")
+          || user.equals(driverProperties.get("user"))) {
+        return List.of(profile);
+      }
+    }
+    return active.isEmpty() ? List.of(CoordinationKeys.DEFAULT_PROFILE) : active;
   }
 
   /**

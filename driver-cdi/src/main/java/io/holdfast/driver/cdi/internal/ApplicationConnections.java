@@ -3,6 +3,7 @@ package io.holdfast.driver.cdi.internal;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public class ApplicationConnections {
   private static final System.Logger LOG = System.getLogger(ApplicationConnections.class.getName());
 
   private final Map<String, String> injected;
+  private final boolean coordinates;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final Map<String, Connection> opened = new ConcurrentHashMap<>();
 
@@ -26,8 +28,10 @@ public class ApplicationConnections {
    * Opens nothing yet.
    *
    * @param injected by name, where the application has connections injected
+   * @param coordinates whether it has locks, elections or services injected
    */
-  ApplicationConnections(Map<String, String> injected) {
+  ApplicationConnections(Map<String, String> injected, boolean coordinates) {
+    this.coordinates = coordinates;
     this.injected = Map.copyOf(injected);
   }
 
@@ -57,9 +61,25 @@ public class ApplicationConnections {
     }
   }
 
+  boolean coordinates() {
+    return coordinates;
+  }
+
+  /**
+   * The settings of the injected connections that affect readiness without having been asked to.
+   */
+  List<ConnectionSettings> checkedByDefault() {
+    return injected.keySet().stream()
+        .sorted()
+        .map(this::settings)
+        .filter(ConnectionSettings::isCheckedByDefault)
+        .toList();
+  }
+
   /** Opens a connection, which sends nothing yet. */
   Connection open(String name) {
     Connection connection = settings(name).connect();
+    OpenRecipes.of(connection).closeWithConnection();
     opened.put(name, connection);
     return BorrowedConnection.unclosable(connection);
   }
@@ -80,7 +100,7 @@ public class ApplicationConnections {
   }
 
   /** By the application's class loader: the first use may be on a thread that has another one. */
-  private ConnectionSettings settings(String name) {
+  ConnectionSettings settings(String name) {
     return new ConnectionSettings(ConfigProvider.getConfig(loader), name);
   }
 }

@@ -9,10 +9,25 @@ import jakarta.interceptor.Interceptor;
 /** Ends the start of an application whose connections cannot be opened as they are configured. */
 @Dependent
 class ConnectionCheck {
+  private static final System.Logger LOG = System.getLogger(ConnectionCheck.class.getName());
+
   /** Before the application's own observers, which may use the connections. */
   void started(
       @Observes @Priority(Interceptor.Priority.LIBRARY_BEFORE) Startup started,
-      ApplicationConnections connections) {
+      ApplicationConnections connections,
+      ApplicationCoordination coordination) {
     connections.check();
+    if (connections.coordinates()) {
+      coordination.open();
+    }
+    if (ConnectionSettings.hasHealth()) {
+      for (ConnectionSettings settings : connections.checkedByDefault()) {
+        LOG.log(
+            System.Logger.Level.INFO,
+            "readiness is DOWN while the store at {0} is unreachable; to stay ready, set {1}=false",
+            settings.key("url"),
+            settings.key("health.enabled"));
+      }
+    }
   }
 }

@@ -2,6 +2,10 @@ package io.holdfast.driver.cdi.internal;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.cdi.HoldfastConnection;
+import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.driver.discovery.Services;
+import io.holdfast.driver.election.Elections;
+import io.holdfast.driver.lock.Locks;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
@@ -31,20 +35,33 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Adds a bean for each connection that the application has injected, unless it has one of its own.
- * Runs while Quarkus builds the application, and when others start it; so it reads no
- * configuration.
+ * Adds a bean for each connection that the application has injected, and for its locks, elections
+ * and services, unless it has one of its own. Runs while Quarkus builds the application, and when
+ * others start it; so it reads no configuration.
  */
 public class ConnectionExtension implements BuildCompatibleExtension {
   private static final String NAME = "name";
   private static final String NAMES = "names";
   private static final String PLACES = "places";
+  private static final String COORDINATES = "coordinates";
+  private static final Map<Class<?>, Function<Coordination, Object>> RECIPES =
+      Map.of(
+          Coordination.class,
+          all -> all,
+          Locks.class,
+          Coordination::locks,
+          Elections.class,
+          Coordination::elections,
+          Services.class,
+          Coordination::services);
   private static final Set<String> OF_EVERY_BEAN =
       Set.of(Any.class.getName(), Default.class.getName(), Named.class.getName());
   private static final Set<String> LATER =
@@ -55,24 +72,14 @@ public class ConnectionExtension implements BuildCompatibleExtension {
 
   private final Set<String> wanted = new TreeSet<>(Set.of(""));
   private final Set<String> produced = new HashSet<>();
+  private final Set<Class<?>> injectedRecipes = new HashSet<>();
+  private final Set<Class<?>> producedRecipes = new HashSet<>();
 
   /** Adds the health check where there can be one. */
   @Discovery
   public void addHealth(ScannedClasses classes) {
-    if (hasHealth()) {
+    if (ConnectionSettings.hasHealth()) {
       classes.add(ConnectionHealth.class.getName());
-    }
-  }
-
-  private static boolean hasHealth() {
-    try {
-      Class.forName(
-          "org.eclipse.microprofile.health.HealthCheck",
-          false,
-          ConnectionExtension.class.getClassLoader());
-      return true;
-    } catch (ClassNotFoundException absent) {
-      return false;
     }
   }
 
@@ -81,6 +88,9 @@ public class ConnectionExtension implements BuildCompatibleExtension {
   public void note(BeanInfo bean) {
     if (bean.types().stream().anyMatch(ConnectionExtension::isConnection)) {
       produced.addAll(names(bean.qualifiers()));
+    }
+    if (bean.qualifiers().stream().anyMatch(one -> one.name().equals(Default.class.getName()))) {
+      bean.types().forEach(type -> recipe(type).ifPresent(producedRecipes::add));
     }
     if (!bean.isSynthetic()) {
       for (InjectionPointInfo point : bean.injectionPoints()) {
@@ -101,6 +111,7 @@ public class ConnectionExtension implements BuildCompatibleExtension {
 
   private void note(
       Type type, Collection<AnnotationInfo> qualifiers, Supplier<DeclarationInfo> declaration) {
+    recipe(type).filter(recipe -> names(qualifiers).contains("")).ifPresent(injectedRecipes::add);
     if (isConnection(type)) {
       for (String name : names(qualifiers)) {
         wanted.add(name);
@@ -113,8 +124,16 @@ public class ConnectionExtension implements BuildCompatibleExtension {
     }
   }
 
+  private static Optional<Class<?>> recipe(Type type) {
+    return RECIPES.keySet().stream().filter(recipe -> is(type, recipe)).findAny();
+  }
+
   private static boolean isConnection(Type type) {
-    return type.isClass() && type.asClass().declaration().name().equals(Connection.class.getName());
+    return is(type, Connection.class);
+  }
+
+  private static boolean is(Type type, Class<?> wanted) {
+    return type.isClass() && type.asClass().declaration().name().equals(wanted.getName());
   }
 
   private static Collection<AnnotationInfo> qualifiers(ParameterInfo parameter) {
@@ -156,7 +175,11 @@ public class ConnectionExtension implements BuildCompatibleExtension {
         .scope(Singleton.class)
         .withParam(NAMES, injected.keySet().toArray(String[]::new))
         .withParam(PLACES, injected.values().toArray(String[]::new))
+        .withParam(COORDINATES, !producedRecipes.containsAll(injectedRecipes))
         .createWith(ConnectionsCreator.class);
+    RECIPES.keySet().stream()
+        .filter(type -> !producedRecipes.contains(type))
+        .forEach(type -> addRecipe(components, type));
     for (String name : wanted) {
       SyntheticBeanBuilder<Connection> bean =
           components
@@ -172,6 +195,27 @@ public class ConnectionExtension implements BuildCompatibleExtension {
     }
   }
 
+  /** A final class cannot have the client proxy of a normal scope. */
+  @SuppressWarnings("unchecked") // The creator returns the type that its parameter names.
+  private static void addRecipe(SyntheticComponents components, Class<?> type) {
+    components
+        .addBean((Class<Object>) type)
+        .type(type)
+        .scope(type.isInterface() ? ApplicationScoped.class : Singleton.class)
+        .withParam(NAME, type)
+        .createWith(RecipeCreator.class);
+  }
+
+  /** Called by the container. */
+  public static final class RecipeCreator implements SyntheticBeanCreator<Object> {
+    @Override
+    public Object create(Instance<Object> lookup, Parameters parameters) {
+      return RECIPES
+          .get(parameters.get(NAME, Class.class))
+          .apply(lookup.select(ApplicationCoordination.class).get().open());
+    }
+  }
+
   /** Called by the container. */
   public static final class ConnectionsCreator
       implements SyntheticBeanCreator<ApplicationConnections> {
@@ -183,7 +227,7 @@ public class ConnectionExtension implements BuildCompatibleExtension {
       for (int each = 0; each < names.length; each++) {
         injected.put(names[each], places[each]);
       }
-      return new ApplicationConnections(injected);
+      return new ApplicationConnections(injected, parameters.get(COORDINATES, Boolean.class));
     }
   }
 

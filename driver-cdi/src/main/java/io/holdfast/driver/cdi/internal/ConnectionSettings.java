@@ -6,14 +6,18 @@ import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.driver.shared.internal.SharedSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * What the application's configuration says of one connection.
@@ -21,6 +25,9 @@ import org.eclipse.microprofile.config.Config;
  * @param name the connection's name; empty for the one without
  */
 record ConnectionSettings(Config config, String name) {
+  static final String ENABLE_SOURCE =
+      "enable the ConfigSource with holdfast.config.url; a test needs @HoldfastTest or Dev Services";
+
   private static final String START = "holdfast.";
 
   /** The ConfigSource has its settings there. */
@@ -43,18 +50,19 @@ record ConnectionSettings(Config config, String name) {
               + " (holdfast.config.url); choose another name",
           null);
     }
-    String url =
-        text("url")
-            .orElseThrow(
-                () ->
-                    new InvalidUrlException(
-                        "the property "
-                            + key("url")
-                            + " is missing: set it to the URL of the store, for example "
-                            + key("url")
-                            + "=etcd://127.0.0.1:2379",
-                        null));
+    Optional<SharedSettings> shared = name.isEmpty() ? shared() : Optional.empty();
+    Optional<String> ownUrl = text("url");
     Properties properties = new Properties();
+    if (shared.filter(SharedSettings::test).isPresent()) {
+      // The credentials and certificates are those of the real store; only the namespace applies.
+      text("namespace").ifPresent(namespace -> properties.setProperty("namespace", namespace));
+      String path = ownUrl.orElse("").replaceAll("^[^/]*//[^/?]*|\\?.*", "");
+      return Drivers.connect(shared.get().url() + path, properties);
+    }
+    String url = ownUrl.or(() -> shared.map(SharedSettings::url)).orElseThrow(this::missingUrl);
+    if (ownUrl.isEmpty()) {
+      properties.putAll(shared.orElseThrow().properties());
+    }
     for (Driver driver : Drivers.installed()) {
       if (driver.acceptsUrl(url)) {
         for (DriverProperty property : driver.properties()) {
@@ -63,6 +71,30 @@ record ConnectionSettings(Config config, String name) {
       }
     }
     return Drivers.connect(url, properties);
+  }
+
+  private InvalidUrlException missingUrl() {
+    return new InvalidUrlException(
+        "the property "
+            + key("url")
+            + " is missing: set it to the URL of the store, for example "
+            + key("url")
+            + "=etcd://127.0.0.1:2379"
+            + (name.isEmpty() ? ", or " + ENABLE_SOURCE : ""),
+        null);
+  }
+
+  /** The settings of the ConfigSource, if the application has it and it is on. */
+  Optional<SharedSettings> shared() {
+    for (ConfigSource source : config.getConfigSources()) {
+      if (source instanceof Supplier<?> supplier
+          && source.getName().startsWith("holdfast[")
+          && supplier.get() instanceof Map<?, ?> settings
+          && !settings.isEmpty()) {
+        return Optional.of(SharedSettings.fromMap(settings));
+      }
+    }
+    return Optional.empty();
   }
 
   private void read(DriverProperty property, Properties into) {
@@ -114,9 +146,28 @@ record ConnectionSettings(Config config, String name) {
             .anyMatch(property -> property.propertyName().equalsIgnoreCase(setting));
   }
 
+  static boolean hasHealth() {
+    try {
+      Class.forName(
+          "org.eclipse.microprofile.health.HealthCheck",
+          false,
+          ConnectionSettings.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException absent) {
+      return false;
+    }
+  }
+
   /** Whether the connection is among the health checks. */
   boolean isChecked() {
-    return config.getOptionalValue(key("health.enabled"), Boolean.class).orElse(true);
+    return config
+        .getOptionalValue(key("health.enabled"), Boolean.class)
+        .orElseGet(this::isCheckedByDefault);
+  }
+
+  /** Whether it is among them only because it has a URL of its own. */
+  boolean isCheckedByDefault() {
+    return text("health.enabled").isEmpty() && text("url").isPresent();
   }
 
   private Optional<String> text(String setting) {

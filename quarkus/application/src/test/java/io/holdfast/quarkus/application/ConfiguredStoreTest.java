@@ -2,7 +2,9 @@ package io.holdfast.quarkus.application;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.driver.Connection;
 import io.holdfast.testing.HoldfastTest;
+import io.holdfast.testing.TestStore;
 import io.holdfast.testing.WithConfig;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.QuarkusTestProfile;
@@ -26,6 +28,13 @@ class ConfiguredStoreTest {
   }
 
   @Inject Greeter greeter;
+  @Inject Connection connection;
+
+  @Test
+  void theInjectedConnectionUsesTheStoreOfTheTest(TestStore store) {
+    store.put("own/order", "paid");
+    assertEquals("paid", connection.get("order").orElseThrow().value().asUtf8());
+  }
 
   @Test
   @WithConfig(name = "greeting", value = "ahoy")

@@ -3,6 +3,11 @@ package io.holdfast.quarkus.application;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.discovery.Services;
+import io.holdfast.driver.lock.Hold;
+import io.holdfast.driver.lock.Locks;
 import io.holdfast.testing.TestStore;
 import io.holdfast.testing.WithConfig;
 import io.quarkus.test.junit.QuarkusTest;
@@ -19,6 +24,18 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 class DevServicesTest {
   @Inject Greeter greeter;
+  @Inject Connection connection;
+  @Inject Locks locks;
+  @Inject Services services;
+
+  @Test
+  void locksAndServicesUseTheSameStore() throws InterruptedException {
+    try (Hold hold = locks.lock("report").acquire()) {
+      KeyRange own = KeyRange.prefix("holdfast/coordination/config/greeter,test/locks/report/");
+      assertEquals(hold.fencingToken(), connection.range(own).keyValues().get(0).createRevision());
+    }
+    assertTrue(services.names().isEmpty());
+  }
 
   @Test
   @WithConfig(name = "greeting", value = "ahoy")

@@ -54,7 +54,9 @@ public class ApplicationGrantsResource {
           @Parameter(description = "The application's name.", required = true)
           String application,
       @QueryParam("as")
-          @Parameter(description = "instance, viewer, editor, approver or owner.", required = true)
+          @Parameter(
+              description = "instance, coordinator, viewer, editor, approver or owner.",
+              required = true)
           String kind,
       @QueryParam("profile")
           @Parameter(description = "Comma-separated profiles, or * for all layers.")

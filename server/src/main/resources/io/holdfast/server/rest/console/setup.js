@@ -16,8 +16,16 @@ const TEAM = {editor: 'changes all profiles', approver: 'also approves drafts', 
 const code = text => element('code', {}, text);
 const nameFor = ({application, profile}) => [application, ...profile.split('+')[0].split(',')].filter(Boolean).join('-');
 const roleFor = (place, kind) => `${nameFor(place)}-${kind}s`;
-const grant = (place, kind, role = roleFor(place, kind)) =>
-  api.change('POST', 'application-grants', {role, application: place.application, as: kind, profile: place.profile.replaceAll('+', ',') || '*', prefix: place.prefix});
+
+async function grant(place, kind, role = roleFor(place, kind)) {
+  const add = (as, profile) => api.change('POST', 'application-grants', {role, application: place.application, as, profile, prefix: place.prefix});
+  await add(kind, place.profile.replaceAll('+', ',') || '*');
+  if (kind === 'instance') {
+    // Only the first profile of a group, because other groups may share the rest.
+    await add('coordinator', place.profile.split(/[+,]/)[0] || 'default');
+  }
+}
+
 const allRoles = async () => (await api.call('auth/role/list')).roles ?? [];
 
 /** Instances run with one of the profiles; without any, they may read all. */
@@ -157,6 +165,7 @@ function settings(framework, place, places, {isSecure, hosts}) {
     byProfile.map(one => (framework === 'spring' ? ['#---', `spring.config.activate.on-profile=${one.profile}`, `holdfast.config.url=${url(one)}`]
       : `%${one.profile}.holdfast.config.url=${url(one)}`)),
     framework === 'spring' && '#---', byProfile.length === 0 && `holdfast.config.url=${url(places[0])}`,
+    byProfile.length === 0 && rights.usersOn && 'holdfast.config.coordination-profile=default',
     `holdfast.config.application=${place.application}`, place.prefix !== DEFAULT_PREFIX && `holdfast.config.prefix=${place.prefix}`,
     'holdfast.config.report=true', 'holdfast.config.publish-schema=true', 'holdfast.config.local-cache=true', 'holdfast.config.driver.followMembers=true',
     'holdfast.config.in-tests=disabled', 'holdfast.config.in-dev-mode=read-only',
@@ -256,7 +265,7 @@ const addInstanceUser = (place, name, role) => ask(`Create user ${name}`, 'Creat
   await grant(place, 'instance');
   await api.call('auth/user/add', {name, password: data.get('password')});
   await api.call('auth/user/grant', {user: name, role});
-}, note('The user gets the role ', code(role), ', which reads the configuration and reports the instance’s state.'),
+}, note('The user gets the role ', code(role), ', which reads the configuration, reports the instance’s state, and uses the application’s locks and services.'),
 field('Password', input('password', {type: 'password', autocomplete: 'new-password', required: true})));
 
 const grantRole = (place, profiles) => ask(`Grant a role access to ${place.application}`, 'Grant', async data => {

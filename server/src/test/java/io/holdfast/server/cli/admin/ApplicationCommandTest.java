@@ -89,6 +89,43 @@ class ApplicationCommandTest {
   }
 
   @Test
+  void aRepeatedRunLetsEachProfileCoordinateOnItsOwn() throws Exception {
+    startSecured();
+    String command = "shop --password-dir=SECRETS --profiles=dev+mysql,prod+mysql";
+    succeed(command);
+    // Earlier releases did not grant these.
+    admin.roles().get("shop-prod-instances").orElseThrow().permissions().stream()
+        .filter(one -> one.range().key().asUtf8().matches("holdfast/(coordination|services)/.*"))
+        .forEach(one -> admin.roles().revokePermission("shop-prod-instances", one.range()));
+    String url =
+        succeed(command)
+            .getProperty("%prod.holdfast.config.url")
+            .replaceFirst("@[^?]+", "@" + endpoint());
+    try (Connection instance = Drivers.connect(url + "&" + PATIENT)) {
+      instance.put("holdfast/coordination/config/shop,prod/data/a", "1");
+      instance.put("holdfast/services/config/@prod/shop/1", "{}");
+      assertTrue(instance.get("holdfast/services/config/@prod/orders/1").isEmpty());
+      assertThrows(
+          HoldfastException.class,
+          () -> instance.put("holdfast/services/config/@prod/orders/1", "{}"));
+      for (String other :
+          List.of(
+              "coordination/config/shop,dev/a",
+              "coordination/config/shop,mysql/a",
+              "coordination/config/orders,prod/a",
+              "services/config/@dev/shop/1")) {
+        assertThrows(HoldfastException.class, () -> instance.get("holdfast/" + other), other);
+      }
+    }
+    String setting = "holdfast.config.coordination-profile";
+    assertEquals("default", succeed("plain --profiles=").getProperty(setting));
+    assertEquals(
+        "prod",
+        succeed("pod --profiles=prod+eu --service-account=prod=a/b")
+            .getProperty("%prod." + setting));
+  }
+
+  @Test
   void aGroupOfProfilesHasOneUserAndIsProtectedAsAWhole() throws Exception {
     startSecured();
     Properties lines = succeed("shop --password-dir=SECRETS");

@@ -196,6 +196,13 @@ class ApplicationLifeTest extends GitOpsFixture {
     grant("both", "gone-too", "editor", "*");
     String editor = member("gina", "both");
     String approver = member("gus", "gone-approvers");
+    List<String> coordinated =
+        List.of(
+            "holdfast/coordination/config/%s,prod/jobs/a", "holdfast/services/config/@prod/%s/1");
+    for (String key : coordinated) {
+      store.put(key.formatted("gone"), "");
+      store.put(key.formatted("gone-too"), "");
+    }
     put("gone/name", "former");
     put("gone,prod/name", "former");
     store.put(
@@ -220,6 +227,10 @@ class ApplicationLifeTest extends GitOpsFixture {
     admin("application delete gone --yes").exits(0);
     admin("application delete gone").exits(1).says("no application");
 
+    for (String key : coordinated) {
+      assertTrue(store.get(key.formatted("gone")).isEmpty(), key);
+      assertTrue(store.get(key.formatted("gone-too")).isPresent(), key);
+    }
     admin("user list").says("gus").omits("gone-");
     run(new ApplicationCommand(), "create", "gone", "--password-dir=" + work, ROOT)
         .exits(1)

@@ -14,8 +14,7 @@ import io.holdfast.config.core.schema.SchemaPublisher;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.status.ApplicationStatus;
 import io.holdfast.config.core.status.Outcome;
-import io.holdfast.driver.Connection;
-import io.holdfast.driver.Drivers;
+import io.holdfast.driver.shared.internal.SharedSettings;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.spring.ConfigRejectedEvent;
 import io.holdfast.spring.HoldfastConfig;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -136,11 +134,9 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
     }
   }
 
-  /** Another connection with the same URL and credentials. */
-  public Connection newConnection() {
-    Properties properties = new Properties();
-    properties.putAll(settings.driverProperties());
-    return Drivers.connect(settings.url(), properties);
+  /** The settings for further connections with the same URL and credentials. */
+  public SharedSettings sharedSettings() {
+    return settings.shared();
   }
 
   public Updater updater() {
