@@ -3,17 +3,23 @@ package io.holdfast.config.core;
 import io.holdfast.config.core.log.Loggers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tells the application of changes, on a thread that lives as long as there is something to tell: a
- * slow observer holds up no values. What comes before there is an observer is told then.
- * Thread-safe.
+ * Tells the application of changes, on a thread that ends shortly after the last of them: a slow
+ * observer holds up no values. What comes before there is an observer is told then. Thread-safe.
  */
 public final class ChangeTeller {
   private static final System.Logger LOG = Loggers.named("ChangeTeller");
 
-  private final String threadName;
+  /** Changes often come in bursts, and starting a thread takes about as long as applying one. */
+  private static final long IDLE_MILLIS = 100;
+
+  private final Executor thread;
   private Optional<Consumer<Change>> application = Optional.empty();
 
   /** Runtimes find an application's Config by it. */
@@ -24,7 +30,19 @@ public final class ChangeTeller {
   private boolean telling;
 
   public ChangeTeller(String threadName) {
-    this.threadName = threadName;
+    thread =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE_MILLIS,
+            TimeUnit.MILLISECONDS,
+            new LinkedBlockingQueue<>(),
+            work -> {
+              Thread created = new Thread(work, threadName);
+              created.setDaemon(true);
+              created.setContextClassLoader(loader);
+              return created;
+            });
   }
 
   /** Has the application told, also of what has come so far. */
@@ -61,10 +79,7 @@ public final class ChangeTeller {
     if (!telling && application.isPresent() && untold.isPresent()) {
       telling = true;
       Consumer<Change> observer = application.get();
-      Thread thread = new Thread(() -> tell(observer), threadName);
-      thread.setDaemon(true);
-      thread.setContextClassLoader(loader);
-      thread.start();
+      thread.execute(() -> tell(observer));
     }
   }
 

@@ -28,14 +28,25 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
   private final List<List<Map<String, V>>> groups;
   private final int size;
 
-  private PersistentMap(List<List<Map<String, V>>> groups, int size) {
+  /** Identifies this map without keeping its entries in memory. */
+  private final Object identity = new Object();
+
+  /** The map that this one is a copy of, and the keys that differ. Empty after a large change. */
+  private final Optional<Step> step;
+
+  private record Step(Object origin, List<String> changed) {}
+
+  private PersistentMap(List<List<Map<String, V>>> groups, int size, Optional<Step> step) {
+    this.step = step;
     this.groups = groups;
     this.size = size;
   }
 
   static <V> PersistentMap<V> empty() {
     return new PersistentMap<>(
-        Collections.nCopies(PARTS / GROUP, Collections.nCopies(GROUP, Map.of())), 0);
+        Collections.nCopies(PARTS / GROUP, Collections.nCopies(GROUP, Map.of())),
+        0,
+        Optional.empty());
   }
 
   /** A copy in which these keys have other values, or none. */
@@ -58,11 +69,28 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
               value -> entries.put(change.getKey(), value), () -> entries.remove(change.getKey()));
       newSize += entries.size();
     }
-    return new PersistentMap<>(copy, newSize);
+    return new PersistentMap<>(copy, newSize, stepOf(changes));
+  }
+
+  private Optional<Step> stepOf(Map<String, Optional<V>> changes) {
+    if (changes.size() > PARTS) {
+      return Optional.empty();
+    }
+    List<String> changed = new ArrayList<>();
+    changes.forEach(
+        (key, value) -> {
+          if (!Objects.equals(get(key), value.orElse(null))) {
+            changed.add(key);
+          }
+        });
+    return Optional.of(new Step(identity, changed));
   }
 
   /** The keys whose values differ between the two maps; shared parts are skipped. */
   Set<String> differences(PersistentMap<V> other) {
+    if (other.step.isPresent() && other.step.get().origin().equals(identity)) {
+      return new HashSet<>(other.step.get().changed());
+    }
     Set<String> keys = new HashSet<>();
     for (int group = 0; group < groups.size(); group++) {
       if (!groups.get(group).equals(other.groups.get(group))) {
