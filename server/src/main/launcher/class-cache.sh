@@ -114,6 +114,13 @@ make_archives() {
   trap - HUP INT TERM
 }
 
+# EagerCompilation adds both, and removes the first after the start. The second keeps C2 from inlining all field arithmetic
+# into each operation on elliptic curves, which takes longer than a thousand handshakes gain from it.
+compiler_directives() {
+  few_inlined='c2: {BackgroundCompilation: true, inline: ["-*MutableElement.*"]}'
+  echo "[{match: \"*.*\", c1: {BackgroundCompilation: false}, $few_inlined}, {match: \"sun/security/ec/*.*\", $few_inlined}]"
+}
+
 # Records the caches in $trial. Clears $complete if a step fails, for example by a timeout.
 record_archives() {
   complete=yes
@@ -124,8 +131,7 @@ record_archives() {
       -- $common_options $server_options $counting_calls "-Djava.io.tmpdir=$trial" >"$trial/rehearsal.log" 2>&1 &
     trial_pid=$!
     wait "$trial_pid" 2>/dev/null || complete=''
-    # For the first seconds of a member; see EagerCompilation.
-    echo '{match: "*.*", c1: {BackgroundCompilation: false}, c2: {BackgroundCompilation: true}}' >"$target/compiler-directives.json"
+    compiler_directives >"$target/compiler-directives.json"
     chmod a+r "$target/compiler-directives.json"
     set --
   else

@@ -8,13 +8,10 @@ import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.codec.log.LogAnnotation;
 import io.holdfast.server.undo.Undo;
 import io.holdfast.server.undo.UndoEntry;
-import java.lang.System.Logger;
+import java.io.File;
 import java.lang.System.Logger.Level;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +23,6 @@ import java.util.concurrent.TimeUnit;
  * each thread wait for the method that it has queued.
  */
 final class EagerCompilation {
-  private static final Logger LOG = System.getLogger(EagerCompilation.class.getName());
 
   /** The launcher writes it next to the AOT cache. */
   private static final String DIRECTIVES = "compiler-directives.json";
@@ -34,25 +30,31 @@ final class EagerCompilation {
   /** What is left to compile when a member has started takes up to 3 s of CPU time. */
   private static final long SECONDS_AFTER_START = 10;
 
-  private final boolean paced;
+  private static final String INTERNAL = "com.sun.management.internal.";
 
-  private EagerCompilation(boolean paced) {
-    this.paced = paced;
-  }
+  /** The directive belongs to the JVM. */
+  private static volatile boolean paced;
 
-  /** Adds the directive, if this JVM compiles eagerly. */
-  static EagerCompilation begin() {
-    if (Runtime.version().feature() != 25 || !option("AOTCompileEagerly").equals("true")) {
-      return new EagerCompilation(false);
+  private EagerCompilation() {}
+
+  /**
+   * Adds the directive, if this JVM compiles eagerly. This has to be the first step of the process:
+   * until then the queue grows, and every later compilation scans those methods.
+   */
+  static void begin() {
+    if (Runtime.version().feature() != 25) {
+      return;
     }
-    String cache = option("AOTCache");
-    Path file = Path.of(cache).resolveSibling(DIRECTIVES);
-    return new EagerCompilation(
-        !cache.isEmpty() && Files.exists(file) && run("Compiler.directives_add \"" + file + "\""));
+    String cache = eagerlyCompiledCache();
+    File file = new File(new File(cache).getParentFile(), DIRECTIVES);
+    paced =
+        !cache.isEmpty()
+            && file.exists()
+            && run("Compiler.directives_add \"".concat(file.getPath()).concat("\""));
   }
 
   /** Removes the directive a little later, so that requests do not wait for the compiler. */
-  void started() {
+  static void started() {
     if (paced) {
       initializeWriteClasses();
       CompletableFuture.delayedExecutor(SECONDS_AFTER_START, TimeUnit.SECONDS, Runnable::run)
@@ -77,12 +79,19 @@ final class EagerCompilation {
     }
   }
 
-  private static String option(String name) {
+  /** Empty if there is none. ManagementFactory would first look up all platform beans. */
+  private static String eagerlyCompiledCache() {
     try {
-      return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-          .getVMOption(name)
-          .getValue();
-    } catch (IllegalArgumentException notUnlocked) {
+      // Loads the native library.
+      Class.forName(INTERNAL + "PlatformMBeanProviderImpl");
+      HotSpotDiagnosticMXBean options =
+          Class.forName(INTERNAL + "HotSpotDiagnostic")
+              .asSubclass(HotSpotDiagnosticMXBean.class)
+              .getConstructor()
+              .newInstance();
+      boolean eager = options.getVMOption("AOTCompileEagerly").getValue().equals("true");
+      return eager ? options.getVMOption("AOTCache").getValue() : "";
+    } catch (ReflectiveOperationException | IllegalArgumentException withoutLauncherOptions) {
       return "";
     }
   }
@@ -90,7 +99,7 @@ final class EagerCompilation {
   /** The public way to a diagnostic command would start the whole MBean server. */
   private static boolean run(String command) {
     try {
-      Class<?> commands = Class.forName("com.sun.management.internal.DiagnosticCommandImpl");
+      Class<?> commands = Class.forName(INTERNAL + "DiagnosticCommandImpl");
       Method instance = commands.getDeclaredMethod("getDiagnosticCommandMBean");
       Method execute = commands.getDeclaredMethod("executeDiagnosticCommand", String.class);
       instance.setAccessible(true);
@@ -98,7 +107,9 @@ final class EagerCompilation {
       execute.invoke(instance.invoke(null), command);
       return true;
     } catch (ReflectiveOperationException | InaccessibleObjectException refused) {
-      LOG.log(Level.WARNING, "the JVM refused " + command + "; startup takes more CPU: " + refused);
+      System.getLogger(EagerCompilation.class.getName())
+          .log(
+              Level.WARNING, "the JVM refused " + command + "; startup takes more CPU: " + refused);
       return false;
     }
   }

@@ -13,6 +13,7 @@ import io.holdfast.server.platform.WindowsArguments;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String... given) throws Exception {
+    if (Arrays.asList(given).contains("server")) {
+      EagerCompilation.begin();
+    }
     String[] arguments = WindowsArguments.resolve(given);
     Optional<Map<String, String>> flags = plainServerFlags(arguments);
     int exitCode = flags.isPresent() ? serve(flags.get()) : ask(arguments);

@@ -62,7 +62,7 @@ public class MemberApplication implements QuarkusApplication {
           clients::health, member::counters, member.extensions().all(MetricSource.class));
       GracefulEnd end = GracefulEnd.onSignal(clients, member);
       process.stop().guard(member);
-      process.compilation().started();
+      EagerCompilation.started();
       RunningProcess.register(DataFiles.of(options));
       member.removed().thenAccept(end::afterRemoval);
       // Probes and signals already work while a bootstrap waits for the other members.

@@ -34,7 +34,6 @@ record ServerProcess(
     String httpServer,
     WorkTimings timings,
     DelayedStop stop,
-    EagerCompilation compilation,
     MemberStart member) {
   private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
 
@@ -46,7 +45,10 @@ record ServerProcess(
    * @throws StartupException when the start failed before the framework took over
    */
   static int run(FlagValues values) {
-    EagerCompilation compilation = EagerCompilation.begin();
+    // Netty passes keys through PKCS12 stores in memory, with an empty password. Deriving a key
+    // from
+    // that in 10,000 rounds takes an eighth of the start. A member writes no such store to a file.
+    System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
     DnsCache.shorten();
     ServerOptions options = ServerOptionsReader.read(values);
     NamedFiles.check(values, options);
@@ -69,7 +71,7 @@ record ServerProcess(
     // Before the data directory is touched; the member opens the file later.
     logging.audit().ifPresent(audit -> audit.check(new DryRunDisk()));
     MemberStart member = MemberStart.begin(options, tls, timings);
-    Beans.process = new ServerProcess(options, tls, httpServer, timings, stop, compilation, member);
+    Beans.process = new ServerProcess(options, tls, httpServer, timings, stop, member);
     Failure failure = new Failure();
     Quarkus.run(MemberApplication.class, failure::report);
     member.abandon();

@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -132,7 +133,9 @@ public final class Rehearsal {
     store.roles().add(ROOT);
     store.users().grantRole(ROOT, ROOT);
     store.roles().add(USER);
-    for (String prefix : List.of(PREFIX, APPLICATION, UNCHECKED_APPLICATION)) {
+    List<String> prefixes = new ArrayList<>(List.of(PREFIX, APPLICATION, UNCHECKED_APPLICATION));
+    prefixes.addAll(InstanceStarts.prefixes());
+    for (String prefix : prefixes) {
       store.roles().grantPermission(USER, Permission.readWrite(KeyRange.prefix(prefix)));
     }
     store.users().addWithoutPassword(USER);
@@ -174,6 +177,7 @@ public final class Rehearsal {
       // The history records a changed value with other code than one that is written again.
       load(first, new Loads(UNCHECKED_APPLICATION, 10, 0, 0, 1).change(), CHANGES);
     }
+    InstanceStarts.run(first(user), REQUESTS_TO_FIRST);
     new MemberHttpClient(user, new Action("check", "the member's health", "")).text("/health");
   }
 
