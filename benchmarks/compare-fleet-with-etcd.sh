@@ -2,10 +2,12 @@
 # Measures a fleet on three members of Holdfast and of etcd, one store after the other, with TLS and users. Each application has
 # ten instances, and each instance its own connection, four layers and a report. Prints a Markdown table for each run.
 #
-#   benchmarks/compare-fleet-with-etcd.sh [--instances N] [--runs N] [--only REGEX] [--keep DIR]
+#   benchmarks/compare-fleet-with-etcd.sh [--instances N] [--runs N] [--only REGEX] [--keep DIR] [--before DIR]
 #
 #   --instances N   1,000 to 10,000 (default 10000), or several sizes separated by commas
-#   --only REGEX    of the titles "password start, STORE", "fleet, STORE" and "restarts, holdfast", which needs the fleet
+#   --only REGEX    of the titles "password start, STORE", "frozen member, STORE", "fleet, STORE", "restarts, holdfast" and
+#                   "spread, holdfast", which takes ten minutes. Each of the last two needs the one before it.
+#   --before DIR    also measures the members and the driver of that checkout, built with -Pbenchmarks, as the store "before"
 #   --keep DIR      keeps the certificates and the members' initial data there for later runs, and the logs of the last run
 #
 # Holdfast's members get the heap of the chart's default memory limit. Needs etcdctl, an etcd on PATH (or in ETCD), and a limit of
@@ -24,6 +26,7 @@ while [ $# -gt 0 ]; do
     --runs) runs=$2 ;;
     --only) only=$2 ;;
     --keep) keep=$(realpath -m "$2") ;;
+    --before) before=$(realpath "$2") ;;
     *) usage ;;
   esac
   shift 2
@@ -66,7 +69,8 @@ await_member() {
 
 # start_store STORE FLAG...: from the initial data, if there is any yet. Also starts the process of the fleet.
 start_store() {
-  local i
+  local i build=$root
+  [ "$1" != before ] || build=$before
   overloaded=''
   [ ! -d "$keep/$1" ] || cp -R "$keep/$1"/* "$work"
   for i in 0 1 2; do start_one "$1" "$i" "${@:2}"; done
@@ -76,7 +80,7 @@ start_store() {
       -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
       -Dio.grpc.ManagedChannel.enableAllocationTracking=false -Dio.netty.leakDetection.level=disabled \
       -XX:-StackTraceInThrowable -Djava.util.logging.config.file=/dev/null \
-      -cp "$root/benchmarks/target/classes:$root/benchmarks/target/lib/*" \
+      -cp "$root/benchmarks/target/classes:$build/benchmarks/target/lib/*" \
       io.holdfast.benchmarks.fleet.FleetComparison "$endpoints" "$certificates"
   }
   client_pid=$!
@@ -144,6 +148,15 @@ measure_password_start() {
   stop_store
 }
 
+measure_frozen_member() {
+  start_store "$1" "${member_tls[@]}"
+  sleep 10
+  step "$1" freeze "${member_pids[($(leader) + 1) % 3]}" follower
+  sleep 5
+  step "$1" freeze "${member_pids[$(leader)]}" leader
+  stop_store
+}
+
 measure_fleet() {
   local empty ticks
   start_store "$1" "${member_tls[@]}"
@@ -185,14 +198,16 @@ measure_restarts() {
   step "$1" settle
   overloaded=''
   step "$1" count-losses
+  [[ ! "spread, $1" =~ $only ]] || step "$1" spread
 }
 
 for ((run = 1; run <= runs; run++)); do
   for instances in ${sizes//,/ }; do
-    for store in holdfast etcd; do
-      [[ "password start, $store" =~ $only || "fleet, $store" =~ $only ]] || continue
+    for store in etcd ${before:+before} holdfast; do
+      [[ "password start, $store" =~ $only || "frozen member, $store" =~ $only || "fleet, $store" =~ $only ]] || continue
       create_data "$store"
       [[ ! "password start, $store" =~ $only ]] || measure_password_start "$store"
+      [[ ! "frozen member, $store" =~ $only ]] || measure_frozen_member "$store"
       [[ "fleet, $store" =~ $only ]] || continue
       measure_fleet "$store"
       [[ $store != holdfast || -n $overloaded || ! "restarts, $store" =~ $only ]] || measure_restarts "$store"

@@ -25,6 +25,7 @@ spec:
             - {name: HOLDFAST_CONFIG_REPORT, value: "true"}
             - {name: HOLDFAST_CONFIG_PUBLISH_SCHEMA, value: "true"}
             - {name: HOLDFAST_CONFIG_LOCAL_CACHE, value: "true"}
+            - {name: HOLDFAST_CONFIG_BUSY_TIMEOUT, value: 2m}
             - {name: XDG_CACHE_HOME, value: /var/cache/shop}
           startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, failureThreshold: 150}
           # The pod keeps serving until the Service has stopped routing to it.

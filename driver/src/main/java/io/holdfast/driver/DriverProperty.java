@@ -246,7 +246,7 @@ public enum DriverProperty {
       "false",
       "Whether `loadBalanceHosts` picks one member at random, and keeps it for new requests until it"
           + " fails or one times out. A member that is still connecting is kept after a timeout, unless the"
-          + " connection holds a lease or a lock. Clients do not move back to a member that has recovered. With thousands of clients, each then needs only one connection."),
+          + " connection holds a lease or a lock. Clients move back to a member that has recovered only with `rebalanceTime`. With thousands of clients, each then needs only one connection."),
   /** {@code message}. */
   MESSAGE(
       "message",
@@ -260,7 +260,14 @@ public enum DriverProperty {
       Kind.PATH,
       "",
       "File with an OIDC token, such as a pod's projected token, instead of `user`. It is reread"
-          + " every 10 s while requests are made, and when the token is rejected.");
+          + " every 10 s while requests are made, and when the token is rejected."),
+  /** {@code rebalanceTime}. */
+  REBALANCE_TIME(
+      "rebalanceTime",
+      Kind.DURATION,
+      "",
+      "With `stickyHost`, the longest interval at which a client tries to return to the member that"
+          + " it picked first. This spreads clients evenly again after a restart of members.");
 
   /** What a property's value looks like. */
   public enum Kind {

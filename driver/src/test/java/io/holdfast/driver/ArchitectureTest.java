@@ -100,6 +100,16 @@ class ArchitectureTest {
           .whereLayer("observe")
           .mayNotAccessAnyLayer();
 
+  @ArchTest
+  static final ArchRule failoverHasNoClockThreadOrSocket =
+      noClasses()
+          .that()
+          .resideInAPackage(ROOT + ".internal.failover")
+          .should()
+          .dependOnClassesThat()
+          .haveNameNotMatching(
+              "\\[?L?(.*[.]failover[.].*|java[.](lang[.](?!System|Thread)|util[.](?!concurrent[.](?!TimeUnit))).*|I)");
+
   /** Nor does what the public packages have in common lead them there. */
   @ArchTest
   static final ArchRule whatIsSharedKnowsWhatApplicationsKnow =

@@ -4,10 +4,12 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyValue;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The generated instances, and the changes that are on their way to them. For one thread. */
 final class Fleet {
@@ -73,6 +76,23 @@ final class Fleet {
     properties.put("cert", certificates.resolve(user + ".pem").toString());
     properties.put("key", certificates.resolve(user + ".key").toString());
     return properties;
+  }
+
+  /** See {@link FrozenMember}. */
+  double secondsToPassLocksOn(String frozenPid) throws IOException, InterruptedException {
+    Properties root = new Properties();
+    root.putAll(credentials("root"));
+    return FrozenMember.secondsToPassOn(administrator.endpoints(), root, frozenPid);
+  }
+
+  /** The share of the instances that the fullest member has. */
+  double fullestPercent() {
+    return 100.0
+        * Collections.max(
+            instances.stream()
+                .collect(Collectors.groupingBy(GeneratedInstance::member, Collectors.counting()))
+                .values())
+        / instances.size();
   }
 
   /** Precedes a crowd of new connections. */

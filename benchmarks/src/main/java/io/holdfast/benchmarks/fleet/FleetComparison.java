@@ -2,6 +2,7 @@ package io.holdfast.benchmarks.fleet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -37,6 +38,9 @@ public final class FleetComparison {
   /** After it, the library fails the start of an application without values, by default. */
   private static final long STARTUP_TIMEOUT_SECONDS = 10;
 
+  /** The same with the lines that {@code application create} prints, if the store is only busy. */
+  private static final long BUSY_TIMEOUT_SECONDS = 120;
+
   private static final int STARTING_MAX = 100;
   private static final int LOST_LEASES_MAX = 100;
   private static final int ROUNDS = 3;
@@ -66,7 +70,7 @@ public final class FleetComparison {
     }
   }
 
-  private void run(String[] words) throws InterruptedException {
+  private void run(String[] words) throws IOException, InterruptedException {
     switch (words[0]) {
       case "create" -> Applications.create(fleet.administrator(), Integer.parseInt(words[1]));
       case "connect" -> connect(Integer.parseInt(words[1]));
@@ -76,6 +80,11 @@ public final class FleetComparison {
       case "separate" -> fleet.separateNewConnections();
       case "settle" -> settle();
       case "roll-out" -> rollOut();
+      case "freeze" ->
+          print(
+              "a lock passes on while the " + words[2] + " is frozen, s",
+              fleet.secondsToPassLocksOn(words[1]));
+      case "spread" -> spread();
       case "count-losses" -> countLosses();
       default -> throw new IllegalArgumentException("unknown command: " + words[0]);
     }
@@ -130,11 +139,13 @@ public final class FleetComparison {
     Fleet.await(starting, Fleet::isCurrent, PATIENCE);
     String title = count + " instances start at once by " + credential;
     print(title + ", s", (System.nanoTime() - begin) / 1e9);
-    long timeoutNanos = SECONDS.toNanos(STARTUP_TIMEOUT_SECONDS);
-    print(
-        title + ": without values after 10 s",
-        (double)
-            loadNanos.stream().filter(one -> one.getNow(Long.MAX_VALUE) > timeoutNanos).count());
+    for (long seconds : List.of(STARTUP_TIMEOUT_SECONDS, BUSY_TIMEOUT_SECONDS)) {
+      long timeoutNanos = SECONDS.toNanos(seconds);
+      print(
+          title + ": without values after " + seconds + " s",
+          (double)
+              loadNanos.stream().filter(one -> one.getNow(Long.MAX_VALUE) > timeoutNanos).count());
+    }
   }
 
   private void change() throws InterruptedException {
@@ -228,6 +239,14 @@ public final class FleetComparison {
     SECONDS.sleep(3);
     leasesLostBefore = leasesLost();
     print("leases lost before the leader kill", leasesLostBefore);
+  }
+
+  private void spread() throws InterruptedException {
+    print("the fullest member after the rolling restart, %", fleet.fullestPercent());
+    int lost = leasesLost();
+    MINUTES.sleep(10);
+    print("the fullest member ten minutes later, %", fleet.fullestPercent());
+    print("leases lost in those ten minutes", leasesLost() - lost);
   }
 
   private int leasesLost() {

@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -136,10 +135,11 @@ public abstract class LiveStore implements AutoCloseable {
     }
     new StoreWatch(connection, settings, new SnapshotKeeper()).open();
     try {
-      boolean answered =
-          loadedOrRefused.await(settings.startupTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      Optional<Long> timeout =
+          new StartupWait(connection, settings)
+              .until(loadedOrRefused, () -> saved.isEmpty() && advice().isEmpty());
       if (loaded.getCount() > 0 && !startsFromSaved()) {
-        absentAtStart(answered ? "" : " within " + settings.startupTimeout().toMillis() + " ms");
+        absentAtStart(timeout.map(millis -> " within " + millis + " ms").orElse(""));
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -27,6 +27,7 @@ public final class SourceConnection {
       // Each instance renews a lease, and there may be thousands.
       properties.setProperty("batchRenewals", "true");
       properties.setProperty("stickyHost", "true");
+      properties.setProperty("rebalanceTime", "5m");
       // The watches must leave a frozen member within a rollout's report timeout. The renewals
       // keep the connection active, so it is hardly ever pinged.
       properties.setProperty("keepAliveTime", "10s");

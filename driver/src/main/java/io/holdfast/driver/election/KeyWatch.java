@@ -6,9 +6,9 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchBatch;
-import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.UrgentListener;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Waits for the deletion of one key. Ends exactly once: when the key is gone, when it is closed, or
  * when watching is not possible any more. That is told on a callback thread, whoever closes it.
  */
-final class KeyWatch implements WatchListener, AutoCloseable {
+final class KeyWatch implements UrgentListener, AutoCloseable {
   /** Told of the end. */
   interface Listener {
     /**

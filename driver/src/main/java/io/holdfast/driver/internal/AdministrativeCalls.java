@@ -3,20 +3,37 @@ package io.holdfast.driver.internal;
 import io.grpc.MethodDescriptor;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.internal.failover.CallKind;
 import io.holdfast.driver.internal.observe.RequestName;
 import io.holdfast.driver.internal.thread.BlockingCalls;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The two ways in which an administration asks whichever member answers. */
-record AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiting) {
+record AdministrativeCalls(
+    Caller caller, Requests requests, BlockingCalls waiting, CallKind reads) {
+  AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiting) {
+    this(caller, requests, waiting, CallKind.REPEATABLE);
+  }
+
+  /** For services whose checks or uploads can be slow on every member. */
+  AdministrativeCalls withSlowReads() {
+    return new AdministrativeCalls(caller, requests, waiting, CallKind.SLOW);
+  }
+
   /**
    * Changes nothing: repeated until an answer comes.
    *
    * @param name what observers call it, such as {@code members.list}
    */
   <Q, A> A read(String name, MethodDescriptor<Q, A> method, Q request) {
-    return ask(name, method, request, Caller.Kind.REPEATABLE);
+    return readInParts(name, method, List.of(request));
+  }
+
+  /** The same for a request of several messages. */
+  <Q, A> A readInParts(String name, MethodDescriptor<Q, A> method, List<Q> parts) {
+    return ask(name, method, parts, reads);
   }
 
   /**
@@ -26,13 +43,13 @@ record AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiti
    * @param name what observers call it, such as {@code members.add}
    */
   <Q, A> A change(String name, MethodDescriptor<Q, A> method, Q request) {
-    return ask(name, method, request, Caller.Kind.ONCE);
+    return ask(name, method, List.of(request), CallKind.ONCE);
   }
 
-  private <Q, A> A ask(String name, MethodDescriptor<Q, A> method, Q request, Caller.Kind kind) {
+  private <Q, A> A ask(String name, MethodDescriptor<Q, A> method, List<Q> parts, CallKind kind) {
     return waiting.forAnswer(
-        () -> requests.call(new RequestName(name), method, request, kind),
-        kind == Caller.Kind.ONCE);
+        () -> requests.callInParts(new RequestName(name), method, parts, kind),
+        kind == CallKind.ONCE);
   }
 
   /** What {@code read} finds; empty when the store refuses with {@code missing}. */

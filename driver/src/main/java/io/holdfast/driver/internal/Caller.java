@@ -9,6 +9,8 @@ import io.holdfast.api.etcdserverpb.AuthenticateResponse;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.internal.failover.CallKind;
+import io.holdfast.driver.internal.failover.FailoverPolicy;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.shared.internal.Failures;
@@ -28,13 +30,6 @@ import java.util.function.Function;
  * connection closes. How one request is tried and tried again is {@link UnaryCall}'s business.
  */
 final class Caller {
-  /** Whether a request may be executed more than once. */
-  enum Kind {
-    /** Executing it again does no harm. */
-    REPEATABLE,
-    /** It may be sent again only while it is certain that it was not executed. */
-    ONCE
-  }
 
   private static final System.Logger LOG = System.getLogger(Caller.class.getName());
   private static final long TOKEN_FILE_AGE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
@@ -56,6 +51,7 @@ final class Caller {
   private final EndpointPool endpoints;
   private final DriverThreads threads;
   private final PasswordSource passwords;
+  private final MemberProbes probes;
   private final Set<UnaryCall<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlightCount = new AtomicInteger();
   private volatile boolean closed;
@@ -68,6 +64,15 @@ final class Caller {
     this.endpoints = endpoints;
     this.threads = threads;
     this.passwords = new PasswordSource(settings, threads);
+    this.probes = new MemberProbes(this, endpoints.policy());
+  }
+
+  FailoverPolicy<Endpoint> policy() {
+    return endpoints.policy();
+  }
+
+  MemberProbes probes() {
+    return probes;
   }
 
   Settings settings() {
@@ -88,7 +93,7 @@ final class Caller {
 
   /** Sends a request; the answer completes exceptionally only with {@link HoldfastException}. */
   <Q, A> CompletableFuture<A> call(
-      MethodDescriptor<Q, A> method, Q request, Kind kind, Duration timeout) {
+      MethodDescriptor<Q, A> method, List<Q> messages, CallKind kind, Duration timeout) {
     if (inFlightCount.incrementAndGet() > settings.inFlightMax()) {
       inFlightCount.decrementAndGet();
       return CompletableFuture.failedFuture(
@@ -98,7 +103,7 @@ final class Caller {
                   + " requests are already in flight; reduce concurrency or raise inFlightMax"));
     }
     CompletableFuture<A> answer =
-        start(new UnaryCall<>(this, method, request, kind, timeout, settings.authenticates()));
+        start(new UnaryCall<>(this, method, messages, kind, timeout, settings.authenticates()));
     answer.whenComplete((done, failure) -> inFlightCount.decrementAndGet());
     return answer;
   }
@@ -151,7 +156,9 @@ final class Caller {
     boolean late =
         failure.reason() == ErrorReason.SLOW_RESPONSE
             || failure.errorState() == ErrorState.TIMED_OUT;
-    return late && endpoints.isPatient() && (endpoints.isConnecting() || isSigningIn());
+    return late
+        && policy().isPatient()
+        && (policy().isConnecting(System.nanoTime()) || isSigningIn());
   }
 
   private synchronized boolean isSigningIn() {
@@ -225,8 +232,9 @@ final class Caller {
         new UnaryCall<>(
             this,
             AuthGrpc.getAuthenticateMethod(),
-            request,
-            Kind.REPEATABLE,
+            List.of(request),
+            // A member checks one password at a time, and a whole fleet may be starting.
+            CallKind.QUEUED,
             settings.requestTimeout(),
             false);
     return start(call)

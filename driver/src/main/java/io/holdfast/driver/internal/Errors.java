@@ -81,4 +81,12 @@ final class Errors {
         false,
         failure);
   }
+
+  /** Whether a watch that has failed like this would fail again, whatever member it tried. */
+  static boolean isPermanent(ErrorState state) {
+    return switch (state) {
+      case PERMISSION_DENIED, NOT_SUPPORTED, INVALID_ARGUMENT, PROTOCOL_VIOLATION -> true;
+      default -> false;
+    };
+  }
 }

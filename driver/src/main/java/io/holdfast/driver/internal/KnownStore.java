@@ -59,6 +59,18 @@ final class KnownStore {
         .consistency(Consistency.LINEARIZABLE);
   }
 
+  /**
+   * Fails if the history begins with a revision: some versions of etcd have forgotten what was
+   * deleted there, and do not say so.
+   */
+  static RangeRequest historyBefore(KeyRange range, long revision) {
+    return RangeRequest.of(range)
+        .atRevision(revision - 1)
+        .limit(1)
+        .keysOnly()
+        .consistency(Consistency.LINEARIZABLE);
+  }
+
   /** Whether a listing of the present state cannot be from the same store. */
   boolean isContradictedBy(PagedRange listing) {
     return isOther(listing.clusterId()) || listing.revision() < revision;

@@ -5,20 +5,20 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.LeaseListener;
+import io.holdfast.driver.internal.failover.RenewalSchedule;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.shared.internal.Failures;
 import io.holdfast.driver.shared.internal.PatientLeaseListener;
 import io.holdfast.driver.shared.internal.Stages;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -30,8 +30,6 @@ import java.util.function.Consumer;
  * batchRenewals}, a renewal is sent earlier by the time for which the member may delay it.
  */
 final class ManagedLease implements Lease {
-  private static final int RENEWALS_PER_TTL = 3;
-  private static final Duration RENEWAL_TIMEOUT_MIN = Duration.ofMillis(100);
 
   private enum State {
     ALIVE,
@@ -49,6 +47,9 @@ final class ManagedLease implements Lease {
   private State state = State.ALIVE;
   private Future<?> nextRenewal;
 
+  /** Whether the failover policy counts this lease as one without a grace period. */
+  private final AtomicBoolean counted = new AtomicBoolean();
+
   private ManagedLease(
       Caller caller,
       Requests requests,
@@ -60,7 +61,7 @@ final class ManagedLease implements Lease {
     this.caller = caller;
     this.requests = requests;
     this.listener = listener;
-    this.onEnd = onEnd.andThen(caller.endpoints()::removeExpiringLease);
+    this.onEnd = onEnd.andThen(ManagedLease::uncount);
     this.id = id;
     this.ttl = ttl;
     this.deadlineNanos = sentNanos + ttl.toNanos();
@@ -88,9 +89,10 @@ final class ManagedLease implements Lease {
                   new ManagedLease(
                       caller, requests, listener, onEnd, granted.getID(), grantedTtl, sentNanos);
               if (!(listener instanceof PatientLeaseListener)) {
-                caller.endpoints().addExpiringLease(lease);
+                lease.counted.set(true);
+                caller.policy().addExpiringLeases(1);
               }
-              lease.renewWhenDue(grantedTtl);
+              lease.renewWhenDue(grantedTtl, sentNanos);
               return lease;
             });
   }
@@ -119,13 +121,23 @@ final class ManagedLease implements Lease {
     return listener instanceof PatientLeaseListener ? Long.MAX_VALUE : deadlineNanos - nowNanos;
   }
 
-  private void renewWhenDue(Duration granted) {
+  private void renewWhenDue(Duration granted, long sentNanos) {
     boolean batched = requests.renewals().serves(granted);
-    renewAfter(granted.toNanos() / RENEWALS_PER_TTL - delayNanos(batched), batched);
+    renewAfter(schedule(granted, batched).pauseNanos(System.nanoTime() - sentNanos), batched);
   }
 
-  private static long delayNanos(boolean batched) {
-    return batched ? RenewalStream.DELAY.toNanos() : 0;
+  private RenewalSchedule schedule(Duration granted, boolean batched) {
+    return new RenewalSchedule(
+        caller.policy().timeouts(),
+        granted.toNanos(),
+        listener instanceof PatientLeaseListener,
+        batched);
+  }
+
+  private void uncount() {
+    if (counted.getAndSet(false)) {
+      caller.policy().addExpiringLeases(-1);
+    }
   }
 
   private synchronized void renewAfter(long nanos, boolean batched) {
@@ -153,31 +165,13 @@ final class ManagedLease implements Lease {
       lost(LeaseListener.Reason.EXPIRED);
       return;
     }
-    long timeoutNanos =
-        Math.max(
-            RENEWAL_TIMEOUT_MIN.toNanos(),
-            Math.min(remainingNanos, renewalTimeout().toNanos() + delayNanos(batched)));
-    Duration timeout = Duration.ofNanos(timeoutNanos);
+    RenewalSchedule schedule = schedule(ttl, batched);
+    Duration timeout = Duration.ofNanos(schedule.timeoutNanos(remainingNanos));
     (batched
-            ? requests.keepLeaseAliveInBatch(id, attemptTimeout(), timeout)
+            ? requests.keepLeaseAliveInBatch(
+                id, Duration.ofNanos(schedule.batchedAttemptNanos()), timeout)
             : requests.keepLeaseAlive(id, timeout))
         .whenComplete((response, failure) -> renewed(sentNanos, response, failure));
-  }
-
-  /** Leaving a member that is only busy costs another one a TLS handshake. */
-  private Duration attemptTimeout() {
-    Duration usual = caller.settings().attemptTimeout();
-    if (!(listener instanceof PatientLeaseListener)) {
-      return usual;
-    }
-    // Still early enough for the next member to renew the lease in time.
-    return Collections.min(List.of(usual.multipliedBy(3), ttl.multipliedBy(2).dividedBy(5)));
-  }
-
-  /** A patient lease has no deadline to look at in between. */
-  private Duration renewalTimeout() {
-    Duration usual = caller.settings().requestTimeout();
-    return listener instanceof PatientLeaseListener && usual.compareTo(ttl) < 0 ? ttl : usual;
   }
 
   private void renewed(long sentNanos, LeaseKeepAliveResponse response, Throwable failure) {
@@ -192,15 +186,12 @@ final class ManagedLease implements Lease {
     synchronized (this) {
       deadlineNanos = sentNanos + TimeUnit.SECONDS.toNanos(response.getTTL());
     }
-    renewWhenDue(Duration.ofSeconds(response.getTTL()));
+    renewWhenDue(Duration.ofSeconds(response.getTTL()), sentNanos);
   }
 
   /** A short pause, but never past the deadline, which has to be noticed in time. */
   private synchronized long pauseAfterFailureNanos() {
-    long pauseNanos =
-        Endpoint.pauseNanos(
-            1, caller.settings().backoffMin().toNanos(), caller.settings().backoffMax().toNanos());
-    return Math.min(pauseNanos, remainingNanos(System.nanoTime()));
+    return Math.min(caller.policy().pauseNanos(1), remainingNanos(System.nanoTime()));
   }
 
   private void lost(LeaseListener.Reason reason) {

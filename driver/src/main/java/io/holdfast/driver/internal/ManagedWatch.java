@@ -14,6 +14,7 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.internal.thread.SerialExecutor;
 import io.holdfast.driver.internal.wire.Changes;
@@ -25,6 +26,7 @@ import io.holdfast.driver.internal.wire.WatchMessage;
 import io.holdfast.driver.internal.wire.Wire;
 import io.holdfast.driver.shared.internal.ClusterListener;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.UrgentListener;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -206,6 +208,9 @@ final class ManagedWatch implements Watch {
       everything = everything.consistency(Consistency.LINEARIZABLE);
     }
     PagedRange pages = new PagedRange(everything, ranges, caller.settings().pageSize());
+    if (retries == 0 && caller.settings().isSticky()) {
+      pages.expectOneMember();
+    }
     requests
         .forEachPage(pages, found::addAll, Runnable::run)
         .whenComplete(
@@ -272,7 +277,7 @@ final class ManagedWatch implements Watch {
   // The stream.
 
   private void openStream() {
-    EndpointPool.Choice choice = caller.endpoints().choose(System.nanoTime());
+    Choice<Endpoint> choice = caller.endpoints().choose(System.nanoTime());
     if (choice.waitNanos() > 0) {
       later(this::openStream, choice.waitNanos());
     } else {
@@ -281,7 +286,7 @@ final class ManagedWatch implements Watch {
           .whenComplete(
               (token, failure) -> {
                 if (failure == null) {
-                  post(() -> openStream(choice.endpoint(), token));
+                  post(() -> openStream(choice.member(), token));
                 } else {
                   post(() -> failed(Failures.known(failure), this::openStream));
                 }
@@ -304,6 +309,20 @@ final class ManagedWatch implements Watch {
     }
     if (closing) {
       opened.cancel();
+    }
+  }
+
+  boolean isUrgent() {
+    return listener instanceof UrgentListener;
+  }
+
+  /** Continues at the member that requests use now. The listener sees no outage. */
+  void move(WatchStream from) {
+    if (from.equals(stream)) {
+      stream = null;
+      from.cancel();
+      interrupted = true;
+      openStream();
     }
   }
 
@@ -343,22 +362,14 @@ final class ManagedWatch implements Watch {
           ranges.stream().map(range -> knownStore.question(range, nextRevision)).toList();
       ask(from, header, questions, knownStore::isContradictedBy);
     } else if (nextRevision > 1 && header.getRevision() >= nextRevision) {
-      ask(from, header, List.of(historyBefore(nextRevision)), (range, answer) -> false);
+      ask(
+          from,
+          header,
+          List.of(KnownStore.historyBefore(request.range(), nextRevision)),
+          (range, answer) -> false);
     } else {
       connected(from, header);
     }
-  }
-
-  /**
-   * Fails if the history begins with a revision: some versions of etcd have forgotten what was
-   * deleted there, and do not say so.
-   */
-  private RangeRequest historyBefore(long revision) {
-    return RangeRequest.of(request.range())
-        .atRevision(revision - 1)
-        .limit(1)
-        .keysOnly()
-        .consistency(Consistency.LINEARIZABLE);
   }
 
   /** Asks whether this is still the same store with its history, before any event is taken. */
@@ -489,7 +500,7 @@ final class ManagedWatch implements Watch {
 
   private void over(WatchStream from, Status status, KeyRange range) {
     Failure failure = Failure.of(status);
-    boolean signIn = isTokenWanted(from, failure);
+    boolean signIn = from.isTokenWanted(failure);
     if (signIn) {
       caller.forgetToken(from.token());
     }
@@ -506,25 +517,20 @@ final class ManagedWatch implements Watch {
     }
   }
 
-  /** Some versions of etcd say that a watch is not permitted when it comes without a token. */
-  private boolean isTokenWanted(WatchStream from, Failure failure) {
-    return caller.settings().authenticates()
-        && (failure.next() == Failure.Next.SIGNED_IN
-            || failure == Failure.NOT_PERMITTED && from.token().isEmpty());
-  }
-
   /** Tries again after a pause, unless trying again cannot help. */
   private void failed(HoldfastException cause, Runnable retry) {
     interrupted = true;
     boolean waiting = caller.isStillWaitingAfter(cause);
     countTimeout(!waiting && cause.reason() == ErrorReason.SLOW_RESPONSE);
-    if (isHopeless(cause.errorState())) {
+    if (Errors.isPermanent(cause.errorState())) {
       end(Optional.of(cause));
       return;
     }
     long pauseNanos =
-        WatchBackoff.of(caller.settings())
-            .next(stood ? failures : failures + 1, ThreadLocalRandom.current());
+        caller
+            .policy()
+            .timeouts()
+            .watchPauseNanos(stood ? failures : failures + 1, ThreadLocalRandom.current());
     failures += waiting ? 0 : 1;
     if (!outage) {
       outage = true;
@@ -537,13 +543,6 @@ final class ManagedWatch implements Watch {
       listener.onRetryFailed(cause);
     }
     later(retry, waiting ? 0 : pauseNanos);
-  }
-
-  private static boolean isHopeless(ErrorState state) {
-    return switch (state) {
-      case PERMISSION_DENIED, NOT_SUPPORTED, INVALID_ARGUMENT, PROTOCOL_VIOLATION -> true;
-      default -> false;
-    };
   }
 
   private void later(Runnable step, long nanos) {

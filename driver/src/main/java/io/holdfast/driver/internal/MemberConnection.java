@@ -149,13 +149,7 @@ final class MemberConnection implements AutoCloseable {
   }
 
   private void pause(int signIns) {
-    long nanos =
-        signIns == 0
-            ? 0
-            : Endpoint.pauseNanos(
-                signIns,
-                owner.settings().backoffMin().toNanos(),
-                owner.settings().backoffMax().toNanos());
+    long nanos = signIns == 0 ? 0 : owner.policy().pauseNanos(signIns);
     CompletableFuture<Void> over = new CompletableFuture<>();
     threads.timer().schedule(() -> over.complete(null), nanos, TimeUnit.NANOSECONDS);
     waiting.forAnswer(() -> over, false);

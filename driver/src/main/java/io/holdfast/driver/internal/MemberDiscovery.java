@@ -10,6 +10,9 @@ import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.MemberListRequest;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.StatusResponse;
+import io.holdfast.driver.internal.failover.Backoff;
+import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
+import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.settings.MemberAddresses;
 import io.holdfast.driver.internal.settings.MemberRole;
 import io.holdfast.driver.internal.settings.Settings;
@@ -18,6 +21,7 @@ import io.holdfast.driver.internal.settings.TargetServerType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -93,8 +97,8 @@ final class MemberDiscovery {
             && settings.targetServerType() == TargetServerType.ANY;
     dueNanos =
         endedNanos
-            + Endpoint.pauseNanos(
-                inVain, PAUSE_MIN_NANOS, rarely ? STICKY_PAUSE_MAX_NANOS : PAUSE_MAX_NANOS);
+            + new Backoff(PAUSE_MIN_NANOS, rarely ? STICKY_PAUSE_MAX_NANOS : PAUSE_MAX_NANOS)
+                .after(inVain, ThreadLocalRandom.current());
     busy.set(false);
   }
 
@@ -147,13 +151,13 @@ final class MemberDiscovery {
     if (!caller.settings().followMembers()) {
       return CompletableFuture.completedFuture(true);
     }
-    EndpointPool.Choice choice = caller.endpoints().choose(System.nanoTime());
+    Choice<Endpoint> choice = caller.endpoints().choose(System.nanoTime());
     if (tries == 0 || choice.waitNanos() > 0) {
       return CompletableFuture.completedFuture(false);
     }
     // Asked for by a quorum, as far as servers know that: one that was cut off knows old members.
     return ask(
-            choice.endpoint(),
+            choice.member(),
             ClusterGrpc.getMemberListMethod(),
             MemberListRequest.newBuilder().setLinearizable(true).build(),
             token)
@@ -197,7 +201,7 @@ final class MemberDiscovery {
         && (trusted || endpoint.hasAnswered() || !caller.settings().followMembers())) {
       return CompletableFuture.completedFuture(null);
     }
-    if (endpoint.waitNanos(nowNanos) > 0) {
+    if (caller.policy().waitNanos(endpoint, nowNanos) > 0) {
       // Who fails is about to lose its part, if it has not yet.
       endpoint.learnt(MemberRole.UNKNOWN);
       return CompletableFuture.completedFuture(null);
@@ -224,11 +228,16 @@ final class MemberDiscovery {
   /** One request to one member, without a second try. */
   private <Q, A> CompletableFuture<A> ask(
       Endpoint endpoint, MethodDescriptor<Q, A> method, Q request, Optional<String> token) {
-    return send(caller, endpoint, method, request, token)
+    long beganNanos = System.nanoTime();
+    long timeoutNanos = caller.policy().timeouts().firstResponseNanos();
+    return send(endpoint, method, request, token, timeoutNanos)
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
                 endpoint.answered();
+                endpoint.report(MemberEvent.RESPONDED);
+              } else if (Failure.of(Status.fromThrowable(failure)) == Failure.ANY_LATE) {
+                endpoint.timedOut(beganNanos, timeoutNanos, false);
               } else {
                 failed(endpoint, token, Status.fromThrowable(failure));
               }
@@ -237,13 +246,11 @@ final class MemberDiscovery {
 
   /** The same, without drawing conclusions about the member. */
   static <Q, A> CompletableFuture<A> send(
-      Caller caller,
       Endpoint endpoint,
       MethodDescriptor<Q, A> method,
       Q request,
-      Optional<String> token) {
-    long timeoutNanos =
-        caller.settings().connectTimeout().plus(caller.settings().attemptTimeout()).toNanos();
+      Optional<String> token,
+      long timeoutNanos) {
     Metadata headers = new Metadata();
     token.ifPresent(text -> headers.put(Caller.TOKEN, text));
     Answer<A> answer = new Answer<>();
@@ -260,11 +267,8 @@ final class MemberDiscovery {
   }
 
   private void failed(Endpoint endpoint, Optional<String> token, Status status) {
-    Failure meaning = Failure.of(status);
-    switch (meaning == Failure.ANY_LATE
-        ? Failure.Next.ELSEWHERE
-        : meaning.next(token.isPresent())) {
-      case ELSEWHERE -> endpoint.failed(System.nanoTime());
+    switch (Failure.of(status).next(token.isPresent())) {
+      case ELSEWHERE -> endpoint.report(MemberEvent.FAILED);
       case SIGNED_IN -> caller.forgetToken(token);
       // It answers, only not this.
       default -> endpoint.answered();

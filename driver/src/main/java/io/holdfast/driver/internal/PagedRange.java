@@ -1,6 +1,7 @@
 package io.holdfast.driver.internal;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Consistency;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
@@ -37,6 +38,7 @@ final class PagedRange {
   private long revision;
   private long clusterId;
   private long seen;
+  private boolean fromOneMember;
 
   PagedRange(RangeRequest request, int pageSize) {
     this(request, List.of(request.range()), pageSize);
@@ -67,9 +69,15 @@ final class PagedRange {
     return request;
   }
 
+  /** The member of the first page has its revision, so it needs no quorum for further pages. */
+  void expectOneMember() {
+    fromOneMember = true;
+  }
+
   RangeRequest nextRequest() {
     long limit = request.limit() == 0 ? pageSize : Math.min(pageSize, request.limit() - seen);
-    return request.over(rest).limit(limit).atRevision(revision);
+    RangeRequest next = request.over(rest).limit(limit).atRevision(revision);
+    return fromOneMember && revision > 0 ? next.consistency(Consistency.SERIALIZABLE) : next;
   }
 
   /**

@@ -7,6 +7,9 @@ import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.holdfast.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
+import io.holdfast.driver.internal.failover.MemberEvent;
+import io.holdfast.driver.internal.failover.RenewalSchedule;
 import io.holdfast.driver.internal.observe.Answer;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,8 +30,6 @@ import java.util.concurrent.TimeUnit;
  * under its own.
  */
 final class RenewalStream {
-  /** For how long a member may delay a renewal. */
-  static final Duration DELAY = Duration.ofSeconds(1);
 
   private static final Metadata.Key<String> DELAY_HEADER =
       Metadata.Key.of("holdfast-renewal-delay", Metadata.ASCII_STRING_MARSHALLER);
@@ -53,19 +54,19 @@ final class RenewalStream {
     if (current.filter(call -> !call.ended).isEmpty()) {
       current = open();
     }
-    Duration attempt = Collections.min(List.of(timeout, attemptTimeout.plus(DELAY)));
+    Duration attempt = Collections.min(List.of(timeout, attemptTimeout));
     return current.map(call -> call.renew(id, attempt));
   }
 
   private Optional<Call> open() {
-    EndpointPool.Choice choice = caller.endpoints().choose(System.nanoTime());
+    Choice<Endpoint> choice = caller.endpoints().choose(System.nanoTime());
     CompletableFuture<Optional<String>> token = caller.token();
     boolean usable =
         choice.waitNanos() <= 0
-            && !caller.endpoints().isExcluded(choice.endpoint())
+            && !caller.endpoints().isExcluded(choice.member())
             && token.isDone()
             && !token.isCompletedExceptionally();
-    return usable ? Optional.of(new Call(choice.endpoint()).start(token.join())) : Optional.empty();
+    return usable ? Optional.of(new Call(choice.member()).start(token.join())) : Optional.empty();
   }
 
   /** Ends the stream; the next renewal opens another. On any thread. */
@@ -73,7 +74,8 @@ final class RenewalStream {
     current.ifPresent(Call::leave);
   }
 
-  private final class Call extends ClientCall.Listener<LeaseKeepAliveResponse> {
+  private final class Call extends ClientCall.Listener<LeaseKeepAliveResponse>
+      implements Endpoint.MovableStream {
     private final Endpoint endpoint;
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
     private final Map<Long, Answer<LeaseKeepAliveResponse>> pending = new ConcurrentHashMap<>();
@@ -87,8 +89,11 @@ final class RenewalStream {
 
     Call start(Optional<String> token) {
       Metadata headers = new Metadata();
-      headers.put(DELAY_HEADER, Long.toString(DELAY.toMillis()));
+      headers.put(
+          DELAY_HEADER,
+          Long.toString(TimeUnit.NANOSECONDS.toMillis(RenewalSchedule.BATCH_DELAY_NANOS)));
       token.ifPresent(text -> headers.put(Caller.TOKEN, text));
+      endpoint.add(this);
       call.start(this, headers);
       call.request(1);
       return this;
@@ -104,7 +109,8 @@ final class RenewalStream {
             caller
                 .threads()
                 .timer()
-                .schedule(() -> timedOut(sinceNanos), timeout.toNanos(), TimeUnit.NANOSECONDS);
+                .schedule(
+                    () -> timedOut(sinceNanos, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
         answer.whenComplete((response, failure) -> watchdog.cancel(false));
         call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
       } catch (RejectedExecutionException closed) {
@@ -116,10 +122,14 @@ final class RenewalStream {
       return answer;
     }
 
-    private void timedOut(long sinceNanos) {
-      if (!caller.endpoints().excuses(endpoint, sinceNanos)) {
-        endpoint.timedOut(System.nanoTime());
-      }
+    /** Renewals that are under way are retried at once. */
+    @Override
+    public void move() {
+      leave();
+    }
+
+    private void timedOut(long sinceNanos, Duration timeout) {
+      endpoint.timedOut(sinceNanos, timeout.toNanos(), true);
       end(Status.DEADLINE_EXCEEDED);
       call.cancel("timed out", null);
     }
@@ -136,9 +146,7 @@ final class RenewalStream {
 
     @Override
     public void onMessage(LeaseKeepAliveResponse response) {
-      endpoint.heard();
-      endpoint.renewed();
-      endpoint.succeeded();
+      endpoint.report(MemberEvent.RENEWED);
       call.request(1);
       Answer<LeaseKeepAliveResponse> answer = pending.remove(response.getID());
       if (answer != null) {
@@ -149,12 +157,13 @@ final class RenewalStream {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (!ended && Failure.of(status).next() == Failure.Next.ELSEWHERE) {
-        endpoint.failed(System.nanoTime());
+        endpoint.report(MemberEvent.FAILED);
       }
       end(status);
     }
 
     private void end(Status status) {
+      endpoint.remove(this);
       ended = true;
       for (Long id : List.copyOf(pending.keySet())) {
         Answer<LeaseKeepAliveResponse> answer = pending.remove(id);

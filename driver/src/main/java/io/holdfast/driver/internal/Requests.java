@@ -22,6 +22,7 @@ import io.holdfast.driver.PutResult;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
+import io.holdfast.driver.internal.failover.CallKind;
 import io.holdfast.driver.internal.observe.ObservedRequest;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.internal.observe.RequestName;
@@ -55,18 +56,15 @@ final class Requests {
   }
 
   <Q, A> CompletableFuture<A> call(
-      RequestName name, MethodDescriptor<Q, A> method, Q request, Caller.Kind kind) {
-    return call(name, method, request, kind, caller.settings().requestTimeout());
+      RequestName name, MethodDescriptor<Q, A> method, Q request, CallKind kind) {
+    return callInParts(name, method, List.of(request), kind);
   }
 
   /** Sends a request, and has it observed by whoever looks. */
-  private <Q, A> CompletableFuture<A> call(
-      RequestName name,
-      MethodDescriptor<Q, A> method,
-      Q request,
-      Caller.Kind kind,
-      Duration timeout) {
-    return observed(name, () -> caller.call(method, request, kind, timeout));
+  <Q, A> CompletableFuture<A> callInParts(
+      RequestName name, MethodDescriptor<Q, A> method, List<Q> parts, CallKind kind) {
+    return observed(
+        name, () -> caller.call(method, parts, kind, caller.settings().requestTimeout()));
   }
 
   private <A> CompletableFuture<A> observed(
@@ -106,7 +104,7 @@ final class Requests {
   }
 
   private CompletableFuture<RawRangeResponse> read(RequestName name, RangeRequest request) {
-    return call(name, RawRangeResponse.METHOD, wire.range(request), Caller.Kind.REPEATABLE);
+    return call(name, RawRangeResponse.METHOD, wire.range(request), CallKind.REPEATABLE);
   }
 
   /** Reads page after page; completes with the revision and the store that all of them show. */
@@ -156,16 +154,13 @@ final class Requests {
   }
 
   CompletableFuture<PutResult> put(PutRequest request) {
-    return call(RequestName.PUT, KVGrpc.getPutMethod(), wire.put(request), Caller.Kind.ONCE)
+    return call(RequestName.PUT, KVGrpc.getPutMethod(), wire.put(request), CallKind.ONCE)
         .thenApply(wire::put);
   }
 
   CompletableFuture<DeleteResult> delete(DeleteRequest request) {
     return call(
-            RequestName.DELETE,
-            KVGrpc.getDeleteRangeMethod(),
-            wire.delete(request),
-            Caller.Kind.ONCE)
+            RequestName.DELETE, KVGrpc.getDeleteRangeMethod(), wire.delete(request), CallKind.ONCE)
         .thenApply(wire::delete);
   }
 
@@ -174,7 +169,7 @@ final class Requests {
             RequestName.TXN,
             KVGrpc.getTxnMethod(),
             wire.txn(request),
-            isReadOnly(request) ? Caller.Kind.REPEATABLE : Caller.Kind.ONCE)
+            isReadOnly(request) ? CallKind.REPEATABLE : CallKind.ONCE)
         .thenApply(wire::txn);
   }
 
@@ -191,7 +186,7 @@ final class Requests {
           HoldfastException.invalidArgument("the revision must be at least 1, but is " + revision));
     }
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
-    return call(RequestName.COMPACT, KVGrpc.getCompactMethod(), request, Caller.Kind.ONCE)
+    return call(RequestName.COMPACT, KVGrpc.getCompactMethod(), request, CallKind.ONCE)
         .thenApply(response -> response.getHeader().getRevision());
   }
 
@@ -201,7 +196,7 @@ final class Requests {
         RequestName.LEASE,
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(),
-        Caller.Kind.REPEATABLE);
+        CallKind.REPEATABLE);
   }
 
   /** One renewal on a stream of its own, so that each may go to another endpoint. */
@@ -233,8 +228,8 @@ final class Requests {
   private CompletableFuture<LeaseKeepAliveResponse> renewAlone(long id, Duration timeout) {
     return caller.call(
         LeaseGrpc.getLeaseKeepAliveMethod(),
-        LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-        Caller.Kind.REPEATABLE,
+        List.of(LeaseKeepAliveRequest.newBuilder().setID(id).build()),
+        CallKind.URGENT,
         timeout);
   }
 
@@ -248,6 +243,6 @@ final class Requests {
         RequestName.REVOKE,
         LeaseGrpc.getLeaseRevokeMethod(),
         LeaseRevokeRequest.newBuilder().setID(id).build(),
-        Caller.Kind.REPEATABLE);
+        CallKind.REPEATABLE);
   }
 }

@@ -39,11 +39,12 @@ final class StoreAdministration implements Administration {
     this.roles = new StoreRoles(calls);
     this.tenants = new StoreTenants(calls);
     this.encryption = new StoreEncryption(calls);
-    this.schemas = new StoreSchemas(calls);
-    this.rollouts = new StoreRollouts(calls, !caller.settings().namespace().isEmpty());
+    this.schemas = new StoreSchemas(calls.withSlowReads());
+    this.rollouts =
+        new StoreRollouts(calls.withSlowReads(), !caller.settings().namespace().isEmpty());
     this.alerts = new StoreAlerts(calls);
     this.history = new StoreHistory(calls);
-    this.previews = new StorePreviews(calls);
+    this.previews = new StorePreviews(calls.withSlowReads());
   }
 
   @Override

@@ -30,6 +30,7 @@ import io.holdfast.driver.internal.wire.Wire;
 import io.holdfast.driver.shared.internal.KnownMembers;
 import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.StartCalls;
+import io.holdfast.driver.shared.internal.StoreProgress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -88,6 +89,7 @@ public final class StoreConnection implements Connection {
     if (MemberDiscovery.isNeeded(settings)) {
       endpoints.surveyedBy(new MemberDiscovery(caller, names));
     }
+    settings.rebalanceTime().ifPresent(period -> caller.probes().rebalanceEvery(period.toNanos()));
     this.wire = new Wire(settings.namespace(), settings.consistency());
     this.requests = new Requests(caller, wire);
     this.async = new AsyncRequests(this, requests, wire, threads);
@@ -208,6 +210,9 @@ public final class StoreConnection implements Connection {
     }
     if (type == KnownMembers.class) {
       return type.cast((KnownMembers) endpoints::resume);
+    }
+    if (type == StoreProgress.class) {
+      return type.cast((StoreProgress) () -> caller.policy().showsProgress(System.nanoTime()));
     }
     if (type == StartCalls.class) {
       return type.cast(

@@ -1,6 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.api.holdfastpb.PreviewPart;
 import io.holdfast.api.holdfastpb.PreviewRequest;
 import io.holdfast.api.holdfastpb.PreviewResponse;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
@@ -53,9 +52,9 @@ record StorePreviews(AdministrativeCalls calls) implements Previews {
     }
     return bytes <= PreviewMessages.PART_BYTES
         ? calls.read("previews.preview", PreviewsGrpc.getPreviewMethod(), request)
-        : calls.read(
+        : calls.readInParts(
             "previews.preview",
             PreviewsGrpc.getPreviewInPartsMethod(),
-            PreviewPart.newBuilder().setData(request.toByteString()).build());
+            PreviewMessages.parts(request.toByteString()));
   }
 }

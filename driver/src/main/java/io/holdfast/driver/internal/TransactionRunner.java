@@ -5,7 +5,9 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Transaction;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.internal.failover.Backoff;
 import io.holdfast.driver.internal.settings.Settings;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -25,7 +27,9 @@ final class TransactionRunner {
   <T> T run(Function<Transaction, T> work) {
     for (int attempt = 0; attempt < settings.transactionAttempts(); attempt++) {
       if (attempt > 0) {
-        pause(Endpoint.pauseNanos(attempt - 1, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS));
+        pause(
+            new Backoff(PAUSE_MIN_NANOS, PAUSE_MAX_NANOS)
+                .after(attempt - 1, ThreadLocalRandom.current()));
       }
       SnapshotTransaction transaction = new SnapshotTransaction(connection);
       try {

@@ -8,14 +8,15 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.holdfast.api.etcdserverpb.AuthGrpc;
-import io.holdfast.api.holdfastpb.PreviewPart;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.internal.failover.CallKind;
+import io.holdfast.driver.internal.failover.FailoverPolicy;
+import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
+import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.observe.Answer;
-import io.holdfast.driver.internal.wire.PreviewMessages;
-import io.holdfast.driver.internal.wire.RawRangeResponse;
+import io.holdfast.driver.internal.wire.ClusterIdentified;
 import io.holdfast.driver.shared.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,8 +47,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Which failure means what is in the table of {@link Failure}.
  *
- * <p>There is one attempt at a time. Pauses come from the endpoints, so that many requests waiting
- * for one dead member do not knock on it each on their own.
+ * <p>There is one attempt at a time. The {@link FailoverPolicy} chooses its member, its timeouts
+ * and the pause before it.
  */
 final class UnaryCall<Q, A> {
   private static final int SIGN_INS_MAX = 3;
@@ -58,23 +59,17 @@ final class UnaryCall<Q, A> {
   /** Signing in begins a little later than the request; when it fails, it tells the reason. */
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** A member checks one password at a time, and a whole fleet may be starting. */
-  private static final long PATIENT_SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  private static final Set<String> SLOW_SERVICES =
-      Set.of("holdfastpb.Schemas", "holdfastpb.Rollouts", "holdfastpb.Previews");
-
   private final Caller caller;
   private final MethodDescriptor<Q, A> method;
-  private final Q request;
-  private final Caller.Kind kind;
+  private final List<Q> messages;
+  private final CallKind kind;
   private final boolean withToken;
   private final long timeoutNanos;
   private final long deadlineNanos;
   private final Answer<A> result = new Answer<>();
   private final Map<String, String> tried = new LinkedHashMap<>();
   private final Set<String> slow = new HashSet<>();
-  private final AtomicInteger doublings = new AtomicInteger();
+  private final AtomicInteger timeouts = new AtomicInteger();
   private volatile Attempt current;
   private volatile Failure failure;
   private ErrorState refusal = ErrorState.CONNECTION_FAILED;
@@ -87,13 +82,13 @@ final class UnaryCall<Q, A> {
   UnaryCall(
       Caller caller,
       MethodDescriptor<Q, A> method,
-      Q request,
-      Caller.Kind kind,
+      List<Q> messages,
+      CallKind kind,
       Duration timeout,
       boolean withToken) {
     this.caller = caller;
     this.method = method;
-    this.request = request;
+    this.messages = messages;
     this.kind = kind;
     this.withToken = withToken;
     this.timeoutNanos = timeout.toNanos();
@@ -116,7 +111,7 @@ final class UnaryCall<Q, A> {
   /** Ends the request now; a write that was sent is told apart from one that was not. */
   void abort(HoldfastException reason) {
     Attempt attempt = current;
-    boolean open = kind == Caller.Kind.ONCE && attempt != null && attempt.sent;
+    boolean open = kind == CallKind.ONCE && attempt != null && attempt.sent;
     result.completeExceptionally(
         open
             ? new HoldfastException(
@@ -138,20 +133,20 @@ final class UnaryCall<Q, A> {
       return;
     }
     long nowNanos = System.nanoTime();
-    EndpointPool.Choice choice = caller.endpoints().choose(nowNanos);
+    Choice<Endpoint> choice = caller.endpoints().choose(nowNanos);
     if (nowNanos + choice.waitNanos() - deadlineNanos >= 0) {
       // Even a pause that outlasts the deadline is waited for until then: others may recover.
       waitOrGiveUp(nowNanos);
     } else if (choice.waitNanos() > 0) {
       later(choice.waitNanos());
-    } else if (caller.endpoints().isExcluded(choice.endpoint())) {
+    } else if (caller.endpoints().isExcluded(choice.member())) {
       tried.put(
-          choice.endpoint().name(), "it is the leader, which targetServerType=follower excludes");
+          choice.member().name(), "it is the leader, which targetServerType=follower excludes");
       later(pauseNanos());
     } else if (withToken) {
-      signIn(choice.endpoint());
+      signIn(choice.member());
     } else {
-      send(choice.endpoint(), Optional.empty());
+      send(choice.member(), Optional.empty());
     }
   }
 
@@ -200,7 +195,7 @@ final class UnaryCall<Q, A> {
     // would end that.
     boolean tooLate =
         refusal != ErrorState.CONNECTION_FAILED
-            && kind == Caller.Kind.ONCE
+            && kind == CallKind.ONCE
             && remainingNanos < Math.max(timeoutNanos / LAST_PART, 2 * slowestRefusalNanos);
     if (remainingNanos <= 0 && waitedForToken) {
       signInTimedOut();
@@ -264,16 +259,14 @@ final class UnaryCall<Q, A> {
         attempt.abandonedBecause == null
             ? meaning.next(attempt.token.isPresent())
             : Failure.Next.ELSEWHERE;
-    if (next == Failure.Next.ELSEWHERE && !attempt.excused) {
-      attempt.endpoint.failed(System.nanoTime());
+    if (next == Failure.Next.ELSEWHERE && attempt.abandonedBecause == null) {
+      attempt.endpoint.report(MemberEvent.FAILED);
     }
     boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    if (late && !attempt.excused) {
-      attempt.endpoint.timedOut(System.nanoTime());
-    }
+
     if (unexecuted && late) {
       giveUp();
-    } else if (!unexecuted && kind == Caller.Kind.ONCE) {
+    } else if (!unexecuted && kind == CallKind.ONCE) {
       fail(status, true);
     } else {
       goOn(attempt, status, next);
@@ -302,10 +295,7 @@ final class UnaryCall<Q, A> {
   }
 
   private long pauseNanos() {
-    return Endpoint.pauseNanos(
-        pauses++,
-        caller.settings().backoffMin().toNanos(),
-        caller.settings().backoffMax().toNanos());
+    return caller.policy().pauseNanos(pauses++);
   }
 
   /** That our own deadline passed says less than what the endpoint told before ("refused"). */
@@ -334,17 +324,15 @@ final class UnaryCall<Q, A> {
     private final Optional<String> token;
     private final long beginNanos = System.nanoTime();
 
-    /** Whether it may outlast the request's time, once its member has completed a handshake. */
-    private final boolean patient =
-        method.equals(AuthGrpc.getAuthenticateMethod()) && caller.endpoints().isPatient();
+    private final long guaranteedNanos = caller.policy().guaranteedNanos(kind);
+    private final long connectNanos = caller.policy().connectNanos(kind, timeoutNanos);
+    private final long attemptNanos =
+        caller.policy().attemptNanos(kind, timeoutNanos, timeouts.get());
 
     private ClientCall<Q, A> call;
 
-    /** Whether it has timed out for a reason that does not count against its endpoint. */
-    private volatile boolean excused;
-
     private volatile boolean sent;
-    private ManagedChannel used;
+
     private long sentNanos;
     private boolean answering;
     private volatile boolean told;
@@ -365,8 +353,7 @@ final class UnaryCall<Q, A> {
     void begin(long remainingNanos) {
       current = this;
       ManagedChannel channel = endpoint.channel();
-      long connectNanos = caller.settings().connectTimeout().toNanos();
-      if ((connectNanos >= remainingNanos && !patient)
+      if ((connectNanos >= remainingNanos && guaranteedNanos == 0)
           || channel.getState(false) == ConnectivityState.READY) {
         send(channel);
       } else {
@@ -387,15 +374,14 @@ final class UnaryCall<Q, A> {
     }
 
     private void leaveUnconnected() {
-      long connectNanos = caller.settings().connectTimeout().toNanos();
-      if (connecting.get()
-          && !result.isDone()
-          && deadlineNanos - System.nanoTime() > connectNanos
-          && caller.endpoints().excuses(endpoint, beginNanos)) {
-        watchdog = schedule(this::leaveUnconnected, connectNanos);
-      } else if (connecting.compareAndSet(true, false) && !result.isDone()) {
+      if (!connecting.compareAndSet(true, false) || result.isDone()) {
+        return;
+      }
+      if (endpoint.timedOut(beginNanos, connectNanos, false) == FailoverPolicy.Verdict.BUSY
+          && deadlineNanos - System.nanoTime() > connectNanos) {
+        new Attempt(endpoint, token).begin(deadlineNanos - System.nanoTime());
+      } else {
         abandonedBecause = "connection timed out";
-        excused = caller.endpoints().excuses(endpoint, beginNanos);
         failed(this, Status.CANCELLED.withDescription(abandonedBecause));
       }
     }
@@ -404,13 +390,13 @@ final class UnaryCall<Q, A> {
       if (result.isDone()) {
         return;
       }
-      used = channel;
+
       sentNanos = System.nanoTime();
       long remainingNanos = deadlineNanos - System.nanoTime();
-      if (patient && channel.getState(false) == ConnectivityState.READY) {
-        remainingNanos = Math.max(remainingNanos, PATIENT_SIGN_IN_NANOS);
-      } else {
-        guardAnswer(remainingNanos);
+      if (guaranteedNanos > 0 && channel.getState(false) == ConnectivityState.READY) {
+        remainingNanos = Math.max(remainingNanos, guaranteedNanos);
+      } else if (attemptNanos < remainingNanos) {
+        watchdog = schedule(this::timeOut, attemptNanos);
       }
       CallOptions options =
           CallOptions.DEFAULT
@@ -432,11 +418,7 @@ final class UnaryCall<Q, A> {
         call = channel.newCall(method, options);
         call.start(this, headers);
         call.request(2);
-        if (request instanceof PreviewPart whole) {
-          PreviewMessages.parts(whole).forEach(part -> call.sendMessage(method.parseRequest(part)));
-        } else {
-          call.sendMessage(request);
-        }
+        messages.forEach(call::sendMessage);
         call.halfClose();
       }
       if (result.isDone()) {
@@ -451,24 +433,8 @@ final class UnaryCall<Q, A> {
       }
     }
 
-    /**
-     * Guards reads against an endpoint that does not answer. Needless where the deadline comes
-     * first, or where there is nothing better to turn to.
-     */
-    private void guardAnswer(long remainingNanos) {
-      long attemptNanos = caller.settings().attemptTimeout().toNanos() << doublings.get();
-      if (kind == Caller.Kind.REPEATABLE
-          && caller.endpoints().size() > 1
-          && attemptNanos < remainingNanos) {
-        watchdog = schedule(this::timeOut, attemptNanos);
-      }
-    }
-
-    /** A check or an upload can be slow on every member, so each attempt gets twice as long. */
     private void timeOut() {
-      if (SLOW_SERVICES.contains(method.getServiceName())) {
-        doublings.incrementAndGet();
-      }
+      timeouts.incrementAndGet();
       abandon("timed out");
     }
 
@@ -501,22 +467,24 @@ final class UnaryCall<Q, A> {
       if (watchdog != null) {
         watchdog.cancel(false);
       }
-      boolean late = abandonedBecause != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-      boolean brief = abandonedBecause == null && System.nanoTime() - beginNanos < timeoutNanos / 2;
-      excused = late && caller.endpoints().excusesRequest(endpoint, beginNanos, brief);
-      if (answering || told) {
-        endpoint.heard();
-      } else if (sent && late && !excused) {
-        endpoint.unanswered(used, sentNanos);
+      if (status.isOk() && answer != null) {
+        if (answer instanceof ClusterIdentified read && caller.endpoints().size() > 1) {
+          caller.endpoints().clusters().note(endpoint, read.clusterId());
+        }
+        endpoint.report(MemberEvent.SERVED);
+      } else if (answering || told) {
+        endpoint.report(MemberEvent.RESPONDED);
+      }
+      if (abandonedBecause != null && !status.isOk()) {
+        endpoint.timedOut(beginNanos, attemptNanos, false);
+      } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        endpoint.timedOut(beginNanos, timeoutNanos, true);
       }
       if (result.isDone()) {
         return;
       }
       if (status.isOk() && answer != null) {
-        endpoint.succeeded();
-        if (answer instanceof RawRangeResponse read && caller.endpoints().size() > 1) {
-          caller.endpoints().clusters().note(endpoint, read.clusterId());
-        }
+
         result.complete(answer, endpoint.name());
       } else if (status.isOk()) {
         failed(

@@ -12,6 +12,8 @@ import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchProgressRequest;
 import io.holdfast.api.etcdserverpb.WatchRequest;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.internal.failover.FailoverPolicy;
+import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.wire.StreamProgress;
 import io.holdfast.driver.internal.wire.WatchMessage;
 import java.io.ByteArrayInputStream;
@@ -26,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * One stream of one watch to one endpoint. Asks for one message at a time, so that a slow listener
  * holds back the server and not this process's memory.
  */
-final class WatchStream extends ClientCall.Listener<InputStream> {
+final class WatchStream extends ClientCall.Listener<InputStream> implements Endpoint.MovableStream {
   /** Leaves messages as they come: the thread that reads the connection has others to serve. */
   private static final MethodDescriptor<WatchRequest, InputStream> WATCH =
       WatchGrpc.getWatchMethod().toBuilder(
@@ -76,6 +78,13 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
     return token;
   }
 
+  /** Some versions of etcd say that a watch is not permitted when it comes without a token. */
+  boolean isTokenWanted(Failure failure) {
+    return caller.settings().authenticates()
+        && (failure.next() == Failure.Next.SIGNED_IN
+            || failure == Failure.NOT_PERMITTED && token.isEmpty());
+  }
+
   /** Creates the first watcher; {@code several} says whether others will follow. */
   void open(WatchRequest create, boolean several) {
     Metadata headers = new Metadata();
@@ -93,17 +102,30 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
         return;
       }
       call = endpoint.channel().newCall(WATCH, CallOptions.DEFAULT);
+      endpoint.add(this);
       call.start(this, headers);
       call.request(1);
       call.sendMessage(create);
     }
     startWatchdog();
+    if (isUrgent()) {
+      caller.probes().monitor(endpoint);
+    }
+  }
+
+  @Override
+  public boolean isUrgent() {
+    return watch.isUrgent();
+  }
+
+  @Override
+  public void move() {
+    watch.post(() -> watch.move(this));
   }
 
   private void startWatchdog() {
     long sinceNanos = System.nanoTime();
-    long patienceNanos =
-        caller.settings().connectTimeout().plus(caller.settings().attemptTimeout()).toNanos();
+    long patienceNanos = caller.policy().timeouts().firstResponseNanos();
     try {
       watchdog =
           caller
@@ -138,11 +160,11 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
   void detectProgress() {
     if (progress == StreamProgress.UNRELIABLE) {
       MemberDiscovery.send(
-              caller,
               endpoint,
               MaintenanceGrpc.getStatusMethod(),
               StatusRequest.getDefaultInstance(),
-              token)
+              token,
+              caller.policy().timeouts().firstResponseNanos())
           .thenAccept(status -> progress = StreamProgress.ofVersion(status.getVersion()));
     }
   }
@@ -163,7 +185,8 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
     if (established || aborted) {
       return;
     }
-    if (caller.endpoints().excuses(endpoint, sinceNanos)) {
+    long allowedNanos = caller.policy().timeouts().firstResponseNanos();
+    if (endpoint.timedOut(sinceNanos, allowedNanos, false) == FailoverPolicy.Verdict.BUSY) {
       startWatchdog();
     } else {
       givenUp = true;
@@ -174,7 +197,7 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
   /** The server has registered the watch. */
   void established() {
     established = true;
-    endpoint.succeeded();
+    endpoint.report(MemberEvent.SERVED);
     stopWatchdog();
   }
 
@@ -244,11 +267,12 @@ final class WatchStream extends ClientCall.Listener<InputStream> {
 
   @Override
   public void onClose(Status status, Metadata trailers) {
+    endpoint.remove(this);
     stopWatchdog();
     Status reason =
         status.isOk() ? Status.UNAVAILABLE.withDescription("the server ended the stream") : status;
-    if (givenUp || !cancelled && Failure.of(reason).next() == Failure.Next.ELSEWHERE) {
-      endpoint.failed(System.nanoTime());
+    if (!givenUp && !cancelled && Failure.of(reason).next() == Failure.Next.ELSEWHERE) {
+      endpoint.report(MemberEvent.FAILED);
     }
     watch.post(() -> watch.broken(this, reason));
   }

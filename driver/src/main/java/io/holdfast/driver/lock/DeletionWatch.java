@@ -6,14 +6,14 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchBatch;
-import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
+import io.holdfast.driver.shared.internal.UrgentListener;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Waits until it is worth looking again whether a key of a range is gone. */
-final class DeletionWatch implements WatchListener {
+final class DeletionWatch implements UrgentListener {
   private final CompletableFuture<Void> deleted = new CompletableFuture<>();
 
   private DeletionWatch() {}

@@ -2,6 +2,8 @@ package io.holdfast.driver.internal;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.internal.failover.Backoff;
+import io.holdfast.driver.internal.failover.Timeouts;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -15,9 +17,13 @@ class WatchBackoffTest {
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** As the ConfigSource asks for them. */
-  private static final WatchBackoff PAUSES =
-      new WatchBackoff(
-          TimeUnit.SECONDS.toNanos(3), TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
+  private static final Timeouts PAUSES =
+      new Timeouts(
+          0,
+          0,
+          0,
+          TimeUnit.SECONDS.toNanos(3),
+          new Backoff(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10)));
 
   /** A tenth of them. */
   private static final int RETURNS_IN_WINDOW_MAX = CLIENTS / 10;
@@ -30,12 +36,12 @@ class WatchBackoffTest {
   void theyDoNotReturnAtOnce(int awaySeconds) {
     Random random = new Random(awaySeconds);
     long awayNanos = TimeUnit.SECONDS.toNanos(awaySeconds);
-    int[] returns = new int[(int) ((awayNanos + PAUSES.maxNanos()) / WINDOW_NANOS) + 100];
+    int[] returns = new int[(int) ((awayNanos + PAUSES.backoff().maxNanos()) / WINDOW_NANOS) + 100];
     for (int client = 0; client < CLIENTS; client++) {
       int failures = 0;
-      long now = PAUSES.next(failures++, random);
+      long now = PAUSES.watchPauseNanos(failures++, random);
       while (now < awayNanos) {
-        now += PAUSES.next(failures++, random);
+        now += PAUSES.watchPauseNanos(failures++, random);
       }
       returns[(int) (now / WINDOW_NANOS)]++;
     }

@@ -19,7 +19,22 @@ public final class Relay implements AutoCloseable {
   private final AtomicLong received = new AtomicLong();
 
   public Relay(int serverPort) throws IOException {
+    this(serverPort, true);
+  }
+
+  private Relay(int serverPort, boolean accepting) throws IOException {
     this.serverPort = serverPort;
+    if (accepting) {
+      startAccepting();
+    }
+  }
+
+  /** Connections wait in the kernel's queue, as they do at a busy member. */
+  public static Relay notYetAccepting(int serverPort) throws IOException {
+    return new Relay(serverPort, false);
+  }
+
+  public void startAccepting() {
     start(this::accept);
   }
 

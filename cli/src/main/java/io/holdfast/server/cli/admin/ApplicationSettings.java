@@ -28,6 +28,7 @@ final class ApplicationSettings {
           "holdfast.config.report=true",
           "holdfast.config.publish-schema=true",
           "holdfast.config.local-cache=true",
+          "holdfast.config.busy-timeout=2m",
           "holdfast.config.driver.followMembers=true",
           "holdfast.config.in-tests=disabled",
           "holdfast.config.in-dev-mode=read-only",

@@ -107,6 +107,12 @@ public enum ConfigSetting {
       "10s",
       "Maximum time to wait for the store at startup, with a unit: `500ms`, `10s`, `1m`"
           + " or `1h`."),
+  /** How long to wait at the start for a store that is busy. */
+  BUSY_TIMEOUT(
+      "holdfast.config.busy-timeout",
+      "",
+      "If set, an application without cached values waits up to this long at startup, provided that"
+          + " the store is [only busy](../operations/large-fleets.md#when-many-instances-start)."),
   /** Chooses the file of the next setting. */
   LOCAL_CACHE(
       "holdfast.config.local-cache",

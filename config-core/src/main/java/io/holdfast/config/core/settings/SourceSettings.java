@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param documents whether the entries of documents become properties
  * @param startEmpty whether to start without a store that does not answer
  * @param startupTimeout how long to wait for it
+ * @param busyTimeout how long to wait for a store that shows progress
  * @param retains whether a layer keeps its values if a replaced store has no keys in it
  * @param storeName the name that the store must have, if it is pinned
  * @param lastGoodStart present if an instance may start with the values of the last good start
@@ -51,6 +52,7 @@ public record SourceSettings(
     boolean documents,
     boolean startEmpty,
     Duration startupTimeout,
+    Duration busyTimeout,
     boolean retains,
     Optional<String> storeName,
     Optional<StartSettings> lastGoodStart,
@@ -111,6 +113,9 @@ public record SourceSettings(
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty")
                 || readOnly,
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
+            readOnly || settings.given(ConfigSetting.BUSY_TIMEOUT.key()).isEmpty()
+                ? Duration.ZERO
+                : settings.duration(ConfigSetting.BUSY_TIMEOUT),
             settings.choice(ConfigSetting.ON_REPLACED, "retain", "follow").equals("retain"),
             settings.given(ConfigSetting.STORE_NAME.key()),
             lastGoodStart(settings, layers).filter(one -> !readOnly),

@@ -168,7 +168,8 @@ final class TlsSocketFactory extends SSLSocketFactory {
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    // Only in memory. PKCS12 would derive a key from the empty password, in 10,000 rounds.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);
     return store;
   }

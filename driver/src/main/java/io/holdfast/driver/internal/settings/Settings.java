@@ -50,8 +50,11 @@ public final class Settings {
     for (DriverProperty property : DriverProperty.values()) {
       String text = given.getOrDefault(property, property.defaultValue()).strip();
       String value = PropertyValues.spelled(property, text);
-      PropertyValues.check(property, value);
       values.put(property, value);
+      if (property == DriverProperty.REBALANCE_TIME && value.isEmpty()) {
+        continue;
+      }
+      PropertyValues.check(property, value);
       if (property.kind() == DriverProperty.Kind.DURATION) {
         durations.put(property, PropertyValues.duration(property, value));
       } else if (property.kind() == DriverProperty.Kind.NUMBER) {
@@ -263,6 +266,12 @@ public final class Settings {
 
   public Duration watchReturn() {
     return duration(DriverProperty.WATCH_RETURN);
+  }
+
+  /** Empty if the connection never returns to a member. */
+  public Optional<Duration> rebalanceTime() {
+    return Optional.ofNullable(durations.get(DriverProperty.REBALANCE_TIME))
+        .filter(period -> isSticky());
   }
 
   public Duration keepAliveTime() {

@@ -12,12 +12,10 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
-import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Converts the messages of previews. */
 public final class PreviewMessages {
@@ -57,11 +55,11 @@ public final class PreviewMessages {
   }
 
   /** Splits a part that holds a whole request into the encoded messages of a stream. */
-  public static Stream<InputStream> parts(PreviewPart whole) {
-    ByteString data = whole.getData();
+  public static List<PreviewPart> parts(ByteString data) {
     return IntStream.iterate(0, start -> start < data.size(), start -> start + PART_BYTES)
         .mapToObj(start -> data.substring(start, Math.min(data.size(), start + PART_BYTES)))
-        .map(part -> PreviewPart.newBuilder().setData(part).build().toByteString().newInput());
+        .map(part -> PreviewPart.newBuilder().setData(part).build())
+        .toList();
   }
 
   /** Joins the responses for the pages of a plan. */

@@ -27,7 +27,7 @@ import java.util.Optional;
  * theirs: the thread that takes answers from the socket does so under a lock that every new request
  * needs, too.
  */
-public final class RawRangeResponse {
+public final class RawRangeResponse implements ClusterIdentified {
   /** The read of the protocol, with answers that are not decoded. */
   public static final MethodDescriptor<RangeRequest, RawRangeResponse> METHOD =
       KVGrpc.getRangeMethod().toBuilder(
@@ -77,6 +77,7 @@ public final class RawRangeResponse {
   }
 
   /** The cluster ID in the header that servers send first; 0 if there is none. */
+  @Override
   public long clusterId() {
     FieldReader in = new FieldReader(content);
     try {

@@ -1,0 +1,133 @@
+package io.holdfast.driver.internal;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.holdfast.api.etcdserverpb.ClusterGrpc;
+import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
+import io.holdfast.api.etcdserverpb.MemberListRequest;
+import io.holdfast.api.etcdserverpb.StatusRequest;
+import io.holdfast.driver.internal.failover.FailoverPolicy;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Sends the requests by which the failover policy tests a member. Thread-safe. */
+@SuppressWarnings("FutureReturnValueIgnored") // The callbacks handle both outcomes.
+final class MemberProbes {
+  private static final System.Logger LOG = System.getLogger(MemberProbes.class.getName());
+
+  /** Needs neither a user nor a quorum. Any response will do, so both messages are left empty. */
+  private static final MethodDescriptor<StatusRequest, StatusRequest> HEALTH_CHECK =
+      MaintenanceGrpc.getStatusMethod().toBuilder(
+              MaintenanceGrpc.getStatusMethod().getRequestMarshaller(),
+              MaintenanceGrpc.getStatusMethod().getRequestMarshaller())
+          .setFullMethodName("grpc.health.v1.Health/Check")
+          .build();
+
+  private final Caller caller;
+  private final FailoverPolicy<Endpoint> policy;
+  private final Set<Endpoint> monitored = new HashSet<>();
+
+  MemberProbes(Caller caller, FailoverPolicy<Endpoint> policy) {
+    this.caller = caller;
+    this.policy = policy;
+  }
+
+  /** Probes a member whenever it has been quiet, for as long as it has urgent streams. */
+  synchronized void monitor(Endpoint endpoint) {
+    if (monitored.add(endpoint)) {
+      after(policy.timeouts().attemptNanos(), () -> check(endpoint));
+    }
+  }
+
+  private synchronized boolean staysMonitored(Endpoint endpoint) {
+    if (!endpoint.hasUrgentStreams()) {
+      monitored.remove(endpoint);
+    }
+    return monitored.contains(endpoint);
+  }
+
+  private void check(Endpoint endpoint) {
+    if (!staysMonitored(endpoint)) {
+      return;
+    }
+    long beganNanos = System.nanoTime();
+    long dueNanos = policy.probeDueNanos(endpoint, beganNanos);
+    if (dueNanos > 0) {
+      after(dueNanos, () -> check(endpoint));
+      return;
+    }
+    long timeoutNanos = policy.timeouts().attemptNanos();
+    MemberDiscovery.send(
+            endpoint,
+            HEALTH_CHECK,
+            StatusRequest.getDefaultInstance(),
+            Optional.empty(),
+            timeoutNanos)
+        .whenComplete(
+            (response, failure) -> {
+              if (failure != null
+                  && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+                  && endpoint.timedOut(beganNanos, timeoutNanos, false)
+                      == FailoverPolicy.Verdict.SILENT) {
+                endpoint.moveUrgentStreams();
+              }
+              after(timeoutNanos, () -> check(endpoint));
+            });
+  }
+
+  /** Returns to the client's own member now and then, until the connection is closed. */
+  void rebalanceEvery(long periodNanos) {
+    after(
+        policy.rebalancePauseNanos(periodNanos),
+        () -> {
+          rebalanceEvery(periodNanos);
+          policy
+              .rebalanceTarget(periodNanos, System.nanoTime())
+              .ifPresent(target -> moveIfItServes(target, true));
+        });
+  }
+
+  /** The current member stays in use until the target is connected and has reached a quorum. */
+  private void moveIfItServes(Endpoint target, boolean maySignIn) {
+    CompletableFuture<Optional<String>> token = caller.token();
+    MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    long timeoutNanos = policy.timeouts().firstResponseNanos();
+    token
+        .thenCompose(
+            known ->
+                MemberDiscovery.send(
+                    target, ClusterGrpc.getMemberListMethod(), request, known, timeoutNanos))
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                move(target, response.getHeader().getClusterId());
+              } else if (maySignIn
+                  && !token.isCompletedExceptionally()
+                  && Failure.of(Status.fromThrowable(failure)).next() == Failure.Next.SIGNED_IN) {
+                caller.forgetToken(token.join());
+                moveIfItServes(target, false);
+              } else {
+                LOG.log(System.Logger.Level.DEBUG, "cannot return to " + target.name(), failure);
+              }
+            });
+  }
+
+  private void move(Endpoint target, long clusterId) {
+    caller.endpoints().clusters().note(target, clusterId);
+    if (caller.endpoints().isPreferred(target)) {
+      policy.rebalance(target, System.nanoTime()).forEach(Endpoint::moveStreams);
+    }
+  }
+
+  private void after(long nanos, Runnable step) {
+    try {
+      caller.threads().timer().schedule(step, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.log(System.Logger.Level.TRACE, "the probes end with their connection", closed);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.holdfast.driver.internal.failover;
+
+import java.util.concurrent.TimeUnit;
+
+/** What the policy remembers of one member. */
+final class MemberState<M> {
+  /** For how long a member may keep a new connection waiting for its handshake. */
+  private static final long CONNECTING_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+  final M member;
+
+  /** An exponentially distributed number, which gives each client its own order of the members. */
+  private final double draw;
+
+  int weight;
+
+  /** The latest of the three events about the connection, and its time. */
+  MemberEvent connection = MemberEvent.DISCONNECTED;
+
+  long connectionNanos;
+  long respondedNanos;
+  long renewedNanos;
+
+  /** Whether the last attempt to connect has timed out. */
+  boolean wasUnreachable;
+
+  int failures;
+  long backoffEndNanos;
+
+  /** Until then, its recent progress shows that a timeout means load. */
+  long busyEndNanos;
+
+  /** Until then, or until it responds, other members rank before it. */
+  long silentEndNanos;
+
+  /** Until then, other members rank before it even if it responds. */
+  long avoidedEndNanos;
+
+  MemberState(M member, double draw, long nowNanos) {
+    this.member = member;
+    this.draw = draw;
+    connectionNanos = nowNanos;
+    respondedNanos = nowNanos;
+    renewedNanos = nowNanos;
+    busyEndNanos = nowNanos;
+    silentEndNanos = nowNanos;
+    avoidedEndNanos = nowNanos;
+  }
+
+  /** A member has the lowest value for a share of the clients that matches its weight. */
+  double order() {
+    return draw / Math.max(weight, Float.MIN_NORMAL);
+  }
+
+  long waitNanos(long nowNanos) {
+    return failures == 0 ? 0 : Math.max(0, backoffEndNanos - nowNanos);
+  }
+
+  boolean isAvoided(long nowNanos) {
+    return silentEndNanos - nowNanos > 0 || avoidedEndNanos - nowNanos > 0;
+  }
+
+  boolean isConnecting(long nowNanos) {
+    return connection == MemberEvent.CONNECTING
+        && nowNanos - connectionNanos < CONNECTING_NANOS_MAX;
+  }
+
+  void busyUntil(long endNanos) {
+    if (endNanos - busyEndNanos > 0) {
+      busyEndNanos = endNanos;
+    }
+  }
+}

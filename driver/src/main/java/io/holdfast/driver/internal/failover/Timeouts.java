@@ -1,0 +1,25 @@
+package io.holdfast.driver.internal.failover;
+
+import java.util.random.RandomGenerator;
+
+/** The configured times of a connection, and those that follow from them. */
+public record Timeouts(
+    long requestNanos,
+    long connectNanos,
+    long attemptNanos,
+    long watchReturnNanos,
+    Backoff backoff) {
+  /** Returns how long a member has for a first response, including the connection. */
+  public long firstResponseNanos() {
+    return connectNanos + attemptNanos;
+  }
+
+  /**
+   * Returns a watch's pause after so many failures in a row; the loss of its stream is the first.
+   */
+  public long watchPauseNanos(int failuresBefore, RandomGenerator random) {
+    return failuresBefore == 0
+        ? (long) (random.nextDouble() * watchReturnNanos)
+        : backoff.after(failuresBefore - 1, random);
+  }
+}
