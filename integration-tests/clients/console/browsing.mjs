@@ -185,6 +185,20 @@ await play({
   },
 
   async 'backups, for those with the privilege'() {
+    await link('Members').click();
+    await see(/ ago$/, page.getByRole('table', {name: 'Backups and certificates'}));
+    const inDays = days => new Date(Date.now() + days * 86_400_000).toISOString();
+    await page.route('**/api/v1/members*', async route => {
+      const json = await (await route.fetch()).json();
+      json.members[0].backup = {newestAt: inDays(-3), overdue: true};
+      json.members[0].certificates = [['clients', 9.5], ['peers', -1], ['peers CA', 3000.5]].map(([use, days]) => ({use, expiresAt: inDays(days)}));
+      await route.fulfill({json});
+    });
+    for (const text of ['has missed a backup', 'clients: 9 days left', 'peers: expired', 'peers CA: 3,000 days left']) {
+      await see(text);
+    }
+    await look('members-overdue');
+    await page.unrouteAll({behavior: 'wait'});
     await link('Backups').click();
     await see(/^holdfast-.*-r\d+\.db$/);
     await look('backups');

@@ -6,6 +6,7 @@ import io.holdfast.server.app.flag.FlagNames;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.app.flag.UsageException;
+import io.holdfast.server.app.kubernetes.ClusterIssuer;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.rest.ConsoleSso;
 import io.holdfast.server.token.JwtOptions;
@@ -105,6 +106,11 @@ final class AuthOptionsReader {
         }
       }
       issuers.add(next);
+    }
+    if (values.bool(Flags.KUBERNETES_MEMBERSHIP)) {
+      Flag credentials = Flags.KUBERNETES_CREDENTIALS_DIR;
+      return new ClusterIssuer(path.apply(credentials, values.text(credentials)), System.getenv())
+          .resolve(List.copyOf(issuers));
     }
     return List.copyOf(issuers);
   }

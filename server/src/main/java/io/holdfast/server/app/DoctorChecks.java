@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Admission;
+import io.holdfast.server.app.diagnosis.BackupChecks;
 import io.holdfast.server.app.diagnosis.ClassCache;
 import io.holdfast.server.app.diagnosis.DataDirectoryChecks;
 import io.holdfast.server.app.diagnosis.Finding;
@@ -10,6 +11,7 @@ import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.duty.StorageWarning;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.tls.LoadedCertificate;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
@@ -51,6 +53,7 @@ final class DoctorChecks {
     findings.addAll(data.findings());
     certificates();
     findings.addAll(new StartupChecks(options).findings(isRunning));
+    findings.addAll(BackupChecks.of(options, isRunning).findings());
     if (isRunning) {
       runningMember();
     } else {
@@ -125,27 +128,40 @@ final class DoctorChecks {
     try {
       TlsMaterial material =
           TlsMaterial.load(tls, List.of("h2"), new SelfSigned(options.dataDir(), List.of()));
-      certificate(side, tls.own().get().certificate(), material.expiry());
+      material.certificates().forEach(loaded -> certificate(side, loaded));
     } catch (StartupException unusable) {
       add(Weight.WRONG, "certificates", unusable.getMessage());
     }
   }
 
-  private void certificate(String side, Path file, Instant expiry) {
-    Instant now = Instant.now();
-    Weight weight =
-        expiry.isBefore(now)
-            ? Weight.WRONG
-            : expiry.isBefore(now.plus(EXPIRES_SOON)) ? Weight.NOTE : Weight.FINE;
-    add(
-        weight,
-        "certificates",
-        file
+  private void certificate(String side, LoadedCertificate loaded) {
+    Duration left = Duration.between(Instant.now(), loaded.end());
+    boolean isCa = loaded.kind() == LoadedCertificate.Kind.CA;
+    String text =
+        (isCa ? "the CA " : "")
+            + loaded.file()
             + " for "
             + side
-            + (weight == Weight.WRONG ? " has expired on " : " expires on ")
-            + expiry
-            + (weight == Weight.FINE ? "" : "; replace the file, a running member reloads it"));
+            + (left.isNegative()
+                ? " has expired on " + loaded.end()
+                : " expires on "
+                    + loaded.end()
+                    + ", in "
+                    + left.toDays()
+                    + (left.toDays() == 1 ? " day" : " days"));
+    if (left.compareTo(EXPIRES_SOON) >= 0) {
+      add(Weight.FINE, "certificates", text);
+    } else if (isCa) {
+      // Only a note: the JVM keeps trusting a CA that has expired.
+      add(Weight.NOTE, "certificates", text + "; rotate the CA");
+    } else {
+      add(
+          left.isNegative() ? Weight.WRONG : Weight.NOTE,
+          "certificates",
+          text
+              + "; replace the file, a running member reloads it. For a cluster from holdfast"
+              + " init, run holdfast cluster renew");
+    }
   }
 
   private void ports() {

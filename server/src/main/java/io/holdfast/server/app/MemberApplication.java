@@ -9,6 +9,7 @@ import io.holdfast.server.ops.MemberMetrics;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.ops.ObservedMember;
 import io.holdfast.server.rest.ConsoleSso;
+import io.holdfast.server.tls.CertificateExpiry;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Inject;
@@ -56,6 +57,7 @@ public class MemberApplication implements QuarkusApplication {
     try {
       metricsPort.open(process);
       member = process.member().await();
+      member.extensions().add(CertificateExpiry.Source.class, process.tls()::allExpiries);
       enableConsoleSso(options, member);
       clients = new ClientPort(process, member, rest, metrics.calls());
       observed.observe(

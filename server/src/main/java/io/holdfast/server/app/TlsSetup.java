@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Door;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.CertificateExpiry;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
@@ -12,6 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,14 @@ record TlsSetup(
     clients.ifPresent(material -> expiries.put(Door.CLIENTS, material.expiry()));
     peers.ifPresent(material -> expiries.put(Door.PEERS, material.expiry()));
     return expiries;
+  }
+
+  /** When each certificate expires, including the trusted CAs. */
+  List<CertificateExpiry> allExpiries() {
+    List<CertificateExpiry> all = new ArrayList<>();
+    clients.ifPresent(tls -> tls.certificates().forEach(one -> all.add(one.expiry("clients"))));
+    peers.ifPresent(tls -> tls.certificates().forEach(one -> all.add(one.expiry("peers"))));
+    return all;
   }
 
   private static List<MemberUrl> clientUrls(ServerOptions options) {

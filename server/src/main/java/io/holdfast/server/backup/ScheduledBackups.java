@@ -1,6 +1,7 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.server.backupfile.BackupDirectory;
+import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.member.config.BackupSchedule;
 import io.holdfast.server.member.duty.Duty;
@@ -25,7 +26,11 @@ public final class ScheduledBackups implements Duty {
   /** What a member has after its start to catch up before a backup that is overdue. */
   private static final long CATCH_UP_MILLIS = 60_000;
 
+  /** Bounded, because deleting may free no space, as on a volume with snapshots. */
+  private static final int EARLY_DELETIONS_MAX = 2;
+
   private final MemberContext member;
+  private final DiskReserve reserve;
   private final BackupSchedule schedule;
   private final Backups backups;
   private final Executor workers;
@@ -35,7 +40,12 @@ public final class ScheduledBackups implements Duty {
   private volatile boolean running;
 
   ScheduledBackups(
-      MemberContext member, BackupSchedule schedule, Backups backups, Executor workers) {
+      MemberContext member,
+      BackupSchedule schedule,
+      Backups backups,
+      DiskReserve reserve,
+      Executor workers) {
+    this.reserve = reserve;
     this.member = member;
     this.schedule = schedule;
     this.backups = backups;
@@ -143,8 +153,7 @@ public final class ScheduledBackups implements Duty {
     long start = member.nanoTime();
     try (backup) {
       long nowMillis = member.environment().wallMillis();
-      BackupDirectory.Saved saved =
-          directory.save(backup.header().revision(), nowMillis, backup::writeTo);
+      BackupDirectory.Saved saved = save(backup, nowMillis);
       BackupDirectory.Retention retention = directory.retain(schedule.keep());
       listFiles(retention.damaged());
       long duration = member.nanoTime() - start;
@@ -161,6 +170,34 @@ public final class ScheduledBackups implements Duty {
       report(saved, retention, duration);
     } catch (IOException | RuntimeException e) {
       failed(e);
+    }
+  }
+
+  /** On a full disk, the oldest backups give way to the new one. */
+  private BackupDirectory.Saved save(Backup backup, long nowMillis) throws IOException {
+    for (int deletions = 0; ; deletions++) {
+      try {
+        return directory.save(
+            backup.header().revision(),
+            nowMillis,
+            out -> {
+              reserve.requireRoomForBackup(schedule.directory());
+              backup.writeTo(out);
+            });
+      } catch (IOException e) {
+        if (deletions == EARLY_DELETIONS_MAX
+            || !(NoSpaceException.of(e) instanceof NoSpaceException)) {
+          throw e;
+        }
+        String deleted = directory.deleteOldest().orElseThrow(() -> e);
+        files = files.stream().filter(file -> !file.name().equals(deleted)).toList();
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            schedule.directory()
+                + " is full, so "
+                + deleted
+                + " was deleted early: add space, or lower --backup-keep");
+      }
     }
   }
 

@@ -3,12 +3,14 @@ package io.holdfast.server.backup;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.backupfile.BackupAbout;
 import io.holdfast.server.backupfile.BackupWriter;
+import io.holdfast.server.backupfile.archive.ArchivePlace;
 import io.holdfast.server.backupfile.archive.ArchiveStore;
 import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.backupfile.archive.ChainRetention;
 import io.holdfast.server.backupfile.archive.ChainWriter;
 import io.holdfast.server.backupfile.archive.PendingEntries;
 import io.holdfast.server.backupfile.archive.Position;
+import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.MemberContext;
@@ -40,6 +42,8 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   private final ArchiveStore store;
   private final Executor worker;
   private final LeaderContact contact;
+  private final DiskReserve reserve;
+  private final ArchiveCleanup cleanup;
   private final LongAdder bases = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder gaps = new LongAdder();
@@ -57,12 +61,14 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   /** A chain whose base failed; deleted before the next try. The worker's alone. */
   private Optional<ChainName> unfinished = Optional.empty();
 
-  WalArchiver(MemberContext member, ArchiveOptions options, Executor worker) {
+  WalArchiver(MemberContext member, ArchiveOptions options, DiskReserve reserve, Executor worker) {
+    this.reserve = reserve;
     this.member = member;
     this.options = options;
     this.worker = worker;
     this.contact = new LeaderContact(member);
-    store = options.open(member.environment().disk());
+    store = options.place().store(member.environment().disk());
+    cleanup = new ArchiveCleanup(member, options, store);
     nextFlushNanos = member.nanoTime();
   }
 
@@ -123,13 +129,31 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
         expire();
       }
       if (lastFailure.isPresent()) {
+        cleanup.reset();
         lastFailure = Optional.empty();
         LOGGER.log(System.Logger.Level.INFO, "archiving to " + store + " has recovered");
       }
     } catch (IOException | RuntimeException e) {
       failed(e);
+      freeSpace(e instanceof NoSpaceException);
     } finally {
       running = false;
+    }
+  }
+
+  private void freeSpace(boolean isFull) {
+    if (closed) {
+      return;
+    }
+    try {
+      // Half a base must not keep the current chain from its space.
+      deleteUnfinished();
+      cleanup.afterFailure(isFull, this::requireOpen);
+    } catch (IOException | RuntimeException e) {
+      // As a rule, the cause is that of the failed write, which is already logged.
+      LOGGER.log(
+          isFull ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
+          "cannot free space in " + store + ": " + e);
     }
   }
 
@@ -159,14 +183,21 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
     }
   }
 
-  private void beginChain() throws IOException {
+  private void deleteUnfinished() throws IOException {
     if (unfinished.isPresent()) {
       ChainName left = unfinished.get();
       // Fails while the archive is away, before a state is pinned in vain.
       store.list(left.text());
       // Tried once: an archive that forbids deleting must still get its base.
       unfinished = Optional.empty();
-      ChainRetention.delete(store, left, this::keepUp);
+      ChainRetention.delete(store, left, this::requireOpen);
+    }
+  }
+
+  private void beginChain() throws IOException {
+    deleteUnfinished();
+    if (options.place() instanceof ArchivePlace.Folder folder) {
+      reserve.requireRoomForBackup(folder.path());
     }
     CompletableFuture<PendingEntries> queue = new CompletableFuture<>();
     try (PinnedState state = PinnedState.take(member, start -> follow(start, queue))) {
@@ -242,9 +273,8 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   private void expire() throws IOException {
     ChainName newest = current.orElseThrow().name();
     Instant keptFrom = newest.begun().minus(options.retention());
-    for (ChainName name : ChainRetention.apply(store, newest.cluster(), keptFrom, this::keepUp)) {
-      LOGGER.log(System.Logger.Level.INFO, "deleted " + name + ": older than --archive-retention");
-    }
+    ChainRetention.apply(store, newest.cluster(), keptFrom, this::keepUp)
+        .forEach(ArchiveCleanup::logExpired);
   }
 
   /** Long work holds up neither the entries nor the member's end. */

@@ -23,10 +23,11 @@ import java.util.regex.Pattern;
 /**
  * A directory of one member's backups, the newest few of them. Several members may share it: each
  * looks at its own files only. A file gets its name when it is durable and was read back without a
- * fault, and no file goes before enough newer ones were found good. One thread.
+ * fault, and no file is deleted before a newer one was verified. One thread.
  */
 public final class BackupDirectory {
   private static final String PART_SUFFIX = ".part";
+  private static final String NAME_END = "(\\d{8}T\\d{6}\\.\\d{3}Z)-r\\d+\\.db";
   private static final int BUFFER_BYTES = 256 << 10;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'.'SSS'Z'").withZone(ZoneOffset.UTC);
@@ -66,13 +67,8 @@ public final class BackupDirectory {
   public BackupDirectory(Disk disk, Path directory, String memberName, long clusterId) {
     this.disk = disk;
     this.directory = directory.toAbsolutePath().normalize();
-    this.prefix =
-        "holdfast-"
-            + memberName.replaceAll("[^A-Za-z0-9_-]", "_")
-            + "-"
-            + Long.toHexString(clusterId)
-            + "-";
-    this.name = Pattern.compile(Pattern.quote(prefix) + "(\\d{8}T\\d{6}\\.\\d{3}Z)-r\\d+\\.db");
+    this.prefix = prefixOf(memberName) + Long.toHexString(clusterId) + "-";
+    this.name = Pattern.compile(Pattern.quote(prefix) + NAME_END);
   }
 
   /**
@@ -127,15 +123,48 @@ public final class BackupDirectory {
     return new Retention(kept, deleted, damaged);
   }
 
+  /** Deletes the oldest backup and returns its name, if a newer one passes verification now. */
+  public Optional<String> deleteOldest() throws IOException {
+    List<String> files = newestFirst();
+    for (int place = 0; place < files.size() - 1; place++) {
+      checked.remove(files.get(place));
+      if (isGood(files.get(place))) {
+        String oldest = files.get(files.size() - 1);
+        disk.delete(directory.resolve(oldest));
+        disk.syncDirectory(directory);
+        checked.remove(oldest);
+        return Optional.of(oldest);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Like {@link #newestMillis()}, for a member whose cluster ID is not known. */
+  public static Optional<Long> newestOf(Disk disk, Path directory, String memberName)
+      throws IOException {
+    if (!disk.exists(directory)) {
+      return Optional.empty();
+    }
+    Pattern name = Pattern.compile(Pattern.quote(prefixOf(memberName)) + "[0-9a-f]+-" + NAME_END);
+    return disk.list(directory).stream()
+        .filter(name.asMatchPredicate())
+        .map(file -> millisOf(name, file))
+        .max(Long::compare);
+  }
+
+  private static String prefixOf(String memberName) {
+    return "holdfast-" + memberName.replaceAll("[^A-Za-z0-9_-]", "_") + "-";
+  }
+
   /** When the newest backup was made, in milliseconds since 1970; empty when there is none. */
   public Optional<Long> newestMillis() throws IOException {
-    return newestFirst().stream().findFirst().map(this::millisOf);
+    return newestFirst().stream().findFirst().map(file -> millisOf(name, file));
   }
 
   /** The member's backups, the newest first. */
   public List<Listed> list() throws IOException {
     return newestFirst().stream()
-        .map(file -> new Listed(file, millisOf(file), revisionOf(file)))
+        .map(file -> new Listed(file, millisOf(name, file), revisionOf(file)))
         .toList();
   }
 
@@ -183,7 +212,7 @@ public final class BackupDirectory {
     return files;
   }
 
-  private long millisOf(String file) {
+  private static long millisOf(Pattern name, String file) {
     Matcher matcher = name.matcher(file);
     try {
       return matcher.matches() ? Instant.from(TIME.parse(matcher.group(1))).toEpochMilli() : 0;

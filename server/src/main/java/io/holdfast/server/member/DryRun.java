@@ -98,7 +98,6 @@ public final class DryRun {
   public void checkSettings() {
     Stages.Tokens.open(config, environment);
     ConfigRules.check(config);
-    config.archive().ifPresent(archive -> archive.open(environment.disk()));
   }
 
   private static final class Environment extends MachineEnvironment {

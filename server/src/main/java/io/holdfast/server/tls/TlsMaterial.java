@@ -91,11 +91,20 @@ public final class TlsMaterial {
   }
 
   /** One version of the files. */
-  private record Loaded(List<Object> state, TlsContexts contexts, Validity validity) {}
+  private record Loaded(
+      List<Object> state,
+      TlsContexts contexts,
+      Validity validity,
+      List<LoadedCertificate> certificates) {}
 
   /** When the first certificate expires that this member shows. */
   public Instant expiry() {
     return newest().validity().end();
+  }
+
+  /** The certificates that this member presents, and the CA that it trusts. */
+  public List<LoadedCertificate> certificates() {
+    return newest().certificates();
   }
 
   /** The threads that compute handshakes. */
@@ -208,7 +217,11 @@ public final class TlsMaterial {
         // Fails now rather than at the first connection.
         contexts.client();
       }
-      return new Loaded(state, contexts, validity(identity, asClient));
+      return new Loaded(
+          state,
+          contexts,
+          validity(identity, asClient),
+          LoadedCertificate.of(options, own, identity, asClient));
     } catch (GeneralSecurityException | IOException impossible) {
       throw new StartupException("TLS cannot be set up: " + impossible.getMessage(), impossible);
     }

@@ -148,7 +148,7 @@ final class OpenIdKeys {
       askedAtNanos = now;
       fetching =
           CompletableFuture.supplyAsync(this::bearerToken)
-              .thenCompose(this::getKeySet)
+              .thenComposeAsync(this::getKeySet)
               .thenAccept(this::learn)
               .exceptionally(this::complain);
     }
@@ -167,6 +167,17 @@ final class OpenIdKeys {
   }
 
   private CompletableFuture<String> getKeySet(Optional<String> token) {
+    if (options.keySource().isPresent()) {
+      OpenIdOptions.DirectKeys source = options.keySource().get();
+      try {
+        return CompletableFuture.completedFuture(source.keys().fetch());
+      } catch (IOException e) {
+        if (!source.discoveryAllowed()) {
+          return CompletableFuture.failedFuture(e);
+        }
+        LOGGER.log(System.Logger.Level.INFO, e.getMessage() + "; asking " + issuer + " instead");
+      }
+    }
     return get(URI.create(issuer.toString().replaceFirst("/$", "") + CONFIGURATION), token)
         .thenCompose(text -> get(addressOfKeys(text), token));
   }

@@ -154,6 +154,11 @@ public final class OpenIdTokens {
     return options.issuer().toString().equals(claims.getClaimValueAsString("iss"));
   }
 
+  /** The issuer that a token names, without verifying it. */
+  public static Optional<String> issuerOf(String token) {
+    return unverified(token).map(claims -> claims.getClaimValueAsString("iss"));
+  }
+
   static Optional<JwtClaims> unverified(String token) {
     if (!mayBeOne(token)) {
       return Optional.empty();

@@ -1,5 +1,8 @@
 package io.holdfast.server.transport;
 
+import io.holdfast.server.backupfile.NewestBackup;
+import io.holdfast.server.tls.CertificateExpiry;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -40,8 +43,13 @@ public interface Integrity {
     }
   }
 
-  /** How far a member has applied the log, and what its records take of its quota. */
-  record Usage(long appliedIndex, long sizeBytes, long quotaBytes) {}
+  /** How far a member has applied the log, its storage use, its backups and its certificates. */
+  record Usage(
+      long appliedIndex,
+      long sizeBytes,
+      long quotaBytes,
+      Optional<NewestBackup> backup,
+      List<CertificateExpiry> certificates) {}
 
   /** Comparable with another one of the same revisions. */
   record StateHash(int hash, long revision, long compactRevision) {}

@@ -8,9 +8,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.server.backupfile.NewestBackup;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.tls.CertificateExpiry;
 import io.holdfast.server.transport.wire.PeerIntegrityRequest;
 import io.holdfast.server.transport.wire.PeerIntegrityResponse;
+import io.holdfast.server.transport.wire.PeerUsage;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -94,15 +98,7 @@ final class IntegrityCalls implements Integrity {
                     .setHash(hash.hash())
                     .setRevision(hash.revision())
                     .setCompactRevision(hash.compactRevision()));
-    report
-        .usage()
-        .ifPresent(
-            usage ->
-                response
-                    .getUsageBuilder()
-                    .setAppliedIndex(usage.appliedIndex())
-                    .setSizeBytes(usage.sizeBytes())
-                    .setQuotaBytes(usage.quotaBytes()));
+    report.usage().ifPresent(usage -> response.setUsage(encodeUsage(usage)));
     return response.build();
   }
 
@@ -115,12 +111,46 @@ final class IntegrityCalls implements Integrity {
             : Optional.empty(),
         response.getRepairing(),
         Set.copyOf(response.getEncryptionKeysList()),
-        response.hasUsage()
+        response.hasUsage() ? Optional.of(decodeUsage(response.getUsage())) : Optional.empty());
+  }
+
+  private static PeerUsage encodeUsage(Usage usage) {
+    PeerUsage.Builder encoded =
+        PeerUsage.newBuilder()
+            .setAppliedIndex(usage.appliedIndex())
+            .setSizeBytes(usage.sizeBytes())
+            .setQuotaBytes(usage.quotaBytes());
+    usage
+        .backup()
+        .ifPresent(
+            backup ->
+                encoded
+                    .getBackupBuilder()
+                    .setNewestMillis(backup.millis())
+                    .setOverdue(backup.overdue()));
+    for (CertificateExpiry certificate : usage.certificates()) {
+      encoded
+          .addCertificatesBuilder()
+          .setUse(certificate.use())
+          .setEndMillis(certificate.end().toEpochMilli());
+    }
+    return encoded.build();
+  }
+
+  private static Usage decodeUsage(PeerUsage usage) {
+    return new Usage(
+        usage.getAppliedIndex(),
+        usage.getSizeBytes(),
+        usage.getQuotaBytes(),
+        usage.hasBackup()
             ? Optional.of(
-                new Usage(
-                    response.getUsage().getAppliedIndex(),
-                    response.getUsage().getSizeBytes(),
-                    response.getUsage().getQuotaBytes()))
-            : Optional.empty());
+                new NewestBackup(
+                    usage.getBackup().getNewestMillis(), usage.getBackup().getOverdue()))
+            : Optional.empty(),
+        usage.getCertificatesList().stream()
+            .map(
+                one ->
+                    new CertificateExpiry(one.getUse(), Instant.ofEpochMilli(one.getEndMillis())))
+            .toList());
   }
 }

@@ -90,6 +90,22 @@ class DoctorChecksTest {
   }
 
   @Test
+  void eachCertificateHasItsDaysLeft() throws IOException {
+    DevelopmentCa ca = DevelopmentCa.in(Files.createDirectory(directory.resolve("ca")));
+    KeyFiles files = ca.issueToMember("m1", List.of("127.0.0.1"), 20);
+    flags.put("listen-client-urls", "https://127.0.0.1:0");
+    flags.put("cert-file", files.certificate().toString());
+    flags.put("key-file", files.key().toString());
+    flags.put("trusted-ca-file", ca.certificate().toString());
+    flags.put("archive", directory.resolve("archive").toString());
+    String notes = found(Weight.NOTE).toString();
+    assertTrue(notes.contains(", in 19 days; replace the file"), notes);
+    String fine = found(Weight.FINE).toString();
+    assertTrue(fine.matches(".*the CA .* for clients expires on \\S+ in \\d+ days.*"), fine);
+    assertTrue(fine.contains("backups: this member has none"), fine);
+  }
+
+  @Test
   void aPortInUseIsNamed() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + other.getLocalPort();

@@ -15,7 +15,7 @@ public final class NoSpaceException extends IOException {
   }
 
   /** The same failure, as this type if it is for lack of space. */
-  static IOException of(IOException failure) {
+  public static IOException of(IOException failure) {
     return isNoSpace(failure) ? new NoSpaceException(failure.getMessage(), failure) : failure;
   }
 

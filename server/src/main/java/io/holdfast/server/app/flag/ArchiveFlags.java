@@ -55,6 +55,12 @@ public final class ArchiveFlags {
           "Endpoint of the S3 service for an s3:// archive: https://HOST[:PORT].");
   private static final Flag REGION =
       used("archive-s3-region", new FlagType.Text("text"), "us-east-1", "Region of the S3 bucket.");
+  private static final Flag CA =
+      used(
+          "archive-s3-ca-file",
+          new FlagType.Text("path"),
+          "",
+          "File with the CAs to trust for the S3 and STS endpoints, instead of the JVM's.");
   private static final Flag CREDENTIALS =
       used(
           "archive-s3-credentials-file",
@@ -115,6 +121,7 @@ public final class ArchiveFlags {
           values.text(ARCHIVE),
           values.text(ENDPOINT),
           values.text(REGION),
+          values.text(CA),
           new S3Login.Flags(
               values.text(CREDENTIALS), values.text(TOKEN), values.text(ROLE), values.text(STS)));
     } catch (IllegalArgumentException unusable) {

@@ -1,39 +1,17 @@
 package io.holdfast.server.app.kubernetes;
 
-import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.config.StatefulSet;
-import io.holdfast.server.pem.PemFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Map;
-import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.Optional;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.lang.JoseException;
 
-/**
- * Reads a StatefulSet's {@code scale} subresource with the pod's service account. A Kubernetes
- * client library would add tens of megabytes for this one request.
- */
+/** Reads a StatefulSet's {@code scale} subresource with the pod's service account. */
 public final class ScaleReader implements StatefulSet.Scale {
-  private static final int TIMEOUT_MILLIS = 3_000;
-  private static final int BYTES_MAX = 64 << 10;
-  private static final Pattern WORD = Pattern.compile("[!-~]+");
-
   private final Path credentials;
-  private final Map<String, String> environment;
-
-  /** Kept, because connections are reused per factory; null after a failure, for a rotated CA. */
-  private SSLSocketFactory sockets;
+  private final ApiServer api;
 
   /**
    * Reads nothing yet: a member with data starts even if Kubernetes cannot be asked.
@@ -43,19 +21,21 @@ public final class ScaleReader implements StatefulSet.Scale {
    */
   public ScaleReader(Path credentials, Map<String, String> environment) {
     this.credentials = credentials;
-    this.environment = environment;
+    this.api = new ApiServer(credentials, environment);
   }
 
   @Override
-  public synchronized int replicas(String statefulSet) throws IOException {
+  public int replicas(String statefulSet) throws IOException {
     try {
-      return request(statefulSet);
-    } catch (IOException
-        | GeneralSecurityException
-        | JoseException
-        | URISyntaxException
-        | StartupException e) {
-      sockets = null;
+      Optional<String> scale =
+          api.get(
+              "/apis/apps/v1/namespaces/"
+                  + api.word("namespace")
+                  + "/statefulsets/"
+                  + statefulSet
+                  + "/scale");
+      return scale.isPresent() ? replicasIn(scale.get()) : 0;
+    } catch (IOException | JoseException e) {
       throw new IOException(
           "cannot read the replicas of StatefulSet "
               + statefulSet
@@ -68,55 +48,11 @@ public final class ScaleReader implements StatefulSet.Scale {
     }
   }
 
-  private int request(String statefulSet)
-      throws IOException, GeneralSecurityException, JoseException, URISyntaxException {
-    String host = environment.get("KUBERNETES_SERVICE_HOST");
-    String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
-    if (host == null || !port.matches("[0-9]{1,5}")) {
-      throw new IOException("KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set");
-    }
-    String path =
-        "/apis/apps/v1/namespaces/" + word("namespace") + "/statefulsets/" + statefulSet + "/scale";
-    URI address = new URI("https", null, host, Integer.parseInt(port), path, null, null);
-    if (sockets == null) {
-      PemFile authority = new PemFile("Kubernetes CA", credentials.resolve("ca.crt"));
-      sockets = authority.trustingContext().getSocketFactory();
-    }
-    HttpsURLConnection call = (HttpsURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
-    call.setSSLSocketFactory(sockets);
-    call.setInstanceFollowRedirects(false);
-    call.setConnectTimeout(TIMEOUT_MILLIS);
-    call.setReadTimeout(TIMEOUT_MILLIS);
-    call.setRequestProperty("Accept", "application/json");
-    call.setRequestProperty("Authorization", "Bearer " + word("token"));
-    int status = call.getResponseCode();
-    if (status != HttpURLConnection.HTTP_OK) {
-      call.disconnect();
-      if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-        return 0;
-      }
-      throw new IOException("HTTP status " + status);
-    }
-    try (InputStream body = call.getInputStream()) {
-      return replicasIn(new String(body.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
-    }
-  }
-
   /** Kubernetes omits the field when it is zero. */
   private static int replicasIn(String json) throws IOException, JoseException {
     if (!(JsonUtil.parseJson(json).get("spec") instanceof Map<?, ?> spec)) {
       throw new IOException("the response has no spec");
     }
     return spec.get("replicas") instanceof Number replicas ? replicas.intValue() : 0;
-  }
-
-  /** Read for each request, since Kubernetes rotates the token. No message has the content. */
-  private String word(String name) throws IOException {
-    Path file = credentials.resolve(name);
-    String content = Files.isReadable(file) ? Files.readString(file).strip() : "";
-    if (!WORD.matcher(content).matches()) {
-      throw new IOException(file + " is missing, unreadable or invalid");
-    }
-    return content;
   }
 }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,14 @@ public sealed interface ArchivePlace {
    *
    * @throws IOException when the credentials cannot be read
    */
-  ArchiveStore open(Disk disk) throws IOException;
+  default ArchiveStore open(Disk disk) throws IOException {
+    ArchiveStore store = store(disk);
+    store.checkFiles();
+    return store;
+  }
+
+  /** Like {@link #open}, but unusable credentials only fail the requests that need them. */
+  ArchiveStore store(Disk disk);
 
   /** As the flag names it. */
   String describe();
@@ -24,7 +32,7 @@ public sealed interface ArchivePlace {
   /** A directory. */
   record Folder(Path path) implements ArchivePlace {
     @Override
-    public ArchiveStore open(Disk disk) {
+    public ArchiveStore store(Disk disk) {
       return new FolderStore(disk, path.toAbsolutePath().normalize());
     }
 
@@ -38,12 +46,14 @@ public sealed interface ArchivePlace {
    * A bucket of a server that speaks S3's protocol.
    *
    * @param prefix empty, or with a slash at its end
+   * @param caFile the trusted CAs; empty for those of the JVM
    */
-  record Bucket(URI endpoint, String region, String name, String prefix, S3Login login)
+  record Bucket(
+      URI endpoint, String region, String name, String prefix, S3Login login, Optional<Path> caFile)
       implements ArchivePlace {
     @Override
-    public ArchiveStore open(Disk disk) throws IOException {
-      return S3Store.open(this, InstantSource.system());
+    public ArchiveStore store(Disk disk) {
+      return new S3Store(this, InstantSource.system());
     }
 
     @Override
@@ -59,9 +69,9 @@ public sealed interface ArchivePlace {
    *     password
    */
   static ArchivePlace of(
-      String archive, String endpoint, String region, S3Login.Flags credentials) {
+      String archive, String endpoint, String region, String caFile, S3Login.Flags credentials) {
     if (!archive.toLowerCase(Locale.ROOT).startsWith("s3:") && !archive.contains("://")) {
-      if (!endpoint.isEmpty() || !credentials.equals(S3Login.Flags.NONE)) {
+      if (!endpoint.isEmpty() || !caFile.isEmpty() || !credentials.equals(S3Login.Flags.NONE)) {
         throw new IllegalArgumentException(
             "the --archive-s3 flags need --archive=s3://BUCKET/PREFIX");
       }
@@ -82,6 +92,7 @@ public sealed interface ArchivePlace {
         region,
         url.group(1),
         (url.group(2) + "/").substring(1),
-        login);
+        login,
+        caFile.isEmpty() ? Optional.empty() : Optional.of(Path.of(caFile)));
   }
 }

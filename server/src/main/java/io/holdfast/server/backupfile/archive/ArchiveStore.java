@@ -8,7 +8,14 @@ import java.util.Optional;
  * Named objects in folders of one level. {@code toString} says where, without secrets. Thread-safe.
  */
 public interface ArchiveStore {
-  /** Stores an object whole and durably or not at all; replaces one of the same name. */
+  /** Verifies the local files with credentials and CAs; sends nothing. */
+  default void checkFiles() throws IOException {}
+
+  /**
+   * Stores an object whole and durably or not at all; replaces one of the same name.
+   *
+   * @throws io.holdfast.server.disk.NoSpaceException if the volume is full, or a quota is used up
+   */
   void put(String folder, String name, byte[] content) throws IOException;
 
   /** Empty when there is no such object. */

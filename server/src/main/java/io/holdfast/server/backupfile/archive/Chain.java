@@ -1,7 +1,11 @@
 package io.holdfast.server.backupfile.archive;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,6 +52,29 @@ public record Chain(
   /** Whether no piece is missing before the last one. */
   public boolean isUnbroken() {
     return pieces.get(pieces.size() - 1).number() == pieces.size() - 1;
+  }
+
+  /** Reads the whole chain, and returns whether all its checksums match. Needs no key. */
+  boolean isIntact(Interlude between) throws IOException {
+    Hasher digest = Hashing.sha256().newHasher();
+    byte[] tail = new byte[0];
+    for (String part : baseParts) {
+      // The base ends with the digest of everything before it.
+      byte[] bytes = Bytes.concat(tail, read(part));
+      int digested = Math.max(0, bytes.length - Hashing.sha256().bits() / Byte.SIZE);
+      digest.putBytes(bytes, 0, digested);
+      tail = Arrays.copyOfRange(bytes, digested, bytes.length);
+      between.run();
+    }
+    for (int place = 1; place < pieces.size(); place++) {
+      try {
+        entries(place);
+      } catch (IOException corruptOrMissing) {
+        return false;
+      }
+      between.run();
+    }
+    return Arrays.equals(tail, digest.hash().asBytes());
   }
 
   /** The entries between the ends of the piece at a place of the list and of the one before. */

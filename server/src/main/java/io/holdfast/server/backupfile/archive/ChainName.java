@@ -25,13 +25,17 @@ public record ChainName(String text, String cluster, Instant begun) {
   public static ChainName of(long clusterId, String member, Instant begun, int random) {
     String cluster = Long.toHexString(clusterId);
     String text =
-        String.join(
-            "-",
-            cluster,
-            member.replaceAll("[^\\w-]", "_"),
-            TIME.format(begun),
-            Integer.toHexString(random));
+        String.join("-", cluster, inName(member), TIME.format(begun), Integer.toHexString(random));
     return new ChainName(text, cluster, begun);
+  }
+
+  /** Whether a member of that name has written it. */
+  public boolean isOf(String member) {
+    return text.startsWith(String.join("-", cluster, inName(member), TIME.format(begun)));
+  }
+
+  private static String inName(String member) {
+    return member.replaceAll("[^\\w-]", "_");
   }
 
   /** The chains of an archive, complete or not, oldest first. */

@@ -1,14 +1,19 @@
 package io.holdfast.server.backupfile.archive;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Deletes chains that no restore within the retention time needs. */
+/** Deletes chains that no restore within the retention time needs, and frees a full archive. */
 public final class ChainRetention {
+  /** A base that is incomplete for this long is no longer being written to a full archive. */
+  private static final Duration BASE_TIME_MAX = Duration.ofHours(1);
+
   private ChainRetention() {}
 
   /**
@@ -20,11 +25,18 @@ public final class ChainRetention {
    */
   public static List<ChainName> apply(
       ArchiveStore store, String cluster, Instant keptFrom, Interlude between) throws IOException {
+    List<ChainName> expired = expired(store, cluster, keptFrom);
+    for (ChainName name : expired) {
+      delete(store, name, between);
+    }
+    return expired;
+  }
+
+  private static List<ChainName> expired(ArchiveStore store, String cluster, Instant keptFrom)
+      throws IOException {
     List<ChainName> old =
-        ChainName.allIn(store).stream()
-            .filter(name -> name.cluster().equals(cluster) && name.begun().isBefore(keptFrom))
-            .toList();
-    List<ChainName> deleted = new ArrayList<>();
+        chainsOf(store, cluster).stream().filter(name -> name.begun().isBefore(keptFrom)).toList();
+    List<ChainName> expired = new ArrayList<>();
     Optional<Instant> endOfKept = Optional.empty();
     for (int place = old.size() - 1; place >= 0; place--) {
       ChainName name = old.get(place);
@@ -33,11 +45,80 @@ public final class ChainRetention {
         endOfKept = end;
       } else if (end.isEmpty()
           || (end.get().isBefore(keptFrom) && !end.get().isAfter(endOfKept.get()))) {
+        expired.add(name);
+      }
+    }
+    return expired;
+  }
+
+  /** Like {@link #apply}, when no new base could be written that replaces the expired chains. */
+  public static List<ChainName> applyAfterFailure(
+      ArchiveStore store, String cluster, Instant keptFrom, Interlude between) throws IOException {
+    return deleteSuperseded(
+        store, cluster, expired(store, cluster, keptFrom), Integer.MAX_VALUE, between);
+  }
+
+  /** Deletes the oldest chain of a cluster that can be spared, although it has not expired. */
+  public static List<ChainName> deleteOldest(
+      ArchiveStore store, String cluster, Instant now, Interlude between) throws IOException {
+    List<ChainName> candidates = new ArrayList<>();
+    for (ChainName name : chainsOf(store, cluster)) {
+      if (Chain.find(store, name).isPresent()) {
+        candidates.add(name);
+      } else if (name.begun().plus(BASE_TIME_MAX).isBefore(now)) {
+        delete(store, name, between);
+        return List.of(name);
+      }
+    }
+    return candidates.size() < 2
+        ? List.of()
+        : deleteSuperseded(store, cluster, candidates, 1, between);
+  }
+
+  /**
+   * Deletes only chains that began before the newest intact one, and reach no further. That order
+   * never changes, so members that do this at the same time all keep that chain.
+   */
+  private static List<ChainName> deleteSuperseded(
+      ArchiveStore store, String cluster, List<ChainName> candidates, int limit, Interlude between)
+      throws IOException {
+    Optional<Chain> kept =
+        candidates.isEmpty() ? Optional.empty() : newestIntact(store, cluster, between);
+    if (kept.isEmpty()) {
+      return List.of();
+    }
+    List<ChainName> deleted = new ArrayList<>();
+    for (ChainName name : candidates) {
+      if (deleted.size() < limit
+          && name.begun().isBefore(kept.get().name().begun())
+          && Chain.find(store, name).filter(chain -> reachesFurther(chain, kept.get())).isEmpty()) {
         delete(store, name, between);
         deleted.add(name);
       }
     }
     return deleted;
+  }
+
+  /** Within one history the log's order counts, because a clock may be wrong. */
+  private static boolean reachesFurther(Chain chain, Chain other) {
+    return Lineage.of(chain, other) == Lineage.DIFFERENT
+        ? chain.end().millis() > other.end().millis()
+        : chain.end().index() > other.end().index();
+  }
+
+  private static Optional<Chain> newestIntact(ArchiveStore store, String cluster, Interlude between)
+      throws IOException {
+    for (ChainName name : Lists.reverse(chainsOf(store, cluster))) {
+      Optional<Chain> chain = Chain.find(store, name);
+      if (chain.isPresent() && chain.get().isIntact(between)) {
+        return chain;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<ChainName> chainsOf(ArchiveStore store, String cluster) throws IOException {
+    return ChainName.allIn(store).stream().filter(name -> name.cluster().equals(cluster)).toList();
   }
 
   /** Piece 0 goes first: a chain that is half deleted does not count. */

@@ -2,6 +2,7 @@ package io.holdfast.server.backupfile.archive;
 
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DiskFile;
+import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.snapshot.FileInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,15 @@ import java.util.Optional;
 record FolderStore(Disk disk, Path root) implements ArchiveStore {
   @Override
   public void put(String folder, String name, byte[] content) throws IOException {
+    try {
+      write(folder, name, content);
+    } catch (IOException e) {
+      // A full disk can also fail a new directory, and NFS reports it at the sync.
+      throw NoSpaceException.of(e);
+    }
+  }
+
+  private void write(String folder, String name, byte[] content) throws IOException {
     Path directory = root.resolve(folder);
     Path part = directory.resolve(name + ".part");
     create(directory);

@@ -1,6 +1,8 @@
 package io.holdfast.server.backupfile.archive;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import io.holdfast.server.error.StartupException;
+import io.holdfast.server.pem.PemFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,9 +12,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -20,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Carries signed requests. The library's own way follows redirects to other hosts, and waits for
@@ -30,12 +38,53 @@ final class S3Connection implements com.github.davidmoten.aws.lw.client.HttpClie
   private static final Set<String> SET_BY_JAVA = Set.of("host", "content-length");
   private static final Pattern ERROR_CODE = Pattern.compile("<Code>(\\w{1,64})</Code>");
 
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .followRedirects(HttpClient.Redirect.NEVER)
-          .connectTimeout(Duration.ofSeconds(10))
-          .build();
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  private final Optional<Path> caFile;
+
+  /** Null until it is needed. */
+  private HttpClient http;
+
+  private List<X509Certificate> trusted = List.of();
+
+  S3Connection(Optional<Path> caFile) {
+    this.caFile = caFile;
+  }
+
+  /** Verifies the CA file; sends nothing. */
+  void check() throws IOException {
+    client();
+  }
+
+  /** Reads the CA file for each request, so that it can be replaced without a restart. */
+  private synchronized HttpClient client() throws IOException {
+    try {
+      Optional<PemFile> file = caFile.map(path -> new PemFile("--archive-s3-ca-file", path));
+      List<X509Certificate> current = file.map(PemFile::certificates).orElse(List.of());
+      if (http == null || !current.equals(trusted)) {
+        HttpClient.Builder builder =
+            HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(Duration.ofSeconds(10));
+        if (file.isPresent()) {
+          builder.sslContext(file.get().trustingContext());
+        }
+        http = builder.build();
+        trusted = current;
+      }
+      return http;
+    } catch (GeneralSecurityException | StartupException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** S3 itself has no size limit, so servers that have one use their own error codes. */
+  static boolean isFull(int status, byte[] body) {
+    Matcher code = ERROR_CODE.matcher(new String(body, StandardCharsets.UTF_8));
+    return status == INSUFFICIENT_STORAGE
+        || (code.find() && code.group(1).matches("(\\w*Bucket)?QuotaExceeded|\\w*StorageFull"));
+  }
 
   /**
    * Parses the value of an endpoint flag.
@@ -90,14 +139,18 @@ final class S3Connection implements com.github.davidmoten.aws.lw.client.HttpClie
           }
         });
     Future<HttpResponse<byte[]>> answer =
-        http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        client().sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
     try {
       HttpResponse<byte[]> response = answer.get(REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
       InputStream content = new ByteArrayInputStream(response.body());
       return new ResponseInputStream(
           content, response.statusCode(), response.headers().map(), content);
     } catch (ExecutionException e) {
-      throw new IOException(e.getCause().toString(), e);
+      String remedy =
+          e.getCause() instanceof SSLHandshakeException
+              ? "; if the server has a private CA, set --archive-s3-ca-file"
+              : "";
+      throw new IOException(e.getCause() + remedy, e);
     } catch (TimeoutException e) {
       throw new IOException("timed out after " + REQUEST_SECONDS_MAX + " s", e);
     } catch (InterruptedException e) {

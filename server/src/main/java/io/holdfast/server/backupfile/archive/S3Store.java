@@ -7,6 +7,7 @@ import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
 import com.github.davidmoten.aws.lw.client.xml.XmlParseException;
+import io.holdfast.server.disk.NoSpaceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -27,26 +28,22 @@ final class S3Store implements ArchiveStore {
   private static final Set<Integer> REJECTED = Set.of(400, 403);
 
   private final ArchivePlace.Bucket bucket;
-  private final S3Connection connection = new S3Connection();
+  private final S3Connection connection;
   private final S3Credentials credentials;
 
-  private S3Store(ArchivePlace.Bucket bucket, InstantSource clock) {
+  S3Store(ArchivePlace.Bucket bucket, InstantSource clock) {
     this.bucket = bucket;
+    this.connection = new S3Connection(bucket.caFile());
     this.credentials =
         bucket.login() instanceof S3Login.WebIdentity identity
             ? new AssumedRole(identity, connection, clock)
             : new CredentialsFile(((S3Login.KeyFile) bucket.login()).file());
   }
 
-  /**
-   * Sends nothing yet.
-   *
-   * @throws IOException when the file with the credentials or the token is unusable
-   */
-  static S3Store open(ArchivePlace.Bucket bucket, InstantSource clock) throws IOException {
-    S3Store store = new S3Store(bucket, clock);
-    store.credentials.check();
-    return store;
+  @Override
+  public void checkFiles() throws IOException {
+    credentials.check();
+    connection.check();
   }
 
   @Override
@@ -147,6 +144,10 @@ final class S3Store implements ArchiveStore {
       }
       if (response.statusCode() / 100 == 2) {
         return Optional.of(body);
+      }
+      if (S3Connection.isFull(response.statusCode(), body)) {
+        throw new NoSpaceException(
+            S3Connection.failure(bucket.endpoint(), response.statusCode(), body), null);
       }
       if (REJECTED.contains(response.statusCode())) {
         credentials.rejected();

@@ -32,6 +32,12 @@ final class ArchiveLocation {
   private String region = "us-east-1";
 
   @Option(
+      names = "--archive-s3-ca-file",
+      paramLabel = "path",
+      description = "File with the CAs to trust for the S3 and STS endpoints.")
+  private String caFile = "";
+
+  @Option(
       names = "--archive-s3-credentials-file",
       paramLabel = "path",
       description = "File with aws_access_key_id and aws_secret_access_key.")
@@ -92,6 +98,7 @@ final class ArchiveLocation {
           archive,
           endpoint,
           region,
+          caFile,
           new S3Login.Flags(credentials, tokenFile, roleArn, stsEndpoint));
     } catch (IllegalArgumentException unusable) {
       throw new CommandFailure(ExitCodes.USAGE, unusable.getMessage(), "");

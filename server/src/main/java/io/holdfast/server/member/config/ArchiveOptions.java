@@ -29,6 +29,11 @@ public record ArchiveOptions(
     return MemoryPlan.ofProcess().archiveBytes();
   }
 
+  /** The lag beyond which archiving has stopped. An idle member writes every six intervals. */
+  public Duration ageMax() {
+    return interval.multipliedBy(12).plusMinutes(1);
+  }
+
   /**
    * Sends and writes nothing yet.
    *

@@ -1,6 +1,7 @@
 package io.holdfast.server.member.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -17,5 +18,10 @@ public record BackupSchedule(Path directory, long intervalMillis, int keep) {
       throw new IllegalArgumentException(
           "a backup every " + intervalMillis + " ms, of which " + keep + " are kept");
     }
+  }
+
+  /** The age beyond which a backup has been missed. */
+  public Duration ageMax() {
+    return Duration.ofMillis(intervalMillis + intervalMillis / 2).plusMinutes(1);
   }
 }

@@ -12,6 +12,8 @@ import java.util.Optional;
 
 /** The file of {@code --bootstrap-marker-file}, which tells lost data from a first start. */
 final class BootstrapMarker {
+  private static final System.Logger LOGGER = System.getLogger(BootstrapMarker.class.getName());
+
   private BootstrapMarker() {}
 
   /** Returns the file if it exists. */
@@ -24,21 +26,33 @@ final class BootstrapMarker {
     }
   }
 
-  /** Creates the file, after the member's data is durable and before Raft runs. */
+  /**
+   * Creates the file, after the member's data is durable and before Raft runs. A failure is only
+   * logged: the file may be on a backup volume that all members share.
+   */
   static void write(MemberConfig config, Disk disk) {
-    Optional<Path> wanted = BootstrapOptions.of(config).marker();
-    if (wanted.isEmpty() || find(config, disk).isPresent()) {
-      return;
+    Optional<Path> file = BootstrapOptions.of(config).marker();
+    try {
+      if (file.isPresent() && !disk.exists(file.get())) {
+        create(file.get(), disk);
+      }
+    } catch (IOException e) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          unusable(file.orElseThrow(), e).getMessage()
+              + ", and restart the member. Until then, a loss of all data looks like a first start");
     }
-    Path file = wanted.get();
+  }
+
+  private static void create(Path file, Disk disk) throws IOException {
     try {
       DataDirectory.createPrivate(disk, file.getParent());
       disk.open(file, Disk.Mode.CREATE).close();
       disk.syncDirectory(file.getParent());
     } catch (IOException e) {
       // Members can share the file, and another one may have been faster.
-      if (find(config, disk).isEmpty()) {
-        throw unusable(file, e);
+      if (!disk.exists(file)) {
+        throw e;
       }
     }
   }

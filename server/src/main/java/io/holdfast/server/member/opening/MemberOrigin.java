@@ -72,6 +72,8 @@ public sealed interface MemberOrigin {
       new ClusterCheck(config, environment).checkFounding(founding);
     }
     BootstrapMarker.requireAbsent(config, environment.disk());
+    // Only a new cluster is refused for unusable credentials. An existing one must keep serving.
+    config.archive().ifPresent(archive -> archive.open(environment.disk()));
     return new Founder(founding);
   }
 

@@ -16,6 +16,7 @@ import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.service.Backup;
 import io.holdfast.server.service.BackupForm;
+import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.KeyValueHash;
 import io.holdfast.server.service.MaintenanceService;
 import io.holdfast.server.service.MemberStatus;
@@ -55,7 +56,8 @@ public final class MaintenanceUseCases implements MaintenanceService {
       ScheduledExecutorService timer,
       Executor workers,
       Backups backups,
-      Peers peers) {
+      Peers peers,
+      Extensions extensions) {
     this.member = member;
     this.commands = commands;
     this.reads = reads;
@@ -63,7 +65,7 @@ public final class MaintenanceUseCases implements MaintenanceService {
     this.workers = workers;
     this.backups = backups;
     this.downgrades = new Downgrades(member, commands, reads);
-    this.overview = new OverviewUseCases(member, peers::integrity);
+    this.overview = new OverviewUseCases(member, peers::integrity, extensions);
   }
 
   @Override

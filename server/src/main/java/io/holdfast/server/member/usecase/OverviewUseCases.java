@@ -5,11 +5,14 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.backupfile.NewestBackup;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.overview.CallerRights;
 import io.holdfast.server.service.overview.MemberStanding;
 import io.holdfast.server.service.overview.OverviewService;
+import io.holdfast.server.tls.CertificateExpiry;
 import io.holdfast.server.transport.Integrity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +27,10 @@ public final class OverviewUseCases implements OverviewService {
 
   private final MemberContext member;
   private final LongFunction<Integrity> others;
+  private final Extensions extensions;
 
-  OverviewUseCases(MemberContext member, LongFunction<Integrity> others) {
+  OverviewUseCases(MemberContext member, LongFunction<Integrity> others, Extensions extensions) {
+    this.extensions = extensions;
     this.member = member;
     this.others = others;
   }
@@ -54,7 +59,14 @@ public final class OverviewUseCases implements OverviewService {
     return new Integrity.Usage(
         member.applier().appliedIndex(),
         member.applier().backend().logicalBytes(),
-        member.config().shownQuotaBytes());
+        member.config().shownQuotaBytes(),
+        extensions.all(NewestBackup.Source.class).stream()
+            .map(NewestBackup.Source::get)
+            .reduce(NewestBackup::and),
+        extensions
+            .find(CertificateExpiry.Source.class)
+            .map(CertificateExpiry.Source::get)
+            .orElse(List.of()));
   }
 
   @Override
@@ -77,6 +89,11 @@ public final class OverviewUseCases implements OverviewService {
   }
 
   private static MemberStanding figures(Integrity.Usage usage) {
-    return new MemberStanding.Figures(usage.appliedIndex(), usage.sizeBytes(), usage.quotaBytes());
+    return new MemberStanding.Figures(
+        usage.appliedIndex(),
+        usage.sizeBytes(),
+        usage.quotaBytes(),
+        usage.backup(),
+        usage.certificates());
   }
 }

@@ -93,7 +93,8 @@ public final class UseCases {
             new LeaderCalls<>(member, memberships, peers::membershipAuthority, timer),
             timer);
     maintenance =
-        new MaintenanceUseCases(member, commands, reads, timer, replica.workers(), backups, peers);
+        new MaintenanceUseCases(
+            member, commands, reads, timer, replica.workers(), backups, peers, extensions);
     Tokens own =
         signedTokens
             .<Tokens>map(signed -> new CheckableTokens(member, signed))

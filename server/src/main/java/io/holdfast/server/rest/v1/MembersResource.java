@@ -1,13 +1,16 @@
 package io.holdfast.server.rest.v1;
 
 import io.holdfast.api.etcdserverpb.StatusResponse;
+import io.holdfast.server.backupfile.NewestBackup;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.service.ClusterMember;
 import io.holdfast.server.service.overview.MemberStanding;
+import io.holdfast.server.tls.CertificateExpiry;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +49,32 @@ public class MembersResource {
                       + " member.")
           Long lagEntries,
       Long sizeBytes,
-      @Schema(description = "The storage quota. Negative if there is none.") Long quotaBytes) {}
+      @Schema(description = "The storage quota. Negative if there is none.") Long quotaBytes,
+      @Schema(description = "Absent if the member writes no backups.") MemberBackup backup,
+      @Schema(description = "Empty without TLS.") List<MemberCertificate> certificates) {}
+
+  /** A part of {@link Member}. */
+  public record MemberBackup(
+      @Schema(
+              description = "The newest scheduled backup or archived state, if one is known.",
+              format = "date-time")
+          String newestAt,
+      @Schema(description = "Whether the member has missed a backup.") boolean overdue) {
+    static MemberBackup of(NewestBackup backup) {
+      return new MemberBackup(
+          backup.millis() == 0 ? null : Instant.ofEpochMilli(backup.millis()).toString(),
+          backup.overdue());
+    }
+  }
+
+  /** An element of {@link Member}. */
+  public record MemberCertificate(
+      @Schema(description = "What it is for, such as clients, peers or peers CA.") String use,
+      @Schema(format = "date-time") String expiresAt) {
+    static MemberCertificate of(CertificateExpiry expiry) {
+      return new MemberCertificate(expiry.use(), expiry.end().toString());
+    }
+  }
 
   /** An element of {@link Cluster}. */
   public record Alarm(@Schema(enumeration = {"NOSPACE", "CORRUPT"}) String type, String member) {}
@@ -115,6 +143,10 @@ public class MembersResource {
         !(standing instanceof MemberStanding.Silent),
         figures == null ? null : furthest - figures.appliedIndex(),
         figures == null ? null : figures.sizeBytes(),
-        figures == null ? null : figures.quotaBytes());
+        figures == null ? null : figures.quotaBytes(),
+        figures == null ? null : figures.backup().map(MemberBackup::of).orElse(null),
+        figures == null
+            ? null
+            : figures.certificates().stream().map(MemberCertificate::of).toList());
   }
 }

@@ -1,5 +1,10 @@
 package io.holdfast.server.service.overview;
 
+import io.holdfast.server.backupfile.NewestBackup;
+import io.holdfast.server.tls.CertificateExpiry;
+import java.util.List;
+import java.util.Optional;
+
 /** What a member answered when it was asked how it stands. */
 public sealed interface MemberStanding {
   /** It did not answer in time. */
@@ -12,6 +17,13 @@ public sealed interface MemberStanding {
    * Its figures.
    *
    * @param quotaBytes negative when there is none
+   * @param backup empty if the member writes none, or its release does not report them
    */
-  record Figures(long appliedIndex, long sizeBytes, long quotaBytes) implements MemberStanding {}
+  record Figures(
+      long appliedIndex,
+      long sizeBytes,
+      long quotaBytes,
+      Optional<NewestBackup> backup,
+      List<CertificateExpiry> certificates)
+      implements MemberStanding {}
 }

@@ -8,7 +8,7 @@ const REFRESH_MILLIS = 5000;
 const code = text => element('code', {}, text);
 const tiles = pairs => element('div', {class: 'tiles'}, facts(pairs));
 const secondsSince = instant => Math.max(0, Math.round((Date.now() - Date.parse(instant)) / 1000));
-const ago = instant => (instant ? element('time', {datetime: instant, title: instant}, `${duration(secondsSince(instant))} ago`) : 'never');
+export const ago = instant => (instant ? element('time', {datetime: instant, title: instant}, `${duration(secondsSince(instant))} ago`) : 'never');
 
 export function backupsPage(name, signal) {
   const part = livePart(signal, () => false, async () => {

@@ -1,5 +1,6 @@
 // Who belongs to the cluster, who leads, who lags, how full each member is, and alarms.
 import * as api from './api.js';
+import {ago} from './backups.js';
 import {badge, count, element, facts, fill, note, size, table} from './dom.js';
 import {changed, every, livePart} from './live.js';
 
@@ -7,6 +8,8 @@ const REFRESH_MILLIS = 2000;
 /** Beyond it a member says itself that it is not ready. */
 const LAG_ENTRIES_MAX = 5000;
 const NEARLY_FULL = 0.8;
+const EXPIRES_SOON_DAYS = 30;
+const DAY_MILLIS = 86_400_000;
 const ALARMS = {
   NOSPACE: 'puts are rejected. Free disk space, delete keys and compact, or raise the quota; then run holdfast alarm disarm.',
   CORRUPT: 'data corruption detected. Reads and writes are rejected.',
@@ -22,6 +25,7 @@ function troublesOf({members, alarms}) {
       !member.reachable && 'is unreachable',
       member.lagEntries > LAG_ENTRIES_MAX && 'lags by more than 5,000 entries',
       member.quotaBytes > 0 && member.sizeBytes > NEARLY_FULL * member.quotaBytes && 'has used more than 80% of its storage quota',
+      member.backup?.overdue && 'has missed a backup',
     ].filter(Boolean).map(trouble => `Member ${nameOf(member)} ${trouble}.`)),
   ];
 }
@@ -51,16 +55,38 @@ export function membersPage(name, signal) {
         ['Reachable members', `${members.filter(member => member.reachable).length} of ${members.length}`],
         ['Leader', members.find(member => member.role === 'leader')?.name ?? 'none'],
         ['Alarms', [...new Set(alarms.map(alarm => alarm.type))].join(', ') || 'none'],
+        ['Newest backup', newestBackup(members)],
         ['Revision', revision], ['Term', term]])),
       table('Members', ['Member', 'Role', 'Lag', 'Storage', 'Client URLs', 'Peer URLs'], members.map(member => [
         [element('strong', {}, member.name || '(not started)'), note(member.id, member.id === answeredBy && ' · this member')],
         badge(member.role, member.role === 'leader' ? 'accent' : ''),
         lag(member), space(member),
         element('code', {}, member.clientUrls.join(' ')), element('code', {}, member.peerUrls.join(' '))])),
+      element('h2', {}, 'Backups and certificates'),
+      table('Backups and certificates', ['Member', 'Newest backup', 'Certificates'], members.map(member => [
+        element('strong', {}, nameOf(member)),
+        ...(member.certificates ? [backupAge(member), member.certificates.length > 0 ? member.certificates.map(daysLeft) : 'none reported']
+          : ['unknown', 'unknown'])])),
     ];
   });
   every(REFRESH_MILLIS, part.refresh, signal);
   return [element('h1', {}, 'Members'), part];
+}
+
+function newestBackup(members) {
+  const times = members.map(member => member.backup?.newestAt).filter(Boolean);
+  return times.length > 0 ? ago(times.sort().at(-1)) : 'none';
+}
+
+const backupAge = ({backup}) => (backup
+  ? [backup.newestAt ? ago(backup.newestAt) : 'none since the start', backup.overdue && [' ', badge('overdue', 'bad'), note('The server log has the cause.')]]
+  : 'none reported');
+
+function daysLeft({use, expiresAt}) {
+  const days = Math.floor((Date.parse(expiresAt) - Date.now()) / DAY_MILLIS);
+  const left = `${count(days, 'day')} left`;
+  const soon = days < 0 ? badge('expired', 'bad') : badge(left, 'warn');
+  return element('div', {title: expiresAt}, `${use}: `, days < EXPIRES_SOON_DAYS ? soon : left);
 }
 
 function lag({reachable, lagEntries}) {

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class ArchiveFlagsTest {
         "-retention=1h|requires --archive",
         "=a -interval=0s|at least 1s",
         "=a -s3-endpoint=http://127.0.0.1:1|need --archive=s3://",
+        "=a -s3-ca-file=f|need --archive=s3://",
         "=gs://bucket|expected a directory, or s3://",
         "=s3:/bucket|expected a directory, or s3://",
         "=s3://user:secret@bucket|expected a directory, or s3://",
@@ -68,7 +70,8 @@ class ArchiveFlagsTest {
             "us-east-1",
             "b",
             "x/Y/",
-            new S3Login.KeyFile(Path.of("f"))),
+            new S3Login.KeyFile(Path.of("f")),
+            Optional.empty()),
         read("=S3://b/x/Y/ -s3-credentials-file=f -s3-endpoint=HTTPS://Localhost:443/").place());
   }
 
@@ -81,7 +84,11 @@ class ArchiveFlagsTest {
     Path file = Files.writeString(directory.resolve("f"), lines.replace(';', '\n'));
     ArchivePlace place =
         ArchivePlace.of(
-            "s3://b", "http://127.0.0.1:1", "r", new S3Login.Flags(file.toString(), "", "", ""));
+            "s3://b",
+            "http://127.0.0.1:1",
+            "r",
+            "",
+            new S3Login.Flags(file.toString(), "", "", ""));
     String message = assertThrows(IOException.class, () -> place.open(new RealDisk())).getMessage();
     assertTrue(message.contains(reason) && !message.contains("hidden"), message);
   }

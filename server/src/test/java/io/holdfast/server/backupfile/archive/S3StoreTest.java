@@ -3,6 +3,7 @@ package io.holdfast.server.backupfile.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.holdfast.server.disk.NoSpaceException;
+import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.tls.TestAuthority;
+import io.holdfast.server.tls.TestServers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -99,8 +107,11 @@ class S3StoreTest {
   }
 
   private S3Store open(S3Login.Flags login) throws IOException {
-    return S3Store.open(
-        (ArchivePlace.Bucket) ArchivePlace.of("s3://bucket", url, "r", login), () -> now);
+    S3Store store =
+        new S3Store(
+            (ArchivePlace.Bucket) ArchivePlace.of("s3://bucket", url, "r", "", login), () -> now);
+    store.checkFiles();
+    return store;
   }
 
   private S3Store withWebIdentity() throws IOException {
@@ -182,6 +193,56 @@ class S3StoreTest {
     failure.printStackTrace(new PrintWriter(trace));
     assertFalse(trace.toString().contains("hidden"), trace.toString());
     assertEquals(1, exchanges.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "507,Other,true",
+    "403,QuotaExceeded,true",
+    "400,XMinioAdminBucketQuotaExceeded,true",
+    "403,AccessDenied,false",
+    "400,RequestQuotaExceeded,false"
+  })
+  void aFullBucketIsToldFromOtherFailures(int status, String code, boolean isFull)
+      throws IOException {
+    server.createContext(
+        "/bucket/chain", call -> respond(call, status, "<Error><Code>" + code + "</Code></Error>"));
+    S3Store store = withWebIdentity();
+    assertEquals(
+        isFull,
+        assertThrows(IOException.class, () -> putAfter(0, store)) instanceof NoSpaceException);
+  }
+
+  @Test
+  void aPrivateCaIsTrustedAndCanBeReplaced() throws Exception {
+    TestAuthority ca = new TestAuthority(directory, "storage");
+    HttpsServer secure =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    secure.setHttpsConfigurator(
+        new HttpsConfigurator(TestServers.presenting(ca.issue("s3", "s3", "127.0.0.1"))));
+    secure.createContext("/bucket", this::bucket);
+    secure.start();
+    try {
+      Path trusted = new TestAuthority(directory, "other").authorityFile();
+      ArchiveStore store =
+          ArchivePlace.of(
+                  "s3://bucket",
+                  "https://127.0.0.1:" + secure.getAddress().getPort(),
+                  "r",
+                  trusted.toString(),
+                  new S3Login.Flags("", token.toString(), "arn:r", url))
+              .open(new RealDisk());
+      String refusal =
+          assertThrows(IOException.class, () -> store.put("chain", "piece", new byte[1]))
+              .getMessage();
+      assertTrue(refusal.contains("--archive-s3-ca-file"), refusal);
+      assertNull(lastPut);
+      Files.copy(ca.authorityFile(), trusted, StandardCopyOption.REPLACE_EXISTING);
+      store.put("chain", "piece", new byte[1]);
+      assertNotNull(lastPut);
+    } finally {
+      secure.stop(0);
+    }
   }
 
   @Test

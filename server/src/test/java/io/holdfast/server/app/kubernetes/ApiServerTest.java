@@ -7,31 +7,35 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.holdfast.server.pem.KeyFiles;
-import io.holdfast.server.pem.PemFile;
 import io.holdfast.server.tls.TestAuthority;
+import io.holdfast.server.tls.TestServers;
+import io.holdfast.server.token.OpenIdOptions;
+import io.holdfast.server.token.OpenIdTokens;
+import io.holdfast.server.token.TestIssuer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
-class ScaleReaderTest {
+class ApiServerTest {
   @TempDir Path directory;
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -40,6 +44,7 @@ class ScaleReaderTest {
   private TestAuthority authority;
   private HttpsServer api;
   private ScaleReader reader;
+  private Map<String, String> environment;
 
   @BeforeEach
   void start() throws Exception {
@@ -49,7 +54,7 @@ class ScaleReaderTest {
     Files.writeString(directory.resolve("token"), "first-token\n");
     api = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     api.setHttpsConfigurator(
-        new HttpsConfigurator(presenting(authority.issue("api", "api", "127.0.0.1"))));
+        new HttpsConfigurator(TestServers.presenting(authority.issue("api", "api", "127.0.0.1"))));
     api.createContext(
         "/",
         call -> {
@@ -61,10 +66,8 @@ class ScaleReaderTest {
         });
     api.start();
     String port = Integer.toString(api.getAddress().getPort());
-    reader =
-        new ScaleReader(
-            directory,
-            Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port));
+    environment = Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port);
+    reader = new ScaleReader(directory, environment);
   }
 
   @AfterEach
@@ -112,6 +115,63 @@ class ScaleReaderTest {
     assertEquals(5, reader.replicas("db"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"https://kubernetes.default.svc.cluster.local", ""})
+  void theIssuerComesFromTheOwnTokenAndItsKeysFromTheApiServer(String given) throws Exception {
+    String name = "https://127.0.0.1:" + api.getAddress().getPort() + "/talos";
+    String configured = given.isEmpty() ? name : given;
+    try (TestIssuer signer = new TestIssuer()) {
+      String own = signer.token("member", List.of(), claims -> claims.setIssuer(name));
+      Files.writeString(directory.resolve("token"), own);
+      try (InputStream keys = signer.address().resolve("/keys").toURL().openStream()) {
+        body = new String(keys.readAllBytes(), StandardCharsets.UTF_8);
+      }
+      List<OpenIdOptions> issuers =
+          new ClusterIssuer(directory, environment)
+              .resolve(List.of(signer.options(), issuer(configured)));
+      assertEquals(signer.options(), issuers.get(0));
+      assertEquals(name, issuers.get(1).issuer().toString());
+      assertEquals(
+          configured.equals(name), issuers.get(1).keySource().orElseThrow().discoveryAllowed());
+      OpenIdTokens tokens = OpenIdTokens.open(issuers.get(1), System::nanoTime);
+      tokens.settled().get(2, TimeUnit.MINUTES);
+      String shop = signer.token("shop", List.of(), claims -> claims.setIssuer(name));
+      assertTrue(tokens.isTokenOf("k8s:shop", shop, System.currentTimeMillis()));
+      assertFalse(tokens.isTokenOf("k8s:shop", signer.token("shop"), System.currentTimeMillis()));
+      assertEquals(List.of("/openid/v1/jwks Bearer " + own), requests);
+    }
+  }
+
+  @Test
+  void anIssuerThatIsConfiguredByNameIsAskedIfTheApiServerFails() throws Exception {
+    try (TestIssuer signer = new TestIssuer()) {
+      OpenIdOptions options =
+          signer
+              .options()
+              .servedBy(
+                  signer.address(),
+                  () -> {
+                    throw new IOException("no egress");
+                  });
+      OpenIdTokens tokens = OpenIdTokens.open(options, System::nanoTime);
+      tokens.settled().get(2, TimeUnit.MINUTES);
+      assertTrue(tokens.isTokenOf("shop", signer.token("shop"), System.currentTimeMillis()));
+    }
+  }
+
+  private static OpenIdOptions issuer(String url) {
+    return new OpenIdOptions(
+        URI.create(url),
+        "holdfast",
+        "sub",
+        "k8s:",
+        "groups",
+        Map.of(),
+        Optional.empty(),
+        Optional.empty(),
+        true);
+  }
+
   private void assertFails(String reason) {
     String message = assertThrows(IOException.class, () -> reader.replicas("db")).getMessage();
     assertTrue(message.contains(reason), message);
@@ -121,21 +181,5 @@ class ScaleReaderTest {
   private void trust(TestAuthority trusted) throws IOException {
     Files.copy(
         trusted.authorityFile(), directory.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
-  }
-
-  private static SSLContext presenting(KeyFiles files) throws Exception {
-    char[] password = "unused".toCharArray();
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    store.setKeyEntry(
-        "api",
-        new PemFile("key", files.key()).privateKey(),
-        password,
-        new PemFile("certificate", files.certificate()).certificates().toArray(Certificate[]::new));
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(store, password);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), null, null);
-    return context;
   }
 }

@@ -1,0 +1,60 @@
+package io.holdfast.server.tls;
+
+import io.holdfast.server.pem.Identity;
+import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.pem.PemFile;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+
+/** A certificate file of one port, and when it expires. */
+public record LoadedCertificate(Kind kind, Path file, Instant end) {
+  /** What the file is for. */
+  public enum Kind {
+    OWN(""),
+    OUTGOING(" outgoing"),
+    CA(" CA");
+
+    private final String suffix;
+
+    Kind(String suffix) {
+      this.suffix = suffix;
+    }
+  }
+
+  static List<LoadedCertificate> of(
+      TlsOptions options, KeyFiles own, Identity identity, Identity asClient) {
+    List<LoadedCertificate> all = new ArrayList<>();
+    all.add(presented(Kind.OWN, own, identity));
+    options.asClient().ifPresent(files -> all.add(presented(Kind.OUTGOING, files, asClient)));
+    options.trustedCa().ifPresent(file -> all.add(trusted(file, identity.chain())));
+    return List.copyOf(all);
+  }
+
+  private static LoadedCertificate presented(Kind kind, KeyFiles files, Identity identity) {
+    Path file = files.certificate();
+    return new LoadedCertificate(kind, file, Validity.of(file, identity.chain()).end());
+  }
+
+  /** Of several CAs, the member's own issuer counts, or else the one that lasts longest. */
+  private static LoadedCertificate trusted(Path file, List<X509Certificate> chain) {
+    X500Principal issuer = chain.get(chain.size() - 1).getIssuerX500Principal();
+    X509Certificate ca =
+        Collections.max(
+            new PemFile("trusted CA", file).certificates(),
+            Comparator.comparing(
+                    (X509Certificate one) -> one.getSubjectX500Principal().equals(issuer))
+                .thenComparing(X509Certificate::getNotAfter));
+    return new LoadedCertificate(Kind.CA, file, ca.getNotAfter().toInstant());
+  }
+
+  /** Describes it for the port of {@code clients} or {@code peers}, without its path. */
+  public CertificateExpiry expiry(String port) {
+    return new CertificateExpiry(port + kind.suffix, end);
+  }
+}
