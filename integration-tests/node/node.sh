@@ -21,6 +21,7 @@ isolate() {
 
 daemon() { "$@" >"$work/logs/$1.log" 2>&1 & }
 
+# As on Talos, the token issuer is the API server's address.
 start_control_plane() {
   openssl genrsa -out signing.pem 2048
   openssl req -x509 -newkey rsa:2048 -nodes -keyout api.key -out api.crt -subj /CN=kubernetes \
@@ -34,7 +35,7 @@ start_control_plane() {
   daemon kube-apiserver --etcd-servers=http://127.0.0.1:4001 --bind-address=$node_address --advertise-address=$node_address \
     --tls-cert-file=api.crt --tls-private-key-file=api.key --token-auth-file=tokens.csv --authorization-mode=RBAC \
     --service-cluster-ip-range=$service_range --watch-cache=false --kubelet-preferred-address-types=InternalIP \
-    --service-account-issuer=https://kubernetes.default.svc.cluster.local \
+    --service-account-issuer="https://$node_address:6443" \
     --service-account-signing-key-file=signing.pem --service-account-key-file=signing.pem
   await kubectl get --raw /readyz
   daemon kube-controller-manager --kubeconfig="$KUBECONFIG" --leader-elect=false --secure-port=0 --root-ca-file=api.crt \
@@ -109,7 +110,7 @@ END
 # Each volume is used once, so a new claim is always empty.
 create_volumes() {
   local number class mode
-  for number in {1..50}; do
+  for number in {1..80}; do
     if ((number % 5)); then class=local mode=ReadWriteOnce; else class=shared mode=ReadWriteMany; fi
     mkdir -p "volumes/volume-$number"
     cat <<END
@@ -130,8 +131,16 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
 provisioner: kubernetes.io/no-provisioner
+allowVolumeExpansion: true
 volumeBindingMode: WaitForFirstConsumer
 END
+}
+
+start_s3() {
+  mkdir -p s3/backups
+  openssl req -x509 -newkey rsa:2048 -nodes -keyout s3.key -out s3-ca.crt -subj /CN=s3 -addext "subjectAltName=IP:$node_address"
+  printf 'aws_access_key_id=drill\naws_secret_access_key=for-this-trial\n' >credentials
+  daemon rclone serve s3 s3 --addr "$node_address:9000" --auth-key drill,for-this-trial --cert s3-ca.crt --key s3.key
 }
 
 start_node() {
@@ -141,4 +150,5 @@ start_node() {
   start_kubelet
   create_volumes
   start_services
+  start_s3
 }

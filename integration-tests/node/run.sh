@@ -9,7 +9,7 @@
 #
 # Needs root, 8 GB of memory, and a machine that is not a Kubernetes node itself. The logs are in target/node/work/logs.
 #   Debian:       busybox-static containerd containernetworking-plugins curl etcd-server iproute2 jq mmdebstrap nftables openssl podman runc
-#   conda-forge:  coredns kubernetes-client kubernetes-helm kubernetes-node kubernetes-server
+#   conda-forge:  coredns kubernetes-client kubernetes-helm kubernetes-node kubernetes-server rclone
 # IMAGE_JDK names the JDK for the images; the default is the one on the PATH. HOLDFAST_BUILD=never skips the Maven build.
 set -euo pipefail
 shopt -s inherit_errexit nullglob
@@ -24,6 +24,7 @@ version=$(sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$root/pom.xml" | head 
 . "$here/images.sh"
 . "$here/observers.sh"
 . "$here/steps.sh"
+. "$here/maintenance.sh"
 
 fail() { echo "$*" >&2; exit 1; }
 usage() { sed -n '2,/^set/s/^# \{0,1\}//p' "$here/run.sh" >&2; exit 2; }
@@ -43,7 +44,7 @@ down() { touch "$work/down"; }
 
 up() {
   type busybox containerd coredns ctr curl etcd helm jq kube{-apiserver,-controller-manager,-proxy,-scheduler,ctl,let} \
-    mmdebstrap nft openssl podman runc >/dev/null || usage
+    mmdebstrap nft openssl podman rclone runc >/dev/null || usage
   ! is_up || fail "the node is already running; stop it with: drill.sh node down"
   [ -z "$(container_groups)" ] || fail "another containerd uses the cgroup k8s.io; run the drill on a machine without one"
   rm -rf --one-file-system "$work"

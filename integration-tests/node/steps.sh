@@ -1,11 +1,11 @@
 # shellcheck shell=bash disable=SC2154,SC2034
-# The steps of the node drill. Those from "doctor" to "secrets" need "guide" and "spring" first, and can be repeated.
+# The steps of the node drill. Those from "doctor" to "s3" need "guide" and "spring" first, and "new_namespace" needs "s3".
 
-steps=(base_images server_image application_images guide spring doctor console rolling_update killed_leader lost_volume
-  rollouts restarts restore doctor secrets own_secrets kustomize)
+steps=(base_images server_image application_images guide spring doctor console helm_use rolling_update killed_leader lost_volume
+  expansion key_rotation rollouts restarts restore doctor secrets unwritable_backups s3 new_namespace released_chart own_secrets kustomize)
 
 # The variables of the guide.
-export REGISTRY=localhost CHART=$root/target/packages/holdfast-$version.tgz BACKUP_CLASS=shared
+export REGISTRY=localhost CHART=$root/target/packages/holdfast-$version.tgz
 
 block() { # block HEADING LANGUAGE [PAGE]: the first such code block under a heading of the manual
   awk -v heading="$1" -v fence="\`\`\`$2" '
@@ -21,7 +21,9 @@ run_block() {
   bash -euxo pipefail block.sh
 }
 
-upgrade() { helm -n holdfast upgrade holdfast "$CHART" --reuse-values "$@"; }
+upgrade() { helm -n holdfast upgrade holdfast "$CHART" -f values.yaml "$@"; }
+write_values() { block 'Production in five commands' yaml | sed "s/registry.example/$REGISTRY/" >values.yaml; }
+set_value() { sed -i "/^$1:/d" values.yaml; echo "$1: $2" >>values.yaml; }
 
 refused() { # refused PATTERN COMMAND...
   local output
@@ -69,6 +71,7 @@ step_guide() {
   start_over shop
   expect '^[1-5]$' "$(block 'Production in five commands' sh | grep -c '^[a-z]')"
   cp "$root/k8s/example/shop.yaml" .
+  write_values
   touch asking
   keep_reading_anonymously &
   run_block 'Production in five commands'
@@ -97,6 +100,8 @@ step_doctor() {
   for number in 0 1 2; do
     member "$number" doctor 2>&1 | tee findings
     expect 'member: running and ready' "$(cat findings)"
+    expect 'backups: the newest in the archive .* is [0-9]+ (s|min) old' "$(cat findings)"
+    expect 'for peers expires on .*, in 819 days' "$(cat findings)"
     expect '^0$' "$(grep -cE '^(note|WRONG)' findings)"
     expect "^$((1 << 30))\$" "$(store exec "holdfast-$number" -- sh -c 'cd /sys/fs/cgroup; cat memory.max 2>/dev/null || cat memory/memory.limit_in_bytes')"
   done
@@ -117,12 +122,15 @@ step_console() {
   forward_port
   expect '<title>Holdfast' "$(fetch --location --cacert ca.crt https://localhost:2379/console)"
   expect "$(cat greeting)" "$("$root/holdfast" get config/shop/greeting)"
+  fetch --cacert ca.crt --user "root:$HOLDFAST_PASSWORD" https://localhost:2379/api/v1/members |
+    jq -e '[.members[] | select(.backup.newestAt and [.certificates[].use] == ["clients", "peers", "peers CA"])] | length == 3'
 }
 
 step_rolling_update() {
   local before
   before=$(member_ids; secrets_hash)
-  observed upgrade --set "podAnnotations.update=at-$EPOCHSECONDS" --wait --timeout 10m
+  set_value podAnnotations "{update: at-$EPOCHSECONDS}"
+  observed run_block 'Upgrading and changing values'
   diff <(echo "$before") <(member_ids; secrets_hash)
 }
 
@@ -144,9 +152,7 @@ step_killed_leader() { observed kill_leader; }
 step_lost_volume() {
   local before
   before=$(member_ids)
-  kubectl config set-context --current --namespace holdfast
   observed run_block 'Replacing a lost volume'
-  kubectl config set-context --current --namespace default
   expect '^ holdfast-0$' "$(comm -13 <(echo "$before") <(member_ids) | cut -d , -f 2 | paste -s)"
 }
 
@@ -230,6 +236,7 @@ lose_all_volumes() {
   for number in 0 1 2; do find "$(volume_of "data-holdfast-$number")" -mindepth 1 -delete; done
   kill -KILL "${processes[@]}"
   await logs_say 0 'has run before'
+  run_block 'Verifying the backups'
   run_block 'Restoring from the backups'
   start_writing
 }
@@ -239,10 +246,9 @@ cluster_id() { printf %x "$(member 0 endpoint status --endpoints https://localho
 step_restore() {
   local before
   before=$(cluster_id)
+  restore_with_a_wrong_key
   observed lose_all_volumes
   [ "$(cluster_id)" != "$before" ] || fail "the restored cluster has the old ID, $before"
-  # The archive now has two clusters, so a repetition of this step must select one.
-  upgrade --set "restore.options=--chain=$(cluster_id)"
 }
 
 serves_certificate() {
@@ -252,18 +258,19 @@ serves_certificate() {
 
 renew_and_reinstall() {
   local before
-  run_block 'Secrets and certificates'
+  set_value tls "{client: {extraDnsNames: [at-$EPOCHSECONDS.example]}}"
+  refused 'lacks the name' upgrade
+  run_block 'Renewing the certificates'
   await serves_certificate
   before=$(member_ids; secrets_hash)
   store get secret holdfast-encryption -o yaml >encryption.yaml
-  helm -n holdfast get values holdfast -o yaml >release.yaml
   store delete secret holdfast-encryption
   refused 'holdfast-encryption is missing' upgrade
   helm -n holdfast uninstall holdfast --wait
   await store wait --for=delete pod/holdfast-{0,1,2}
-  refused 'holdfast-encryption is missing' helm -n holdfast install holdfast "$CHART" -f release.yaml
+  refused 'holdfast-encryption is missing' helm -n holdfast install holdfast "$CHART" -f values.yaml
   store create -f encryption.yaml
-  helm -n holdfast install holdfast "$CHART" -f release.yaml --wait
+  helm -n holdfast install holdfast "$CHART" -f values.yaml --wait
   # The Service has a new address.
   stop_writing
   find_store
@@ -296,15 +303,18 @@ step_own_secrets() {
   done
   store create secret generic root --from-literal password=for-this-trial
   store create secret generic keys --from-literal "keys=$("$root/holdfast" encryption new-key)"
-  helm -n holdfast install holdfast "$CHART" -f "$here/values.yaml" --timeout 10m
+  cp "$here/values.yaml" .
+  helm -n holdfast install holdfast "$CHART" -f values.yaml --timeout 10m
   refused 'may not write greeting' member 1 put greeting forged
   survives_new_pods --user root:for-this-trial
+  refused 'add or remove the preset' upgrade --set preset=production,backups.className=shared
   refused 'replicas alone does not' upgrade --set replicas=1,membership.automatic=false
 
   helm -n holdfast uninstall holdfast
   store delete pvc --all
-  helm -n holdfast template holdfast "$CHART" -f "$here/values.yaml" --set preset=production,backups.className=shared | store apply -f -
+  apply_rendered replicas=3
   survives_new_pods
+  restore_from_rendered_manifests
 }
 
 step_kustomize() {

@@ -2,6 +2,10 @@
 # sign-in by service accounts. It generates each Secret that you do not name below. Choose it when you install.
 preset: ""
 
+# An upgrade is refused if it would remove TLS, the encryption keys or the backups, or change the cluster's name or peer URLs.
+# The message says what to list here if you mean the change. Empty the list afterwards.
+confirmChanges: []
+
 image:
   repository: holdfast
   # Defaults to the chart's appVersion.
@@ -31,7 +35,7 @@ membership:
 rbac:
   create: true
 
-# Flags for "holdfast server" without the leading dashes, such as auto-compaction-retention: 24h.
+# Flags for "holdfast server" without the leading dashes, such as auto-compaction-retention: 24h. A null is the same as no entry.
 # The console and "holdfast history" show who changed a key only if the audit log is enabled. It uses up to 1.1 GB of the volume:
 #   flags:
 #     audit-log: /var/lib/holdfast/audit.log
@@ -42,6 +46,7 @@ resources:
   # The maximum JVM heap is 60% of this limit. See docs/operations/memory.md for sizing.
   limits: {memory: 1Gi}
 
+# To change these later, see "Expanding the volumes" in docs/operations/kubernetes.md.
 storage:
   size: 8Gi
   # Defaults to the cluster's default StorageClass.
@@ -57,15 +62,19 @@ backups:
   existingClaim: ""
   # A Secret whose key "credentials" has aws_access_key_id and aws_secret_access_key.
   s3Secret: ""
+  # A Secret whose key "ca.crt" has the private CA of the S3 server.
+  s3CaSecret: ""
 
-# With the preset, pods sign in with a service account token of this issuer, for the audience "holdfast". The default is
-# https://kubernetes.default.svc.CLUSTER_DOMAIN. Managed clusters have another, which this command prints:
-#   kubectl get --raw /.well-known/openid-configuration
+# With the preset, pods sign in with a service account token for the audience "holdfast". Members take the issuer from their own
+# token, and its keys from the API server. Set this only if they cannot reach the API server, or run an image that cannot do so.
 # The issuer is added to flags.oidc-issuers, unless an entry there has the username-prefix "k8s:".
 serviceAccountIssuer: ""
 
-# A job that restores the WAL archive while replicas is 0; see docs/operations/kubernetes.md.
+# See docs/operations/kubernetes.md.
 restore:
+  # A job that replays the WAL archive with the encryption keys before the upgrade, which fails if the job does.
+  verify: false
+  # A job that restores the WAL archive while replicas is 0.
   enabled: false
   # Options for "holdfast snapshot restore", separated by spaces: --to-time, --to-revision, --chain or --bump-revision.
   options: ""
@@ -128,6 +137,7 @@ securityContext:
 affinity: {}
 nodeSelector: {}
 tolerations: []
+# With the preset, defaults to a preferred spread across zones.
 topologySpreadConstraints: []
 priorityClassName: ""
 

@@ -21,8 +21,20 @@ securityContext: {{ toJson $security }}
 {{- end }}
 {{- end -}}
 
+{{- /* Takes podLabels or podAnnotations, and returns as JSON those that disable a sidecar or make it native. Any other
+sidecar would keep a job from completing. */ -}}
+{{- define "holdfast.forJobs" -}}
+{{- $kept := dict }}
+{{- range $name, $value := . }}
+{{- if regexMatch "(?i)native-?sidecar=|(inject|sidecar|dataplane-mode|dapr.io/enabled).*=(false|disabled|none)$" (printf "%s=%v" $name $value) }}
+{{- $_ := set $kept $name (toString $value) }}
+{{- end }}
+{{- end }}
+{{- toJson $kept }}
+{{- end -}}
+
 {{- define "holdfast.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion | list | include "holdfast.flagValue" }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext: {{ toJson .Values.securityContext }}
 resources: {{ toJson .Values.resources }}

@@ -21,6 +21,9 @@ true
 {{- if and (include "holdfast.production" .) .Values.backups.s3Secret }}
 s3: {{ quote .Values.backups.s3Secret }}
 {{- end }}
+{{- if and (include "holdfast.production" .) .Values.backups.s3CaSecret }}
+s3-ca: {{ quote .Values.backups.s3CaSecret }}
+{{- end }}
 {{- end -}}
 
 {{- /* The DNS names of the two certificates, as YAML. */ -}}
@@ -48,8 +51,6 @@ audit-log: /var/lib/holdfast/audit.log
 {{- if include "holdfast.backupClaim" . }}
 archive: /var/backups/holdfast/archive
 bootstrap-marker-file: /var/backups/holdfast/bootstrapped
-{{- else if regexMatch "^/(var/lib/holdfast|tmp)(/|$)" .Values.flags.archive }}
-{{- fail "flags.archive would be lost with the members' volumes: use S3, or remove it and set backups.className" }}
 {{- else }}
 # With this flag, the contents of the archive also prevent a bootstrap.
 bootstrap-marker-file: /var/lib/holdfast/bootstrapped
@@ -57,9 +58,12 @@ bootstrap-marker-file: /var/lib/holdfast/bootstrapped
 {{- if .Values.backups.s3Secret }}
 archive-s3-credentials-file: /etc/holdfast/s3/credentials
 {{- end }}
+{{- if .Values.backups.s3CaSecret }}
+archive-s3-ca-file: /etc/holdfast/s3-ca/ca.crt
+{{- end }}
 {{- end -}}
 
-{{- /* The entry of --oidc-issuers for the cluster's service accounts. */ -}}
+{{- /* The entry of --oidc-issuers for the cluster's service accounts. A member replaces the usual name with the one in its own token. */ -}}
 {{- define "holdfast.clusterIssuer" -}}
 {{- $usual := printf "https://kubernetes.default.svc.%s" .Values.clusterDomain }}
 {{- $issuer := .Values.serviceAccountIssuer | default $usual }}
@@ -77,7 +81,12 @@ token-file: /etc/holdfast/kubernetes/token
 {{- define "holdfast.flags" -}}
 {{- $flags := dict }}
 {{- if include "holdfast.production" . }}{{ $flags = include "holdfast.presetFlags" . | fromYaml }}{{ end }}
-{{- range $flag, $value := .Values.flags }}{{ $_ := set $flags $flag (include "holdfast.flagValue" (list $value)) }}{{ end }}
+{{- range $flag, $value := .Values.flags }}
+{{- /* Helm passes on a null that has no default to remove. An empty archive selects the claim. */}}
+{{- if not (or (kindIs "invalid" $value) (and (eq $flag "archive") (not $value))) }}
+{{- $_ := set $flags $flag (include "holdfast.flagValue" (list $value)) }}
+{{- end }}
+{{- end }}
 {{- if include "holdfast.production" . }}
 {{- $issuers := get $flags "oidc-issuers" | default "[]" | fromYamlArray }}
 {{- $hasOwn := false }}

@@ -11,11 +11,9 @@ metadata:
 spec:
   backoffLimit: 6
   template:
-    {{- /* Any other kind of sidecar would keep the job from completing. */}}
-    {{- with pick (default dict .Values.podAnnotations) "sidecar.istio.io/nativeSidecar" }}
     metadata:
-      annotations: {{ toJson . }}
-    {{- end }}
+      labels: {{ include "holdfast.forJobs" .Values.podLabels }}
+      annotations: {{ include "holdfast.forJobs" .Values.podAnnotations }}
     spec:
       {{- include "holdfast.pod" . | nindent 6 }}
       restartPolicy: Never

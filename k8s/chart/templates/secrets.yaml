@@ -9,12 +9,16 @@ no upgrade, rollback or uninstall changes it.
 {{- $renewed := list }}
 
 {{- range $use, $values := dict "client" .Values.tls.client "peer" .Values.tls.peer "auth" .Values.auth "encryption" .Values.encryption }}
-{{- if not (or $values.existingSecret $values.issuerRef (lookup "v1" "Secret" $namespace (printf "%s-%s" $name $use))) }}
-  {{- /* The second lookup needs wider permissions, and runs only if Helm has yet to create the namespace. */}}
-  {{- if not (or (lookup "v1" "ServiceAccount" $namespace "default") (lookup "v1" "Namespace" "" "kube-system")) }}
-    {{- fail "without access to the cluster, as in 'helm template', each run would generate different secrets: set auth.existingSecret, encryption.existingSecret, and existingSecret or issuerRef under tls.client and tls.peer" }}
-  {{- end }}
-  {{- if eq $use "auth" }}
+{{- if not (or $values.existingSecret $values.issuerRef) }}
+  {{- $existing := lookup "v1" "Secret" $namespace (printf "%s-%s" $name $use) }}
+  {{- if $existing }}
+    {{- include "holdfast.checkGenerated" (list $ $use $existing) }}
+  {{- else if not (include "holdfast.seesCluster" $) }}
+    {{- /* The dry run of an upgrade can assume that the installation has generated them. */}}
+    {{- if not $.Release.IsUpgrade }}
+      {{- fail "without access to the cluster, each run would generate different secrets. For a dry run, use --dry-run=server. For 'helm template', set auth.existingSecret, encryption.existingSecret, and existingSecret or issuerRef under tls.client and tls.peer" }}
+    {{- end }}
+  {{- else if eq $use "auth" }}
     {{- $_ := set $new $use (dict $values.key (randAlphaNum 32)) }}
   {{- else if eq $use "encryption" }}
     {{- $_ := set $new $use (dict $values.key (printf "%s\n" (randBytes 32))) }}
@@ -37,7 +41,7 @@ no upgrade, rollback or uninstall changes it.
 {{- range $use, $data := $new }}
 {{- if not (has $use $renewed) }}
   {{- $remedy := printf "the Secret %s-%s is missing, and a new one would not match the existing data: restore it from your copy, or set existingSecret" $name $use }}
-  {{- if or $.Values.restore.enabled (eq $.Values.clusterState "existing") (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+  {{- if or $.Values.restore.enabled $.Values.restore.verify (eq $.Values.clusterState "existing") (lookup "apps/v1" "StatefulSet" $namespace $name) }}
     {{- fail $remedy }}
   {{- end }}
   {{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}

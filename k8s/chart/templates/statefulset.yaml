@@ -1,7 +1,6 @@
+{{- include "holdfast.checkValues" . }}
+{{- include "holdfast.checkUpgrade" . }}
 {{- $name := include "holdfast.name" . }}
-{{- $host := printf "$(POD_NAME).%s" (include "holdfast.domain" .) }}
-{{- $client := include "holdfast.scheme" (list $ "client") }}
-{{- $peer := include "holdfast.scheme" (list $ "peer") }}
 {{- $secrets := include "holdfast.secrets" . | fromYaml }}
 {{- $annotations := .Values.podAnnotations }}
 {{- if not (include "holdfast.production" .) }}
@@ -13,11 +12,6 @@
 {{- fail "tls.client.requireCertificates requires tls.client.existingSecret to be set" }}
 {{- end }}
 {{- $automatic := include "holdfast.automatic" . }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if and (not $automatic) .spec.replicas (ne (int .spec.replicas) (int $.Values.replicas)) (eq $.Values.clusterState "new") }}
-{{- fail "changing replicas alone does not change the cluster membership: run 'holdfast member add' or 'remove' first, then upgrade with clusterState=existing" }}
-{{- end }}
-{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,7 +38,17 @@ spec:
       {{- if $automatic }}
       terminationGracePeriodSeconds: {{ include "holdfast.stopTimeout" . }}
       {{- end }}
+      {{- if or .Values.topologySpreadConstraints (not (include "holdfast.production" .)) }}
       topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      {{- else }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              {{- include "holdfast.selector" . | nindent 14 }}
+      {{- end }}
       {{- if .Values.affinity }}
       affinity: {{ toJson .Values.affinity }}
       {{- else }}
@@ -62,37 +66,7 @@ spec:
         - name: holdfast
           {{- include "holdfast.container" . | nindent 10 }}
           args:
-            - server
-            - --name=$(POD_NAME)
-            - --data-dir=/var/lib/holdfast/data
-            - --listen-client-urls={{ $client }}://0.0.0.0:2379
-            - --advertise-client-urls={{ $client }}://{{ $host }}:2379
-            - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
-            - --initial-advertise-peer-urls={{ $peer }}://{{ $host }}:2380
-            - --initial-cluster={{ include "holdfast.members" . }}
-            - --initial-cluster-state={{ .Values.clusterState }}
-            - --initial-cluster-token={{ $name }}
-            - --listen-metrics-urls=http://0.0.0.0:2381
-            {{- if $secrets.client }}
-            - --cert-file=/etc/holdfast/client/tls.crt
-            - --key-file=/etc/holdfast/client/tls.key
-            {{- end }}
-            {{- if .Values.tls.client.requireCertificates }}
-            - --trusted-ca-file=/etc/holdfast/client/ca.crt
-            - --client-cert-auth
-            {{- end }}
-            {{- if $secrets.peer }}
-            - --peer-cert-file=/etc/holdfast/peer/tls.crt
-            - --peer-key-file=/etc/holdfast/peer/tls.key
-            - --peer-trusted-ca-file=/etc/holdfast/peer/ca.crt
-            - --peer-client-cert-auth
-            # A new pod connects to its peers before its DNS record exists.
-            - --peer-skip-client-san-verification
-            {{- end }}
-            {{- if $secrets.encryption }}
-            - --encryption-key-file=/etc/holdfast/encryption/{{ .Values.encryption.key }}
-            {{- end }}
-            {{- include "holdfast.arguments" (include "holdfast.flags" . | fromJson) | indent 12 }}
+            {{- include "holdfast.serverArguments" . | nindent 12 }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- include "holdfast.clientVariables" . | nindent 12 }}

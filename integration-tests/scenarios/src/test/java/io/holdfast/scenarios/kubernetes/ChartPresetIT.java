@@ -10,7 +10,9 @@ import io.holdfast.harness.Programs;
 import io.holdfast.harness.fault.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -18,10 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What Helm renders without a cluster. {@code integration-tests/drill.sh node} runs the preset. */
 @Tag("process")
 class ChartPresetIT {
+  private static final Path CHART = Installation.CHECKOUT.resolve("k8s/chart");
   private static final String OWN_SECRETS =
       "preset=production,auth.existingSecret=root,encryption.existingSecret=keys,"
           + "tls.client.issuerRef.name=clients,tls.peer.existingSecret=peers";
@@ -97,6 +101,106 @@ class ChartPresetIT {
     assertRefused(PRESET + ",tls.peer.issuerRef.name=peers", "remove one");
   }
 
+  @Test
+  void valuesWithoutEffectAreRefused() {
+    assertRefused("presets=production", "presets");
+    assertRefused("tls.client.existingsecret=client", "existingsecret");
+    assertRefused("backups.className=shared", "set preset=production");
+    assertRefused(PRESET + ",backups.s3Secret=s3", "needs a bucket");
+    assertRefused(PRESET + ",flags.archive=backups", "would be lost");
+  }
+
+  @Test
+  void aNullFlagIsNotSet() {
+    assertEquals(render(PRESET), render(PRESET + ",flags.archive=null,flags.log-level=null"));
+  }
+
+  @Test
+  void theSchemaAcceptsWhatAParentChartPasses(@TempDir Path parent) throws IOException {
+    Files.createSymbolicLink(
+        Files.createDirectory(parent.resolve("charts")).resolve("holdfast"), CHART);
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies: [{name: holdfast, version: ">=0.0.0-0", condition: holdfast.enabled}]
+        """);
+    Files.writeString(
+        parent.resolve("values.yaml"),
+        """
+        global: {imageRegistry: example}
+        holdfast:
+          enabled: true
+          x-team: &team {team: shop}
+          podLabels: *team
+          replicas: "5"
+          image: {tag: 20260301}
+          resources: null
+          podDisruptionBudget: {maxUnavailable: 20%}
+        """);
+    Programs.Outcome outcome = helm(parent, "global.team=shop");
+    assertHas(outcome.out() + outcome.err(), "replicas: 5", "holdfast:20260301");
+  }
+
+  @Test
+  void theValuesOfTheManualAndTheDrillAreAccepted(@TempDir Path directory) throws IOException {
+    String page = Files.readString(Installation.CHECKOUT.resolve("docs/operations/kubernetes.md"));
+    List<String> options = new ArrayList<>(List.of("--is-upgrade"));
+    Matcher block = Pattern.compile("(?s)```yaml\n(?!apiVersion)(.*?)```").matcher(page);
+    while (block.find()) {
+      options.add(
+          "--values="
+              + Files.writeString(directory.resolve(block.start() + ".yaml"), block.group(1)));
+    }
+    assertHas(
+        render("replicas=3", options.toArray(String[]::new)),
+        "--archive-s3-ca-file=/etc/holdfast/s3-ca/ca.crt",
+        "mountPath: /etc/holdfast/s3-ca",
+        "kind: Certificate",
+        "whenUnsatisfiable: ScheduleAnyway");
+    assertLacks(
+        render(
+            "preset=production,backups.className=shared",
+            "--values=" + Installation.CHECKOUT.resolve("integration-tests/node/values.yaml")),
+        "ScheduleAnyway");
+  }
+
+  @Test
+  void aDryRunWorksOrNamesTheRemedy() {
+    String values = "preset=production,backups.className=shared";
+    assertLacks(render(values, "--is-upgrade"), "kind: Secret");
+    assertRefused(values, "--dry-run=server");
+  }
+
+  @Test
+  void theVerificationHasTheKeysAndNoMembersVolume() {
+    String job =
+        render(
+            PRESET + ",restore.verify=true,restore.options=--bump-revision 5 --to-revision=7",
+            "--show-only=templates/verify.yaml");
+    assertHas(job, "pre-upgrade", "- extract", "--encryption-key-file=", "--to-revision=7");
+    assertLacks(job, "data-holdfast", "bump", "\"5\"");
+  }
+
+  @Test
+  void eachRestoreHasItsOwnJobWithoutSidecars() {
+    String values =
+        PRESET
+            + ",replicas=0,restore.enabled=true,podLabels.sidecar\\.istio\\.io/inject=false,"
+            + "podAnnotations.linkerd\\.io/inject=disabled,podAnnotations.agent-inject=true";
+    String job = render(values, "--show-only=templates/restore.yaml");
+    assertHas(job, "\"sidecar.istio.io/inject\":\"false\"", "\"linkerd.io/inject\":\"disabled\"");
+    assertLacks(job, "agent-inject");
+    String name =
+        job.lines()
+            .filter(line -> line.contains("name: holdfast-restore"))
+            .findFirst()
+            .orElseThrow();
+    assertLacks(render(values + ",restore.options=--to-revision=7"), name);
+  }
+
   private static void assertHas(String text, String... parts) {
     for (String part : parts) {
       assertTrue(text.contains(part), () -> part + " is not in " + text);
@@ -110,22 +214,21 @@ class ChartPresetIT {
   }
 
   private static void assertRefused(String values, String reason) {
-    Programs.Outcome outcome = helm(values);
+    Programs.Outcome outcome = helm(CHART, values);
     assertNotEquals(0, outcome.exitCode(), values);
     assertHas(outcome.err(), reason);
   }
 
-  private static String render(String values) {
-    Programs.Outcome outcome = helm(values);
+  private static String render(String values, String... options) {
+    Programs.Outcome outcome = helm(CHART, values, options);
     assertEquals(0, outcome.exitCode(), outcome.err());
     return outcome.out();
   }
 
-  private static Programs.Outcome helm(String values) {
-    String chart = Installation.CHECKOUT.resolve("k8s/chart").toString();
-    return Programs.run(
-        List.of("helm", "template", "holdfast", chart, "--set", values),
-        Map.of(),
-        Duration.ofMinutes(2));
+  private static Programs.Outcome helm(Path chart, String values, String... options) {
+    List<String> command =
+        new ArrayList<>(List.of("helm", "template", "holdfast", chart.toString(), "--set", values));
+    command.addAll(List.of(options));
+    return Programs.run(command, Map.of(), Duration.ofMinutes(2));
   }
 }
