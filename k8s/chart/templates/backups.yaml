@@ -21,12 +21,16 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: {{ $claim }}
-  # No labels, so that a selector for the members' claims does not match this one.
+  # Without the usual labels, so that a selector for the members' claims does not match this one.
   namespace: {{ .Release.Namespace | quote }}
   {{- include "holdfast.kept" . | nindent 2 }}
     {{- if and (not $existing) (include "holdfast.seesCluster" .) }}
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-delete-policy: hook-failed
+    # A client-side dry run takes the claim for a part of the release, and checks its owner.
+    meta.helm.sh/release-name: {{ quote .Release.Name }}
+    meta.helm.sh/release-namespace: {{ quote .Release.Namespace }}
+  labels: {app.kubernetes.io/managed-by: Helm}
     {{- end }}
 spec:
   accessModes: [ReadWriteMany]
