@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # The steps of the node drill for ordinary Helm use, and for the backups.
 
-uids() { store get "$1" -l app.kubernetes.io/instance=holdfast -o 'jsonpath={.items[*].metadata.uid}'; }
+uids() { store get "$1" -l app.kubernetes.io/instance=holdfast -o 'jsonpath={.items[*].metadata.uid}{"\n"}'; }
 
 step_helm_use() {
   local before

@@ -27,6 +27,8 @@ spec:
             - {name: HOLDFAST_CONFIG_LOCAL_CACHE, value: "true"}
             - {name: HOLDFAST_CONFIG_BUSY_TIMEOUT, value: 2m}
             - {name: XDG_CACHE_HOME, value: /var/cache/shop}
+          # Without a request, the pod gets almost no CPU time on a busy node.
+          resources: {requests: {cpu: 100m}}
           startupProbe: {tcpSocket: {port: 8080}, periodSeconds: 2, failureThreshold: 150}
           # The pod keeps serving until the Service has stopped routing to it.
           lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
