@@ -8,6 +8,11 @@
       <outputDirectory>launcher</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/install-member</source>
+      <outputDirectory/>
+      <fileMode>0755</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

@@ -62,8 +62,10 @@ try_secured() {
   expect '^$' "$(grep -v '^ok' <<<"$findings")"
 
   reinstall() { tar -C cluster/127.0.0.1 -cf - . | there /usr/share/holdfast/install-member 2>&1; }
+  holdfast cluster renew
+  expect 'installed' "$(reinstall)"
+  there cmp /var/lib/holdfast/server.pem - <cluster/127.0.0.1/server.pem
   there systemctl stop holdfast
-  expect 'already exists' "$(reinstall)"
 
   there sh -c 'echo JAVA_OPTS=-XX:MaxMetaspaceSize=8m >>/etc/default/holdfast'
   there systemctl start --no-block holdfast

@@ -1,6 +1,7 @@
 package io.holdfast.rollouts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredClusterIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String PAGE = "security/securing-a-cluster.md";
-  private static final List<String> HOSTS = List.of("n1", "n2", "n3");
+  private static final List<String> HOSTS = List.of("n1", "n2", "n3", "n4");
 
   /** {@code packages.sh secured} runs the real installation, under systemd. */
   private static final String FUNCTIONS =
@@ -37,14 +38,9 @@ class SecuredClusterIT {
       cd "$WORK"
       export HOLDFAST_BUILD=never HOLDFAST_DIAL_TIMEOUT=60s HOLDFAST_COMMAND_TIMEOUT=60s
       export HOLDFAST_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'
-      start() {
-        : >$1.log
-        holdfast server --config-file $1/holdfast.yaml >>$1.log 2>&1 &
-        echo $! >$1.pid
-      }
+      INSTALL_MEMBER=$ROOT/packaging/install-member
+      . "$ROOT/integration-tests/year/hosts.sh"
       logged() { timeout 240 sh -c "until grep -q '$1' $2; do sleep 0.2; done" || { cat $2; false; }; }
-      ready() { logged 'ready to serve' $1.log; }
-      ssh() { host=${1#root@}; mkdir $host; tar -xf - -C $host; start $host; ready $host; }
       [ ! -d cluster ] || . cluster/admin/env.sh
       """;
 
@@ -61,10 +57,16 @@ class SecuredClusterIT {
 
   @Test
   void theGuideLeadsToAnApplicationAndTheClusterSurvivesLostData() throws IOException {
-    try (OperationsGuide guide = new OperationsGuide(folder)) {
-      run(guide.commandsOf(PAGE, "Set up three members").replace("holdfast init n1 n2 n3", init()));
-      run(guide.commandsOf(PAGE, "Renew the certificates"));
-    }
+    run(commands(PAGE, "Set up three members").replace("holdfast init n1 n2 n3", init()));
+    doctorFindsACertificateFromAnotherCa();
+    run(commands(PAGE, "Renew the certificates"));
+    run("cp -R cluster outdated; holdfast cluster rotate-key");
+    run(commands(PAGE, "Rotate the encryption key"));
+    assertEquals(2, Files.readAllLines(folder.resolve("n1/encryption-keys")).size());
+    run("refused 'keys that the folder lacks' holdfast cluster renew --directory outdated");
+    run(
+        "holdfast cluster rotate-ca trust; refused 'previous step' holdfast cluster rotate-ca issue");
+    run("copy n1 n2 n3\n" + commands(PAGE, "Switch to the new CAs"));
     anApplicationReceivesAPut();
     String findings = run("holdfast doctor --config-file n1/holdfast.yaml");
     // The limits of the machine that runs the test are not the guide's.
@@ -77,8 +79,8 @@ class SecuredClusterIT {
         "grep -q config/shop/mode n1/audit.log; holdfast snapshot save backup.db --endpoints "
             + url(0));
     run("! grep -r confidential n1 n2 n3 backup.db");
-    allMembersAreRestored();
     oneMemberIsReplaced();
+    allMembersAreRestored();
   }
 
   @Test
@@ -119,36 +121,48 @@ class SecuredClusterIT {
     }
   }
 
-  private void allMembersAreRestored() throws IOException {
-    killAll();
-    run("rm -r n?/data");
-    for (String host : HOSTS) {
-      String refusal = run("! holdfast server --config-file " + host + "/holdfast.yaml 2>&1");
-      Matcher command = Pattern.compile("`(holdfast snapshot restore .*)`").matcher(refusal);
-      assertTrue(command.find(), refusal);
-      run(command.group(1).replace("BACKUP", "backup.db"));
-    }
-    run("start n1; start n2; start n3; ready n1; ready n2; ready n3");
-    assertEquals("401", status("/api/v1/keys/config/shop/mode"));
-  }
-
-  private void oneMemberIsReplaced() throws IOException {
-    kill("n3");
+  private void doctorFindsACertificateFromAnotherCa() {
     run(
         """
-        rm -r n3/data
-        HOLDFAST_ENDPOINTS=%s
-        while members=$(holdfast member list) || members='0, n3,'; id=$(grep ' n3,' <<<"$members"); do
-          holdfast member remove "${id%%%%,*}" || sleep 1
-        done
-        until holdfast member add n3 --peer-urls https://localhost:%d; do sleep 1; done
-        sed -i 's/state: new/state: existing/' n3/holdfast.yaml
-        start n3; ready n3
+    holdfast cert --directory wrong --member peer
+    mv wrong/peer.* n1
+    refused 'WRONG member n2' holdfast doctor --config-file n1/holdfast.yaml
+    """);
+  }
+
+  /** With the earlier folder, the second command is the repetition of an interrupted one. */
+  private void oneMemberIsReplaced() {
+    run(
         """
-            .formatted(url(0), ports.get(2) + 1));
+    refused 'n3 is running' holdfast cluster replace n3
+    stop n3 KILL
+    cp -R cluster interrupted; cp -R cluster unaware
+    holdfast cluster replace n3 n4=localhost:%1$d --directory interrupted
+    holdfast cluster replace n3 n4=localhost:%1$d
+    copy n4
+    """
+            .formatted(ports.get(3)));
+    // n1 still has its first --initial-cluster.
+    assertTrue(run("holdfast doctor --config-file n1/holdfast.yaml").contains("member n4"));
+    run("copy n1 n2; holdfast audit; holdfast cluster renew --directory unaware");
+    assertEquals("n1 n2 n4\n", run("cd unaware; echo n?"));
+  }
+
+  private void allMembersAreRestored() throws IOException {
+    run("refused 'still running' holdfast cluster restore backup.db");
+    killAll();
+    String refusal = run("mv n4/data lost; ! holdfast server --config-file n4/holdfast.yaml 2>&1");
+    Matcher command = Pattern.compile("`(holdfast snapshot restore .*)`").matcher(refusal);
+    assertTrue(command.find(), refusal);
+    assertTrue(command.group(1).matches(".* n1=[^,]+,n2=[^,]+,n4=[^,]+"), refusal);
+    run(command.group(1).replace("BACKUP", "backup.db"));
+    run(
+        commands("operations/backup-and-restore.md", "Restoring from a backup")
+            .replace("n3", "n4"));
+    assertEquals("401", status("/api/v1/keys/config/shop/mode"));
     assertEquals(
         "confidential\n",
-        run("holdfast get config/shop/mode --print-value-only --endpoints " + url(2)));
+        run("holdfast get config/shop/mode --print-value-only --endpoints " + url(3)));
   }
 
   private String init() {
@@ -188,10 +202,23 @@ class SecuredClusterIT {
     String path = System.getProperty("holdfast.root") + ":" + System.getenv("PATH");
     Programs.Outcome outcome =
         Programs.run(
-            List.of("bash", "-c", FUNCTIONS + script),
-            Map.of("WORK", folder.toString(), "PATH", path),
+            List.of("bash", "-c", FUNCTIONS + commands(PAGE, "Copy the folders") + script),
+            Map.of(
+                "WORK",
+                folder.toString(),
+                "PATH",
+                path,
+                "ROOT",
+                System.getProperty("holdfast.root")),
             PATIENCE);
     assertEquals(0, outcome.exitCode(), script + "\n" + outcome.out() + outcome.err());
+    assertFalse(Files.exists(folder.resolve("failures")), outcome.out() + outcome.err());
     return outcome.out();
+  }
+
+  private String commands(String page, String heading) {
+    try (OperationsGuide guide = new OperationsGuide(folder)) {
+      return guide.commandsOf(page, heading);
+    }
   }
 }

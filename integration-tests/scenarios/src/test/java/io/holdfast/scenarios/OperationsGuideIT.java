@@ -55,7 +55,8 @@ class OperationsGuideIT {
       variables.put("PEER_URL_" + i, "http://127.0.0.1:" + ports.get(2 * i - 1));
     }
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      guide.walk("operations/backup-and-restore.md", "Restoring from a backup", variables);
+      guide.walk(
+          "operations/backup-and-restore.md", "Restoring without a cluster folder", variables);
       for (String endpoint : endpoints) {
         Etcdctl etcdctl = new Etcdctl(endpoint);
         assertFilled(etcdctl);
@@ -81,11 +82,12 @@ class OperationsGuideIT {
       variables.put("DATA_DIR", survivor.flag("data-dir").orElseThrow());
       variables.put("PEER_URL", survivor.flag("listen-peer-urls").orElseThrow());
       variables.put("CLIENT_URL", "http://" + survivor.endpoint());
-      guide.walk("operations/disaster-recovery.md", "Quorum loss", variables);
+      guide.walk(
+          "operations/disaster-recovery.md", "Quorum loss without a cluster folder", variables);
       awaitMembers(etcdctl, "m0");
       assertFilled(etcdctl);
 
-      guide.walk("operations/membership.md", "Adding a member", variables);
+      guide.walk("operations/membership.md", "Adding a member manually", variables);
       Etcdctl newcomer = new Etcdctl(variables.get("NEW_CLIENT_URL"));
       awaitMembers(newcomer, "m0", "m3");
       assertFilled(newcomer);
@@ -102,7 +104,7 @@ class OperationsGuideIT {
       Map<String, String> variables = newcomer("m3");
       variables.put("CLIENT_URL", "http://" + cluster.member(0).endpoint());
       variables.put("FAILED_NAME", "m2");
-      guide.walk("operations/membership.md", "Replacing a failed member", variables);
+      guide.walk("operations/membership.md", "Replacing a member manually", variables);
       Etcdctl newcomer = new Etcdctl(variables.get("NEW_CLIENT_URL"));
       assertFilled(newcomer);
       awaitMembers(newcomer, "m0", "m1", "m3");
@@ -125,7 +127,7 @@ class OperationsGuideIT {
         Map<String, String> variables = newcomer("new-" + old.name());
         variables.put("ENDPOINTS", String.join(",", endpoints));
         variables.put("OLD_NAME", old.name());
-        guide.walk("operations/membership.md", "Moving a cluster", variables);
+        guide.walk("operations/membership.md", "Moving a cluster manually", variables);
         assertTrue(old.endsWithin(PATIENCE), old.name() + " does not stop");
         endpoints.remove(old.endpoint());
         endpoints.add(variables.get("NEW_CLIENT_URL"));

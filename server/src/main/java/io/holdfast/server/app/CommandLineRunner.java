@@ -1,5 +1,6 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.app.cluster.ClusterCommand;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.GetCommand;
@@ -82,6 +83,7 @@ final class CommandLineRunner {
     commands.putAll(AdministrationCommands.all());
     commands.put("audit", AuditCommand::new);
     commands.put("init", InitCommand::new);
+    commands.put("cluster", ClusterCommand::new);
     commands.put("cert", CertCommand::new);
     commands.put("snapshot", CommandLineRunner::snapshot);
     commands.put("bench", BenchCommand::new);

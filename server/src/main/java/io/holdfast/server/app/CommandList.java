@@ -32,7 +32,7 @@ final class CommandList {
           new Section("GitOps", "plan", "apply", "pull"),
           new Section("Rollout", "draft", "rollout", "approval", "alert", "webhook"),
           new Section("Coordination", "lease", "lock", "elect"),
-          new Section("Cluster", "member", "endpoint", "move-leader", "downgrade"),
+          new Section("Cluster", "cluster", "member", "endpoint", "move-leader", "downgrade"),
           new Section("Maintenance", "snapshot", "compaction", "defrag", "alarm", "make-mirror"),
           new Section("Security", "auth", "user", "role", "tenant", "cert", "encryption", "audit"),
           new Section("Troubleshooting", "doctor", "debug", "bench"),

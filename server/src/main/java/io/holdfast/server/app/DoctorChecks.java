@@ -16,8 +16,6 @@ import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
 import io.holdfast.server.tls.TlsOptions;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -60,7 +58,7 @@ final class DoctorChecks {
       add(Weight.FINE, "member", "not running; start it with holdfast server");
       ports();
     }
-    otherMembers();
+    findings.addAll(new PeerChecks(options).findings(isRunning));
     return findings.stream().distinct().toList();
   }
 
@@ -264,36 +262,5 @@ final class DoctorChecks {
         .send(
             HttpRequest.newBuilder(URI.create(url + path)).timeout(PATIENCE).build(),
             BodyHandlers.ofString());
-  }
-
-  private void otherMembers() {
-    options
-        .initialCluster()
-        .forEach(
-            (name, urls) -> {
-              if (!name.equals(options.name())) {
-                urls.forEach(url -> otherMember(name, url));
-              }
-            });
-  }
-
-  private void otherMember(String name, MemberUrl url) {
-    InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
-    if (address.isUnresolved()) {
-      add(Weight.WRONG, "member " + name, "cannot resolve host " + url.host());
-      return;
-    }
-    try (Socket socket = new Socket()) {
-      socket.connect(address, (int) PATIENCE.toMillis());
-      add(Weight.FINE, "member " + name, "listening at " + url);
-    } catch (IOException unreached) {
-      add(
-          Weight.WRONG,
-          "member " + name,
-          url
-              + " is unreachable ("
-              + unreached.getMessage()
-              + "): check that it is running and that no firewall blocks this host");
-    }
   }
 }

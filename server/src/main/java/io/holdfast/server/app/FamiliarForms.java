@@ -22,6 +22,7 @@ final class FamiliarForms {
           "snapshot",
           "backup",
           "downgrade",
+          "cluster",
           "member",
           "endpoint",
           "user",

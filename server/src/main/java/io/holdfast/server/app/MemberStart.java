@@ -35,7 +35,10 @@ final class MemberStart {
 
   private void run(Supplier<MemberConfig> config, TlsSetup tls) {
     try {
-      member.complete(Member.start(config.get(), tls.peerSecurity()));
+      MemberConfig settings = config.get();
+      Member started = Member.start(settings, tls.peerSecurity());
+      member.complete(started);
+      RootReset.run(started, settings.dataDirectory());
     } catch (RuntimeException | Error failure) {
       member.completeExceptionally(failure);
     }

@@ -2,6 +2,7 @@ package io.holdfast.server.backupfile;
 
 import io.holdfast.server.backend.RevisionMap;
 import io.holdfast.server.backend.StoredRecord;
+import io.holdfast.server.crypto.RequiredKeys;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.mvcc.HashKv;
 import io.holdfast.server.mvcc.HistorySummary;
@@ -21,7 +22,11 @@ import java.util.function.LongConsumer;
  * @param leaseCount leases granted
  */
 public record BackupStatus(
-    BackupReader.Contents contents, HashKv hashKv, long keyCount, long leaseCount) {
+    BackupReader.Contents contents,
+    HashKv hashKv,
+    long keyCount,
+    long leaseCount,
+    RequiredKeys encryptionKeys) {
   /** How often the file is read. */
   public static final int PASSES = 3;
 
@@ -36,10 +41,12 @@ public record BackupStatus(
   public static BackupStatus of(Disk disk, Path file, LongConsumer progress) throws IOException {
     long size = SavedState.of(disk, file, false, bytes -> {}).sizeBytes();
     long[] seen = {-1, 0};
+    RequiredKeys keys = new RequiredKeys();
     BackupReader.Contents contents =
         reader(disk, file, progress, 0)
             .read(
                 record -> {
+                  keys.learn(record.bucket(), record.key(), record.value());
                   if (record.bucket().equals(MvccStore.BUCKET)) {
                     MvccStore.compactRevisionIn(record.key(), record.value())
                         .ifPresent(revision -> seen[0] = revision);
@@ -50,7 +57,7 @@ public record BackupStatus(
     HistorySummary summary = new HistorySummary(seen[0]);
     reader(disk, file, progress, size).read(record -> each(record, summary::learn));
     reader(disk, file, progress, 2 * size).read(record -> each(record, summary::hash));
-    return new BackupStatus(contents, summary.hash(), summary.keyCount(), seen[1]);
+    return new BackupStatus(contents, summary.hash(), summary.keyCount(), seen[1], keys);
   }
 
   /** The hash is checked when the file is read for the first time. */

@@ -5,10 +5,12 @@ import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DryRunDisk;
 import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.ConfigRules;
 import io.holdfast.server.member.config.Heap;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.opening.InitialRestore;
 import io.holdfast.server.member.opening.MemberIdentity;
 import io.holdfast.server.member.opening.MemberOrigin;
 import io.holdfast.server.member.opening.Resources;
@@ -46,6 +48,11 @@ public final class DryRun {
    * @throws StartupException as a real start would
    */
   public void start(boolean isPod) {
+    Optional<BootstrapOptions.Backup> backup = BootstrapOptions.of(config).backup();
+    if (backup.isPresent() && InitialRestore.verify(backup.get(), config, environment)) {
+      checkSettings();
+      return;
+    }
     try (Resources resources = new Resources()) {
       Replica replica = Stages.build(config, environment, resources).replica();
       // An entry may need an encryption key that the store does not know of yet.

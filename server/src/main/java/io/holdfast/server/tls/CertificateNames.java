@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -55,6 +56,10 @@ final class CertificateNames {
     return isAddress(wanted)
         ? hosts(ADDRESS).stream().anyMatch(one -> sameAddress(one, wanted))
         : hosts(DNS).stream().anyMatch(one -> matches(one.toLowerCase(Locale.ROOT), wanted));
+  }
+
+  List<String> namesAndAddresses() {
+    return Stream.concat(hosts(DNS).stream(), hosts(ADDRESS).stream()).toList();
   }
 
   List<String> names() {

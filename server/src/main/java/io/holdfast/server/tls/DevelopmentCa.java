@@ -30,6 +30,7 @@ import org.bouncycastle.operator.OperatorCreationException;
  */
 public final class DevelopmentCa {
   private static final String NAME = "ca";
+  private static final String SUBJECT = "Holdfast CA ";
   private static final Duration VALIDITY = Duration.ofDays(3650);
 
   private final Path directory;
@@ -59,7 +60,7 @@ public final class DevelopmentCa {
       NewCertificates.createDirectories(directory);
       KeyPair pair = NewCertificates.keyPair();
       // Two authorities of one name could not be told apart by who is shown a certificate.
-      X500Name name = named("Holdfast CA " + Long.toHexString(System.nanoTime()));
+      X500Name name = named(SUBJECT + Long.toHexString(System.nanoTime()));
       X509v3CertificateBuilder draft =
           NewCertificates.draft(name, name, pair.getPublic(), VALIDITY);
       draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
@@ -88,7 +89,28 @@ public final class DevelopmentCa {
    * @throws StartupException when the files cannot be made, or are there
    */
   public KeyFiles issueToMember(String name, List<String> hosts, int days) {
-    return issue(name, hosts, days, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+    return issueToMember(files(directory, name), name, hosts, days);
+  }
+
+  /** Does the same, but writes to the given files. */
+  public KeyFiles issueToMember(KeyFiles files, String name, List<String> hosts, int days) {
+    return issue(
+        files, name, hosts, days, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+  }
+
+  /** Whether a certificate names any CA that this class has created as its issuer. */
+  public static boolean hasGeneratedIssuer(X509Certificate certificate) {
+    return certificate.getIssuerX500Principal().getName().startsWith("CN=" + SUBJECT);
+  }
+
+  /** Returns the host names and addresses that a certificate is valid for. */
+  public static List<String> hostsOf(X509Certificate certificate) {
+    return new CertificateNames(certificate).namesAndAddresses();
+  }
+
+  /** Returns a certificate in PEM format. */
+  public static String pem(X509Certificate certificate) throws IOException {
+    return NewCertificates.pem(certificate);
   }
 
   /**
@@ -99,11 +121,11 @@ public final class DevelopmentCa {
    * @throws StartupException when the files cannot be made, or are there
    */
   public KeyFiles issueToClient(String name, int days) {
-    return issue(name, List.of(), days, KeyPurposeId.id_kp_clientAuth);
+    return issue(files(directory, name), name, List.of(), days, KeyPurposeId.id_kp_clientAuth);
   }
 
-  private KeyFiles issue(String name, List<String> hosts, int days, KeyPurposeId... purposes) {
-    KeyFiles files = files(directory, name);
+  private KeyFiles issue(
+      KeyFiles files, String name, List<String> hosts, int days, KeyPurposeId... purposes) {
     for (Path file : List.of(files.certificate(), files.key())) {
       if (Files.exists(file)) {
         throw new StartupException(file + " already exists: remove it, or choose another name");

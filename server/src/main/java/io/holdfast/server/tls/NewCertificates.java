@@ -84,14 +84,18 @@ final class NewCertificates {
     write(files.certificate(), certificate);
   }
 
-  private static void write(Path file, Object object) throws IOException {
+  static String pem(Object object) throws IOException {
     StringWriter text = new StringWriter();
     try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
       writer.writeObject(object);
     }
+    return text.toString();
+  }
+
+  private static void write(Path file, Object object) throws IOException {
     Files.deleteIfExists(file);
     PlatformFiles.createPrivateFile(file);
-    Files.writeString(file, text.toString(), StandardCharsets.US_ASCII);
+    Files.writeString(file, pem(object), StandardCharsets.US_ASCII);
   }
 
   /** For what is made in it to be seen by its owner only. */

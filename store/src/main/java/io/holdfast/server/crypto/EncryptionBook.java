@@ -20,8 +20,8 @@ public final class EncryptionBook {
 
   private static final int PREFIXES_MAX = 100;
   private static final byte PREFIX = 'p';
-  private static final byte KEY_ID = 'k';
-  private static final byte[] CURRENT = {'c'};
+  static final byte KEY_ID = 'k';
+  static final byte[] CURRENT = {'c'};
   private static final byte[] ALL_RECORDS = {'r'};
   private static final byte[] NOTHING = {};
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The encryption keys of this member. The first one of its file is for new values, the others for
@@ -150,6 +151,22 @@ public final class KeyRing {
       throw new IllegalArgumentException(missing(Set.of(id)));
     }
     return key;
+  }
+
+  /**
+   * Reads the keys again if one of these is not among them.
+   *
+   * @throws StartupException naming those that are still missing
+   */
+  public void require(Set<String> needed) {
+    if (!ids().containsAll(needed)) {
+      refresh();
+    }
+    Set<String> absent = new TreeSet<>(needed);
+    absent.removeAll(ids());
+    if (!absent.isEmpty()) {
+      throw new StartupException(missing(absent));
+    }
   }
 
   /** What to say when keys are missing. */

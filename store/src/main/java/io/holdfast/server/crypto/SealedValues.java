@@ -3,7 +3,6 @@ package io.holdfast.server.crypto;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.ValueSeal;
-import java.util.Set;
 import java.util.TreeSet;
 
 /** Encrypts values as all members agree, with the keys of this one. */
@@ -31,14 +30,7 @@ public final class SealedValues implements ValueSeal {
    * @throws StartupException when a value may need a key that this member does not have
    */
   public void follow(EncryptionRules changed) {
-    if (!keys.ids().containsAll(changed.keyIds())) {
-      keys.refresh();
-    }
-    Set<String> missing = new TreeSet<>(changed.keyIds());
-    missing.removeAll(keys.ids());
-    if (!missing.isEmpty()) {
-      throw new StartupException(keys.missing(missing));
-    }
+    keys.require(changed.keyIds());
     rules = changed;
   }
 

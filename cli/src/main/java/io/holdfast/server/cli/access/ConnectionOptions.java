@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.access;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -151,6 +152,20 @@ public final class ConnectionOptions {
     Optional<String> taken = Optional.ofNullable(key);
     key = null;
     return taken;
+  }
+
+  /** Uses these values where the command line gave none, instead of environment variables. */
+  public void preferToVariables(String members, Path caFile, Optional<Path> rootPassword) {
+    if (endpoints == null && discoveryDomain == null) {
+      endpoints = members;
+    }
+    authority = Objects.requireNonNullElse(authority, caFile.toString());
+    if (user == null) {
+      user = "root";
+      if (password == null && passwordFile == null) {
+        passwordFile = rootPassword.map(Path::toString).orElse(null);
+      }
+    }
   }
 
   /**

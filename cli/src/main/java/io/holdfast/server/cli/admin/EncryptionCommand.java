@@ -52,7 +52,8 @@ public final class EncryptionCommand extends Group {
         "Examples:",
         "  holdfast encryption new-key > key",
         "",
-        "To rotate the key, add the new one as the first line of the key file on"
+        "For a cluster from `holdfast init`, use `holdfast cluster rotate-key`. Otherwise, add"
+            + " the new key as the first line of the key file on"
             + " every member, then run:",
         "  holdfast encryption change-key"
       })

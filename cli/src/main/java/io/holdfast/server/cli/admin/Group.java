@@ -6,7 +6,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command that only has others below it, its methods. */
-abstract class Group implements Callable<Integer> {
+public abstract class Group implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override

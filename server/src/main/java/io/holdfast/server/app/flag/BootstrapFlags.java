@@ -41,10 +41,29 @@ public final class BootstrapFlags {
           "File outside the data directory, created at the first start. While it exists, this"
               + " member never bootstraps an empty cluster.");
 
+  private static final Flag RESTORE =
+      new Flag(
+          "initial-restore-file",
+          Flag.Group.CLUSTER,
+          new FlagType.Text("path"),
+          "",
+          Flag.Support.USED,
+          "Backup to restore into the empty data directory, once: the member then creates a file"
+              + " with the suffix .done beside it. Set by holdfast cluster restore.");
+  private static final Flag RESTORE_BUMP =
+      new Flag(
+          "initial-restore-bump-revision",
+          Flag.Group.CLUSTER,
+          new FlagType.Whole(1, Long.MAX_VALUE, "number"),
+          "1000000000",
+          Flag.Support.USED,
+          "Amount by which --initial-restore-file raises the revision. It must be equal on all members.");
+
   private BootstrapFlags() {}
 
   static void addTo(Map<String, Flag> table) {
-    List.of(PASSWORD_FILE, ENCRYPTION, MARKER).forEach(flag -> table.put(flag.name(), flag));
+    List.of(PASSWORD_FILE, ENCRYPTION, MARKER, RESTORE, RESTORE_BUMP)
+        .forEach(flag -> table.put(flag.name(), flag));
   }
 
   /**
@@ -68,7 +87,12 @@ public final class BootstrapFlags {
     if (marker.filter(file -> file.startsWith(dataDirectory)).isPresent()) {
       throw values.unusable(MARKER, "would be lost with the data; use a path outside --data-dir");
     }
-    return new BootstrapOptions(password, values.bool(ENCRYPTION), marker);
+    return new BootstrapOptions(
+        password,
+        values.bool(ENCRYPTION),
+        marker,
+        path.apply(RESTORE)
+            .map(file -> new BootstrapOptions.Backup(file, values.whole(RESTORE_BUMP))));
   }
 
   private static String password(FlagValues values, Path file) {

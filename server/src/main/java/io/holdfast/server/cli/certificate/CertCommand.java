@@ -5,6 +5,7 @@ import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -89,9 +90,16 @@ public final class CertCommand implements Callable<Integer> {
     check(wantedMembers, "--member");
     check(wantedClients, "--client");
     checkDays(spec, days);
+    boolean newCa = !Files.exists(directory.resolve(AUTHORITY + ".pem"));
     DevelopmentCa authority = DevelopmentCa.in(directory);
     List<String> served = List.copyOf(allHosts());
     StringBuilder told = new StringBuilder();
+    if (newCa) {
+      told.append("Created a new CA in ").append(directory.toAbsolutePath().normalize());
+      told.append(". No existing member or client trusts it.\n");
+      told.append(
+          "To renew the certificates from `holdfast init`, run `holdfast cluster renew`.\n");
+    }
     told.append(authority.certificate()).append("  the CA certificate, which signed:\n");
     List<KeyFiles> serving = new ArrayList<>();
     for (String member : wantedMembers) {
@@ -114,7 +122,8 @@ public final class CertCommand implements Callable<Integer> {
     return 0;
   }
 
-  static void checkDays(CommandSpec spec, int days) {
+  /** Refuses a validity that is out of range. */
+  public static void checkDays(CommandSpec spec, int days) {
     if (days < 1 || days > DAYS_MAX) {
       throw new ParameterException(
           spec.commandLine(), "--days " + days + ": must be from 1 to " + DAYS_MAX);

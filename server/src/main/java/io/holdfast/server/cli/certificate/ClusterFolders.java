@@ -31,7 +31,7 @@ final class ClusterFolders {
 
       initial-cluster: %s
       initial-cluster-token: %s
-      # A member that replaces a lost one needs "existing".
+      # "holdfast cluster" maintains the initial-cluster settings.
       initial-cluster-state: new
       # Keep the marker beside this file, so that it cannot be lost alone.
       bootstrap-marker-file: ${config-dir}/bootstrapped

@@ -88,6 +88,7 @@ public final class InitCommand implements Callable<Integer> {
         Administer as root:  . %s
         Open the console:    %s/console/ (your browser must trust %s)
 
+        Maintain it later:   holdfast cluster --help
         Keep %s private, and back it up: backups cannot be read without its encryption key.
         """
             .formatted(

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A member for which {@code holdfast init} writes a folder. */
-record PlannedMember(String name, String host, int clientPort) {
+public record PlannedMember(String name, String host, int clientPort) {
   /** Clients, peers and metrics have consecutive ports. */
   private static final int PORTS = 3;
 
@@ -18,7 +18,7 @@ record PlannedMember(String name, String host, int clientPort) {
       Pattern.compile("(?:([^=]*)=)?(?:(\\w[\\w.-]*)|\\[([\\p{XDigit}:.]+)])(?::(\\d{1,5}))?");
 
   /** Parses {@code [NAME=]HOST[:PORT]}, or throws IllegalArgumentException with the remedy. */
-  static PlannedMember parse(String text) {
+  public static PlannedMember parse(String text) {
     Matcher parts = ARGUMENT.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException("expected [NAME=]HOST[:PORT], such as m1=10.0.0.1");
@@ -45,25 +45,25 @@ record PlannedMember(String name, String host, int clientPort) {
   }
 
   /** Names become folders, whose case some file systems ignore. */
-  boolean collidesWith(PlannedMember other) {
+  public boolean collidesWith(PlannedMember other) {
     return name.equalsIgnoreCase(other.name)
         || (host.equalsIgnoreCase(other.host) && Math.abs(clientPort - other.clientPort) < PORTS);
   }
 
-  MemberUrl clientUrl() {
+  public MemberUrl clientUrl() {
     return new MemberUrl("https", host, clientPort);
   }
 
-  MemberUrl peerUrl() {
+  public MemberUrl peerUrl() {
     return new MemberUrl("https", host, clientPort + 1);
   }
 
-  MemberUrl metricsUrl() {
+  public MemberUrl metricsUrl() {
     return new MemberUrl("http", isLoopback() ? host : "127.0.0.1", clientPort + 2);
   }
 
   /** Behind NAT, a host cannot bind the address at which others reach it. */
-  MemberUrl listening(MemberUrl advertised) {
+  public MemberUrl listening(MemberUrl advertised) {
     return isLoopback()
         ? advertised
         : new MemberUrl("https", host.contains(":") ? "::" : "0.0.0.0", advertised.port());

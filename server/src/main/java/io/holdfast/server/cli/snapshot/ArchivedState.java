@@ -11,7 +11,6 @@ import io.holdfast.server.backupfile.archive.RestorePoint;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.crypto.KeyRing;
-import io.holdfast.server.crypto.KeySource;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.disk.RealDisk;
@@ -46,19 +45,7 @@ final class ArchivedState {
       description = "Recover to this time, including the zone: 2026-03-01T14:05:00Z.")
   private String time;
 
-  @Option(
-      names = "--encryption-key-file",
-      paramLabel = "path",
-      description =
-          "The members' key file, required if the archive contains encrypted values."
-              + " They stay encrypted.")
-  private Path keyFile;
-
-  @Option(
-      names = "--encryption-key-command",
-      paramLabel = "text",
-      description = "Shell command that prints the encryption keys.")
-  private String keyCommand;
+  @Mixin private KeyOptions keyOptions;
 
   boolean isAskedFor() {
     return location.isGiven() || revision != null || time != null;
@@ -66,7 +53,7 @@ final class ArchivedState {
 
   /** Writes the state as a backup; the file gets its name when it is checked and durable. */
   void extract(Path file) throws IOException {
-    KeyRing keys = keys();
+    KeyRing keys = keyOptions.open();
     RestorePoint point = point();
     List<String> failures = new ArrayList<>();
     for (Chain chain : point.chains()) {
@@ -142,16 +129,8 @@ final class ArchivedState {
     }
   }
 
-  private KeyRing keys() {
-    if (keyFile != null && keyCommand != null) {
-      throw usage("specify only one of --encryption-key-file and --encryption-key-command");
-    }
-    if (keyFile != null) {
-      return KeyRing.open(new KeySource.KeyFile(keyFile));
-    }
-    return keyCommand == null
-        ? KeyRing.emptyOfCommand()
-        : KeyRing.open(new KeySource.KeyCommand(keyCommand));
+  KeyOptions keys() {
+    return keyOptions;
   }
 
   private static CommandFailure usage(String message) {

@@ -1,6 +1,8 @@
 package io.holdfast.server.cli.snapshot;
 
 import io.holdfast.server.alarm.Alarm;
+import io.holdfast.server.backupfile.SavedState;
+import io.holdfast.server.crypto.RequiredKeys;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.input.MemberUrl;
@@ -208,9 +210,20 @@ final class RestoreCommand implements Callable<Integer> {
       Restore.Plan plan =
           new Restore.Plan(
               saved, member(), revisionBump, hashSkipped, Optional.ofNullable(etcdWalDirectory));
-      try (Progress progress = new Progress("restoring", Files.size(saved))) {
-        return new Restore(disk, plan, progress).run();
+      if (file != null && archived.keys().areGiven()) {
+        RequiredKeys required = new RequiredKeys();
+        SavedState.of(disk, saved, hashSkipped, bytes -> {})
+            .read(record -> required.learn(record.bucket(), record.key(), record.value()));
+        archived.keys().check(required);
       }
+      Restore restore;
+      Restore.Result result;
+      try (Progress progress = new Progress("restoring", Files.size(saved))) {
+        restore = new Restore(disk, plan, progress);
+        result = restore.run();
+      }
+      archived.keys().report(restore.encryptionKeys(), spec.commandLine().getErr());
+      return result;
     } catch (IOException e) {
       throw new UncheckedIOException(
           "nothing was restored from " + backup + ": " + SaveCommand.reason(e), e);

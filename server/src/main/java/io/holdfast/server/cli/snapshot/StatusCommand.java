@@ -19,8 +19,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code holdfast snapshot status}: reads a backup through and says what is in it. */
 @Command(
@@ -32,7 +35,12 @@ import picocli.CommandLine.Parameters;
           + " The hash equals that of `etcdctl endpoint hashkv` on members with the same"
           + " history."
     },
-    footer = {"", "Examples:", "  holdfast snapshot status backup.db -w table"})
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast snapshot status backup.db -w table",
+      "  holdfast snapshot status backup.db --encryption-key-file cluster/admin/encryption-keys"
+    })
 final class StatusCommand implements Callable<Integer> {
   /** The forms of the answer by the name they have on the command line. */
   enum Form {
@@ -50,6 +58,9 @@ final class StatusCommand implements Callable<Integer> {
       defaultValue = "simple",
       description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private Form form;
+
+  @Mixin private KeyOptions keys;
+  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
@@ -71,6 +82,8 @@ final class StatusCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new UncheckedIOException(file + ": " + SaveCommand.reason(e), e);
     }
+    keys.check(status.encryptionKeys());
+    keys.report(status.encryptionKeys(), spec.commandLine().getErr());
     switch (form) {
       case simple -> System.out.println(String.join(", ", cells(status)));
       case json -> System.out.println(json(status));

@@ -66,12 +66,24 @@ final class BootstrapMarker {
               + " has no data, but "
               + file.get()
               + " shows that this member has run before, so it does not bootstrap an empty cluster."
-              + " Check that the disk is mounted. If all members have lost their data, restore the"
-              + " same backup on each, here with `"
-              + restoreCommand(config)
-              + "`. Otherwise see docs/operations/disaster-recovery.md. To start an empty cluster on"
-              + " purpose, delete that file on every member");
+              + restoreAdvice(config)
+              + ". To start an empty cluster on purpose, delete that file on every member");
     }
+  }
+
+  /** Returns what to add to the message of a member without data that cannot join. */
+  static String adviceToJoiner(MemberConfig config, Disk disk) {
+    return find(config, disk)
+        .map(file -> ". " + file + " shows that this member has had data." + restoreAdvice(config))
+        .orElse("");
+  }
+
+  private static String restoreAdvice(MemberConfig config) {
+    return " Check that the disk is mounted. If all members have lost their data, run `holdfast"
+        + " cluster restore BACKUP` beside the folder from holdfast init, or restore the same"
+        + " backup on each, here with `"
+        + restoreCommand(config)
+        + "`. Otherwise see docs/operations/disaster-recovery.md";
   }
 
   private static String restoreCommand(MemberConfig config) {

@@ -153,7 +153,7 @@ public final class ClusterCheck {
               + ") has run in this cluster before, but its data is not in "
               + config.dataDirectory()
               + ": restore that directory, or remove the member, add it again and start it with"
-              + " --initial-cluster-state=existing");
+              + " --initial-cluster-state=existing, as `holdfast cluster replace` does");
     }
   }
 

@@ -51,7 +51,8 @@ final class ExistingCluster {
           "--initial-cluster-state=existing, but "
               + config.clusterFlag()
               + " lists only this member:"
-              + " list every member of the cluster");
+              + " list every member of the cluster"
+              + BootstrapMarker.adviceToJoiner(config, environment.disk()));
     }
     List<MemberInquiry.Answer> answers = answers(ASK_MILLIS_MAX);
     if (answers.isEmpty()) {
@@ -122,7 +123,7 @@ final class ExistingCluster {
               + config.dataDirectory()
               + ": restore that directory, or remove member "
               + Long.toHexString(self.memberId())
-              + " and add it again");
+              + " and add it again, as `holdfast cluster replace` does");
     }
     checkSameMembers(answer);
     return new MemberOrigin.Joiner(
@@ -153,7 +154,8 @@ final class ExistingCluster {
                 : ". Correct " + config.clusterFlag() + ", or start the cluster first")
             + (config.forceNewCluster()
                 ? ". If this member is to join a recovered cluster, remove --force-new-cluster"
-                : ""));
+                : "")
+            + (tls ? "" : BootstrapMarker.adviceToJoiner(config, environment.disk())));
   }
 
   /** Both lists must name the same members: otherwise somebody is mistaken about the cluster. */

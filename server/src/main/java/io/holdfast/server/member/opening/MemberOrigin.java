@@ -109,8 +109,7 @@ public sealed interface MemberOrigin {
   }
 
   /** Whose data the directory holds, even if the log is lost or cannot be read. */
-  private static Optional<WalIdentity> keptIdentity(
-      MemberConfig config, MemberEnvironment environment) {
+  static Optional<WalIdentity> keptIdentity(MemberConfig config, MemberEnvironment environment) {
     Optional<WalIdentity> voter =
         VoteFile.identity(environment.disk(), DataDirectory.votesOf(config));
     try {

@@ -1,6 +1,7 @@
 package io.holdfast.server.member.opening;
 
 import io.holdfast.server.apply.MemberDirectory;
+import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.ConfigRules;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.MemberEnvironment;
@@ -50,6 +51,9 @@ public record OpenedStorage(
   public static OpenedStorage open(
       MemberConfig config, MemberEnvironment environment, Resources resources) {
     ConfigRules.check(config);
+    BootstrapOptions.of(config)
+        .backup()
+        .ifPresent(backup -> InitialRestore.run(backup, config, environment));
     MemberOrigin origin = MemberOrigin.of(config, environment);
     if (config.forceNewCluster()) {
       ForcedCluster.check(origin, config);

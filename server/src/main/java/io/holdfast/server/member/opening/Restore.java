@@ -14,6 +14,7 @@ import io.holdfast.server.backupfile.EtcdReader;
 import io.holdfast.server.backupfile.SavedState;
 import io.holdfast.server.backupfile.etcd.EtcdLog;
 import io.holdfast.server.backupfile.etcd.EtcdReplay;
+import io.holdfast.server.crypto.RequiredKeys;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.error.StorageFailure;
@@ -59,6 +60,7 @@ public final class Restore {
   private final Disk disk;
   private final Plan plan;
   private final LongConsumer progress;
+  private final RequiredKeys encryptionKeys = new RequiredKeys();
 
   /**
    * What is to be made.
@@ -147,6 +149,11 @@ public final class Restore {
     }
   }
 
+  /** Returns the keys that the restored member needs, after {@link #run}. */
+  public RequiredKeys encryptionKeys() {
+    return encryptionKeys;
+  }
+
   private Result fill(InitialCluster founding, Path file) throws IOException {
     SavedState saved = SavedState.of(disk, plan.backup(), plan.hashSkipped(), progress);
     if (plan.etcdLog().isEmpty() && saved instanceof EtcdReader etcd && etcd.isWithoutItsLog()) {
@@ -165,6 +172,7 @@ public final class Restore {
               record -> {
                 if (!leftOut.contains(record.bucket())) {
                   state.learn(record);
+                  encryptionKeys.learn(record.bucket(), record.key(), record.value());
                   loader.add(record);
                 } else if (MemberDirectory.isLevel(record)) {
                   loader.keepLevel(record);

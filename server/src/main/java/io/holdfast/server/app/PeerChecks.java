@@ -1,0 +1,118 @@
+package io.holdfast.server.app;
+
+import io.holdfast.server.app.diagnosis.Finding;
+import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.apply.MemberRecord;
+import io.holdfast.server.error.StartupException;
+import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.SelfSigned;
+import io.holdfast.server.tls.TlsMaterial;
+import io.holdfast.server.tls.TlsOptions;
+import io.holdfast.server.transport.MemberInquiry;
+import io.holdfast.server.transport.PeerSecurity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Opens a new connection to each other member, with the TLS files as they are now. Established
+ * connections hide a wrong certificate until the next restart.
+ */
+final class PeerChecks {
+  private static final int CONNECT_MILLIS_MAX = 2_000;
+  private static final long ASK_MILLIS_MAX = 20_000;
+
+  private final ServerOptions options;
+  private final Optional<PeerSecurity> tls;
+
+  PeerChecks(ServerOptions options) {
+    this.options = options;
+    // Loading would create a self-signed certificate.
+    this.tls = options.peerTls().filter(files -> files.own().isPresent()).flatMap(this::load);
+  }
+
+  private Optional<PeerSecurity> load(TlsOptions files) {
+    try {
+      TlsMaterial material =
+          TlsMaterial.load(files, List.of("h2"), new SelfSigned(options.dataDir(), List.of()));
+      return Optional.of(
+          new TlsSetup(Optional.empty(), Optional.of(material), true).peerSecurity());
+    } catch (StartupException reportedWithTheCertificates) {
+      return Optional.empty();
+    }
+  }
+
+  List<Finding> findings(boolean isRunning) {
+    List<Finding> findings = new ArrayList<>();
+    Map<String, List<MemberUrl>> members =
+        isRunning ? currentMembers().orElse(options.initialCluster()) : options.initialCluster();
+    members.forEach(
+        (name, urls) -> {
+          if (!name.equals(options.name())) {
+            urls.forEach(url -> findings.add(check("member " + name, url)));
+          }
+        });
+    return findings;
+  }
+
+  /** Asks this member, because {@code --initial-cluster} does not follow membership changes. */
+  private Optional<Map<String, List<MemberUrl>>> currentMembers() {
+    MemberUrl own = options.initialAdvertisePeerUrls().get(0);
+    if (own.isSecure() && tls.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Map<String, List<MemberUrl>> members = new TreeMap<>();
+      for (MemberRecord member :
+          MemberInquiry.ask(own.toString(), tls.orElseGet(PeerSecurity::plaintext), ASK_MILLIS_MAX)
+              .members()) {
+        members.put(
+            member.name().isEmpty() ? Long.toHexString(member.memberId()) : member.name(),
+            member.peerUrls().stream().map(MemberUrl::parse).toList());
+      }
+      return members.containsKey(options.name()) ? Optional.of(members) : Optional.empty();
+    } catch (IOException silent) {
+      // Behind NAT, a member may not reach its own address. The flag is the next best list.
+      return Optional.empty();
+    }
+  }
+
+  private Finding check(String subject, MemberUrl url) {
+    InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
+    if (address.isUnresolved()) {
+      return new Finding(Weight.WRONG, subject, "cannot resolve host " + url.host());
+    }
+    try (Socket socket = new Socket()) {
+      socket.connect(address, CONNECT_MILLIS_MAX);
+    } catch (IOException unreached) {
+      return new Finding(
+          Weight.WRONG,
+          subject,
+          url
+              + " is unreachable ("
+              + unreached.getMessage()
+              + "): check that it is running and that no firewall blocks this host");
+    }
+    if (url.isSecure() && tls.isPresent()) {
+      try {
+        MemberInquiry.ask(url.toString(), tls.get(), ASK_MILLIS_MAX);
+      } catch (IOException refused) {
+        return new Finding(
+            Weight.WRONG,
+            subject,
+            "a new connection to "
+                + url
+                + " fails ("
+                + refused.getMessage()
+                + "), so a restarted member could not rejoin: give both members peer certificates"
+                + " from the cluster's CA, for example with holdfast cluster renew");
+      }
+    }
+    return new Finding(Weight.FINE, subject, "listening at " + url);
+  }
+}

@@ -1,0 +1,64 @@
+package io.holdfast.server.app;
+
+import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.formats.text.SavedText;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Origin;
+import io.holdfast.server.auth.User;
+import io.holdfast.server.error.Causes;
+import io.holdfast.server.member.Member;
+import io.holdfast.server.service.AuthService;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Sets root's password from a file that a starting member finds among its own data; see ADR 94. No
+ * request can create that file. The change goes through Raft, so every audit log records it.
+ */
+final class RootReset {
+  private static final System.Logger LOG = System.getLogger(RootReset.class.getName());
+
+  private RootReset() {}
+
+  /** Returns at once without the file, and otherwise waits for a quorum. A failure is logged. */
+  static void run(Member member, Path dataDirectory) {
+    Path file = dataDirectory.resolve("member").resolve("reset-root-password");
+    if (!Files.exists(file)) {
+      return;
+    }
+    try {
+      byte[] content = Files.readAllBytes(file);
+      // Deleted first, so that no later start can undo a later change of the password.
+      Files.delete(file);
+      PlatformFiles.syncDirectory(file.getParent());
+      reset(member, SavedText.of(content).lines().findFirst().orElse(""));
+      LOG.log(Level.WARNING, "the password of root was reset from " + file);
+    } catch (IOException | IllegalArgumentException | CompletionException failure) {
+      LOG.log(
+          Level.ERROR,
+          "cannot reset the password of root ("
+              + Causes.unwrap(failure)
+              + "): create "
+              + file
+              + " again as the member's user, and restart the member");
+    }
+  }
+
+  private static void reset(Member member, String password) {
+    if (password.isBlank()) {
+      throw new IllegalArgumentException("the first line is empty");
+    }
+    member.joined().toCompletableFuture().join();
+    member.secured().toCompletableFuture().join();
+    AuthService auth = member.auth();
+    Caller root =
+        auth.certified(User.ROOT)
+            .from(new Origin("", "ResetRootPassword", System.currentTimeMillis()));
+    auth.userChangePassword(root, User.ROOT, password).toCompletableFuture().join();
+    // A user that was created without a password ignores the change.
+    auth.authenticate(User.ROOT, password).toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,148 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.server.app.cluster.FolderCertificates.Side;
+import io.holdfast.server.tls.DevelopmentCa;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/**
+ * Replaces both CAs in three steps, so that all sides trust each other at every moment. The first
+ * two steps renew the server certificates, by which the next one sees that every host has its copy.
+ */
+final class CaRotation {
+  private static final Path CURRENT = FolderCertificates.CAS;
+  private static final Path NEXT = CURRENT.resolve("next");
+  private static final Path PREVIOUS = CURRENT.resolve("previous");
+  private static final String CERTIFICATE = "ca.pem";
+
+  /** The constants are named as on the command line. */
+  enum Step {
+    trust,
+    issue,
+    finish
+  }
+
+  private final ClusterFolder folder;
+  private final FolderChange change;
+  private final FolderCertificates certificates;
+
+  CaRotation(ClusterFolder folder) {
+    this.folder = folder;
+    this.change = folder.change();
+    this.certificates = new FolderCertificates(folder);
+  }
+
+  /** Returns what to do after the copy. */
+  String run(Step step, int days) throws IOException {
+    for (MemberFolder member : folder.members()) {
+      if (certificates.managedSides(member).size() < Side.values().length
+          || member.file("peer-trusted-ca-file").isEmpty()) {
+        throw ClusterFolder.failure(
+            member.name() + " has TLS files that are not from this folder",
+            "Rotate the CAs as docs/security/tls.md describes.");
+      }
+    }
+    Step due =
+        change.exists(NEXT) ? Step.issue : change.exists(PREVIOUS) ? Step.finish : Step.trust;
+    if (due == after(step)) {
+      folder.plan("Keep the CAs, because the next step is \"" + due + "\".");
+    } else if (due != step) {
+      throw ClusterFolder.failure(
+          "it is too early for the step \"" + step + "\"",
+          "Run `holdfast cluster rotate-ca " + due + "` first.");
+    } else {
+      switch (step) {
+        case trust -> trust(days);
+        case issue -> issue(days);
+        case finish -> finish();
+      }
+    }
+    String distribute =
+        "Give "
+            + folder.root().resolve(ClusterFolder.CLIENT_TRUST)
+            + " to all applications, browsers and scrapers";
+    return switch (step) {
+      case trust ->
+          distribute
+              + ", or the next step locks them out.\nThen run: holdfast cluster rotate-ca issue";
+      case issue -> "Then run: holdfast cluster rotate-ca finish";
+      case finish -> distribute + ", so that they stop trusting the old CA.";
+    };
+  }
+
+  private static Step after(Step step) {
+    return switch (step) {
+      case trust -> Step.issue;
+      case issue -> Step.finish;
+      case finish -> Step.trust;
+    };
+  }
+
+  private void trust(int days) throws IOException {
+    folder.plan("Create two new CAs, and trust them beside the old ones.");
+    for (Side side : Side.values()) {
+      Path next = side.caIn(NEXT, CERTIFICATE);
+      DevelopmentCa.in(change.stage(next).getParent());
+      for (Path file : certificates.trustFiles(side)) {
+        // Some browsers import only the first certificate of a file.
+        change.write(file, change.read(next) + change.read(file));
+      }
+    }
+    certificates.renew(days);
+  }
+
+  private void issue(int days) throws IOException {
+    requireInstalled();
+    folder.plan("Switch to the new CAs, and delete the private keys of the old ones.");
+    for (Side side : Side.values()) {
+      change.write(side.caIn(PREVIOUS, CERTIFICATE), change.read(side.caIn(CURRENT, CERTIFICATE)));
+      for (String file : List.of(CERTIFICATE, "ca.key")) {
+        change.write(side.caIn(CURRENT, file), change.read(side.caIn(NEXT, file)));
+      }
+    }
+    change.delete(NEXT);
+    certificates.renew(days);
+  }
+
+  private void finish() throws IOException {
+    requireInstalled();
+    folder.plan("Stop trusting the old CAs.");
+    for (Side side : Side.values()) {
+      List<X509Certificate> old = certificates.read(side.caIn(PREVIOUS, CERTIFICATE));
+      for (Path file : certificates.trustFiles(side)) {
+        StringBuilder kept = new StringBuilder();
+        for (X509Certificate ca : certificates.read(file)) {
+          if (!old.contains(ca)) {
+            kept.append(DevelopmentCa.pem(ca));
+          }
+        }
+        change.write(file, kept.toString());
+      }
+    }
+    change.delete(PREVIOUS);
+  }
+
+  private void requireInstalled() {
+    for (MemberFolder member : folder.members()) {
+      try {
+        if (!certificates.isInstalled(member)) {
+          throw ClusterFolder.failure(
+              member.name() + " does not use the files of the previous step yet",
+              "Copy the folders to all hosts, and run the command again.");
+        }
+      } catch (IOException e) {
+        throw ClusterFolder.failure(
+            "cannot check "
+                + member.name()
+                + " at "
+                + member.clientUrl()
+                + " ("
+                + e.getMessage()
+                + ")",
+            "Copy its folder and start it, or replace it. Then run the command again.");
+      }
+    }
+  }
+}

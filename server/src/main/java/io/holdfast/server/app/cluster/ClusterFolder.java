@@ -1,0 +1,212 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.certificate.PlannedMember;
+import io.holdfast.server.input.MemberUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** The folder of {@code holdfast init} while a command changes it. Its files are its only state. */
+final class ClusterFolder {
+  static final Path CLIENT_TRUST = Path.of("admin", "ca.pem");
+  static final Path PASSWORD = Path.of("admin", "root-password");
+
+  private final Path root;
+  private final FolderChange change;
+  private final CommandLine command;
+  private final SortedMap<String, MemberFolder> members = new TreeMap<>();
+
+  ClusterFolder(Path root, FolderChange change, CommandLine command) throws IOException {
+    this.root = root;
+    this.change = change;
+    this.command = command;
+    try (Stream<Path> entries = Files.list(root)) {
+      for (Path entry :
+          entries.filter(one -> Files.exists(one.resolve(MemberFolder.CONFIGURATION))).toList()) {
+        MemberFolder member = new MemberFolder(change, entry.getFileName().toString());
+        if (member.setting("name").equals(member.name())) {
+          members.put(member.name(), member);
+        } else {
+          warn(
+              entry
+                  + " is ignored, because it is not named after its member, "
+                  + member.setting("name"));
+        }
+      }
+    }
+    if (members.isEmpty()) {
+      throw failure(
+          root + " has no member's folder",
+          "Copy the files of a member back from its host, without its data, backups and logs.");
+    }
+  }
+
+  static CommandFailure failure(String cause, String remedy) {
+    return new CommandFailure(ExitCodes.FAILED, cause, remedy);
+  }
+
+  Path root() {
+    return root;
+  }
+
+  FolderChange change() {
+    return change;
+  }
+
+  /** Prints a step of the plan, before it takes effect. */
+  void plan(String step) {
+    command.getOut().println("- " + step);
+    command.getOut().flush();
+  }
+
+  void warn(String text) {
+    command.getErr().println("holdfast: warning: " + text);
+    command.getErr().flush();
+  }
+
+  List<MemberFolder> members() {
+    return List.copyOf(members.values());
+  }
+
+  Optional<MemberFolder> member(String name) {
+    return Optional.ofNullable(members.get(name));
+  }
+
+  /** Writes a member's folder with another one's settings, in place of any of the same name. */
+  MemberFolder create(PlannedMember planned, List<String> peerUrls, MemberFolder model)
+      throws IOException {
+    String name = planned.name();
+    Map<Path, byte[]> template = model.template();
+    FolderCertificates certificates = new FolderCertificates(this);
+    List<FolderCertificates.Side> issued = certificates.managedSides(model);
+    if (members.containsKey(name)) {
+      retire(name);
+    } else if (change.exists(Path.of(name))) {
+      throw failure(
+          root.resolve(name) + " already exists", "Move it away, or choose another name.");
+    }
+    plan("Write the folder " + name + ", with the settings of " + model.name() + ".");
+    for (Map.Entry<Path, byte[]> file : template.entrySet()) {
+      Path staged = change.stage(Path.of(name).resolve(file.getKey()));
+      PlatformFiles.createPrivateFile(staged);
+      Files.write(staged, file.getValue());
+    }
+    MemberFolder member = new MemberFolder(change, name);
+    member.set("force-new-cluster", "");
+    if (!member.setting("name").equals(name) || !member.isAt(planned)) {
+      relocate(member, planned, peerUrls);
+    }
+    certificates.issueFirst(member, issued);
+    members.put(name, member);
+    return member;
+  }
+
+  private static void relocate(MemberFolder member, PlannedMember planned, List<String> peerUrls)
+      throws IOException {
+    member.set("name", planned.name());
+    member.set("listen-client-urls", planned.listening(planned.clientUrl()).toString());
+    member.set("advertise-client-urls", planned.clientUrl().toString());
+    member.set("listen-peer-urls", planned.listening(MemberUrl.parse(peerUrls.get(0))).toString());
+    member.set("initial-advertise-peer-urls", String.join(",", peerUrls));
+    List<MemberUrl> metrics = member.urls("listen-metrics-urls");
+    if (!metrics.isEmpty()) {
+      MemberUrl old = metrics.get(0);
+      MemberUrl usual = planned.metricsUrl();
+      member.set(
+          "listen-metrics-urls",
+          (old.isWildcard() ? new MemberUrl(old.scheme(), old.host(), usual.port()) : usual)
+              .toString());
+    }
+  }
+
+  void retire(String name) throws IOException {
+    members.remove(name);
+    plan("Move the folder " + name + " to " + change.retire(Path.of(name)) + ".");
+  }
+
+  /** Refuses members that share a name or ports. */
+  static void requireDistinct(List<PlannedMember> all) {
+    for (int i = 0; i < all.size(); i++) {
+      requireDistinct(all.get(i), all.subList(0, i));
+    }
+  }
+
+  static void requireDistinct(PlannedMember member, List<PlannedMember> others) {
+    for (PlannedMember other : others) {
+      if (member.collidesWith(other)) {
+        throw CommandFailure.usage(
+            member.name() + " collides with " + other.name() + " at " + other.clientUrl(),
+            "Each member needs its own name, and three ports of its own on its host.");
+      }
+    }
+  }
+
+  /**
+   * Writes the current members into every file that lists them, and drops an earlier restore.
+   *
+   * @param state the value of {@code initial-cluster-state}
+   * @param learners the members that are no endpoints for administration
+   */
+  void listMembers(String state, Set<String> learners) throws IOException {
+    String list =
+        members().stream()
+            .flatMap(one -> one.peerUrls().stream().map(url -> one.name() + "=" + url))
+            .collect(Collectors.joining(","));
+    for (MemberFolder member : members()) {
+      if (member.setting("discovery-srv").isEmpty()) {
+        member.set("initial-cluster", list);
+      }
+      member.set("initial-cluster-state", state);
+      member.file("initial-restore-file").ifPresent(change::delete);
+      member.set("initial-restore-file", "");
+      member.set("initial-restore-bump-revision", "");
+    }
+    updateScript("env.sh", endpoints(learners), "'\\''", "");
+    updateScript("env.ps1", endpoints(learners), "''", "\uFEFF");
+  }
+
+  String endpoints(Set<String> without) {
+    return members().stream()
+        .filter(one -> !without.contains(one.name()))
+        .map(one -> one.clientUrl().toString())
+        .collect(Collectors.joining(","));
+  }
+
+  /** Also corrects the paths, in case the folder has moved. */
+  private void updateScript(
+      String name, String endpoints, String escapedQuote, String byteOrderMark) throws IOException {
+    Path script = Path.of("admin", name);
+    if (!change.exists(script)) {
+      return;
+    }
+    String before = change.read(script);
+    String text =
+        before.replaceAll(
+            "(?m)^((?:export |\\$env:)HOLDFAST_ENDPOINTS\\h*=).*",
+            "$1" + Matcher.quoteReplacement("'" + endpoints + "'"));
+    for (Path file : List.of(CLIENT_TRUST, PASSWORD)) {
+      text =
+          text.replaceAll(
+              "(?m)='.*admin[/\\\\]" + Pattern.quote(file.getFileName().toString()) + "'$",
+              Matcher.quoteReplacement(
+                  "='" + root.resolve(file).toString().replace("'", escapedQuote) + "'"));
+    }
+    if (!text.equals(before)) {
+      change.write(script, byteOrderMark + text);
+    }
+  }
+}

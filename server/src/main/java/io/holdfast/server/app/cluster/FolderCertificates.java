@@ -1,0 +1,196 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.pem.Identity;
+import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.pem.PemFile;
+import io.holdfast.server.tls.DevelopmentCa;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+
+/** The members' certificates. Those from a CA of the operator's own are left alone. */
+final class FolderCertificates {
+  static final int DAYS = 365;
+  private static final Duration EXPIRES_SOON = Duration.ofDays(30);
+  private static final int HANDSHAKE_MILLIS_MAX = 10_000;
+
+  /** The client port and the peer port have a CA each. */
+  enum Side {
+    SERVER("server", "", "advertise-client-urls"),
+    PEER("peer", "peer-", "initial-advertise-peer-urls");
+
+    private final String word;
+    private final String prefix;
+    private final String urls;
+
+    Side(String word, String prefix, String urls) {
+      this.word = word;
+      this.prefix = prefix;
+      this.urls = urls;
+    }
+
+    Path caIn(Path directory, String file) {
+      return directory.resolve(word).resolve(file);
+    }
+  }
+
+  static final Path CAS = Path.of("ca");
+
+  private final ClusterFolder folder;
+  private final FolderChange change;
+
+  FolderCertificates(ClusterFolder folder) {
+    this.folder = folder;
+    this.change = folder.change();
+  }
+
+  List<X509Certificate> read(Path file) {
+    return new PemFile("certificate", change.current(file)).certificates();
+  }
+
+  private Optional<X509Certificate> certificate(MemberFolder member, Side side) {
+    return member
+        .file(side.prefix + "cert-file")
+        .filter(change::exists)
+        .map(file -> read(file).get(0));
+  }
+
+  /** A certificate from any CA that Holdfast made counts, so that a renewal repairs a wrong one. */
+  List<Side> managedSides(MemberFolder member) {
+    return Stream.of(Side.values())
+        .filter(side -> member.file(side.prefix + "key-file").isPresent())
+        .filter(
+            side -> certificate(member, side).filter(DevelopmentCa::hasGeneratedIssuer).isPresent())
+        .toList();
+  }
+
+  /** Returns the files with the CAs that the other end trusts. */
+  List<Path> trustFiles(Side side) {
+    return side == Side.SERVER
+        ? List.of(ClusterFolder.CLIENT_TRUST)
+        : folder.members().stream()
+            .flatMap(one -> one.file("peer-trusted-ca-file").stream())
+            .toList();
+  }
+
+  void renew(int days) throws IOException {
+    folder.plan("Issue new certificates to the members, valid for " + days + " days.");
+    for (MemberFolder member : folder.members()) {
+      issue(member, managedSides(member), days);
+    }
+    for (Side side : Side.values()) {
+      Path ca = side.caIn(CAS, "ca.pem");
+      if (change.exists(ca) && expiresWithin(read(ca).get(0), Duration.ofDays(days))) {
+        folder.warn(
+            ca + " expires before these certificates: see `holdfast cluster rotate-ca --help`");
+      }
+    }
+  }
+
+  /** A host may have been renewed by hand, and must not get an expired certificate back. */
+  void renewExpiring() throws IOException {
+    for (MemberFolder member : folder.members()) {
+      for (Side side : managedSides(member)) {
+        if (expiresWithin(certificate(member, side).orElseThrow(), EXPIRES_SOON)) {
+          folder.plan(
+              "Renew the "
+                  + side.word
+                  + " certificate of "
+                  + member.name()
+                  + ", which has less than 30 days left.");
+          issue(member, side, DAYS);
+        }
+      }
+    }
+  }
+
+  private static boolean expiresWithin(X509Certificate certificate, Duration time) {
+    return certificate.getNotAfter().toInstant().isBefore(Instant.now().plus(time));
+  }
+
+  void issueFirst(MemberFolder member, List<Side> sides) throws IOException {
+    issue(member, sides, DAYS);
+  }
+
+  private void issue(MemberFolder member, List<Side> sides, int days) throws IOException {
+    for (Side side : Side.values()) {
+      if (sides.contains(side)) {
+        issue(member, side, days);
+      } else {
+        folder.warn(
+            "the "
+                + side.prefix
+                + "cert-file of "
+                + member.name()
+                + " is not from this folder's CA: provide and renew it yourself");
+      }
+    }
+  }
+
+  private void issue(MemberFolder member, Side side, int days) throws IOException {
+    Path certificate = change.current(side.caIn(CAS, "ca.pem"));
+    Identity ca =
+        Identity.read(new KeyFiles(certificate, change.current(side.caIn(CAS, "ca.key"))));
+    for (Path trusted : trustFiles(side)) {
+      if (!ca.isSignedByOneOf(change.current(trusted))) {
+        throw ClusterFolder.failure(
+            trusted
+                + " does not contain the CA "
+                + certificate
+                + ", so its certificates would be rejected",
+            "Put the ca.pem and ca.key that the cluster uses there.");
+      }
+    }
+    Set<String> hosts = new LinkedHashSet<>();
+    member.urls(side.urls).stream()
+        .filter(url -> !url.isUnixSocket())
+        .forEach(url -> hosts.add(url.host()));
+    certificate(member, side).ifPresent(old -> hosts.addAll(DevelopmentCa.hostsOf(old)));
+    KeyFiles files =
+        new KeyFiles(
+            change.stage(member.file(side.prefix + "cert-file").orElseThrow()),
+            change.stage(member.file(side.prefix + "key-file").orElseThrow()));
+    DevelopmentCa.in(certificate.getParent())
+        .issueToMember(files, member.name(), List.copyOf(hosts), days);
+  }
+
+  /** Whether the member's client port presents the certificate that is in its folder. */
+  boolean isInstalled(MemberFolder member) throws IOException {
+    return certificate(member, Side.SERVER).equals(Optional.of(presented(member)));
+  }
+
+  /** Whether a member of this cluster accepts connections at the member's address. */
+  boolean isRunning(MemberFolder member) {
+    try {
+      presented(member);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
+  private X509Certificate presented(MemberFolder member) throws IOException {
+    MemberUrl url = member.clientUrl();
+    PemFile trusted = new PemFile("CA certificate", change.current(ClusterFolder.CLIENT_TRUST));
+    try (SSLSocket socket =
+        (SSLSocket) trusted.trustingContext().getSocketFactory().createSocket()) {
+      socket.connect(new InetSocketAddress(url.host(), url.port()), HANDSHAKE_MILLIS_MAX);
+      socket.setSoTimeout(HANDSHAKE_MILLIS_MAX);
+      socket.startHandshake();
+      return (X509Certificate) socket.getSession().getPeerCertificates()[0];
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.server.cli.admin.EncryptionCommand;
+import io.holdfast.server.crypto.KeyRing;
+import io.holdfast.server.crypto.KeySource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The encryption keys in all key files of the folder. No change ever drops one. */
+final class FolderKeys {
+  private static final Path ADMIN = Path.of("admin", "encryption-keys");
+
+  private final ClusterFolder folder;
+  private final List<Path> files = new ArrayList<>(List.of(ADMIN));
+  private final List<String> lines = new ArrayList<>();
+
+  FolderKeys(ClusterFolder folder) throws IOException {
+    this.folder = folder;
+    folder.members().forEach(member -> member.file("encryption-key-file").ifPresent(files::add));
+    for (Path file : files) {
+      if (folder.change().exists(file)) {
+        // This names the file and the line of an invalid key.
+        KeyRing.open(new KeySource.KeyFile(folder.change().current(file)));
+        folder
+            .change()
+            .read(file)
+            .lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty() && !lines.contains(line))
+            .forEachOrdered(lines::add);
+      }
+    }
+  }
+
+  /** Whether every member reads its keys from its folder, and not from a vault or another path. */
+  boolean areManaged() {
+    return files.size() > folder.members().size();
+  }
+
+  /** Returns nothing for a comment. */
+  private static Optional<String> id(String line) {
+    return line.startsWith("#")
+        ? Optional.empty()
+        : KeyRing.open(() -> line.getBytes(StandardCharsets.UTF_8)).first();
+  }
+
+  private List<String> ids() {
+    return lines.stream().flatMap(line -> id(line).stream()).toList();
+  }
+
+  /** Returns the first key, if the cluster has yet to use it. */
+  private Optional<String> pending(Set<String> used) {
+    return ids().stream().findFirst().filter(first -> !used.contains(first));
+  }
+
+  /**
+   * Gives every file all keys, with the current or a pending one first.
+   *
+   * @param user what needs the keys, for the message
+   */
+  void require(String user, Set<String> used, String current) throws IOException {
+    Set<String> missing = new TreeSet<>(used);
+    ids().forEach(missing::remove);
+    if (!missing.isEmpty()) {
+      throw ClusterFolder.failure(
+          user + " needs encryption keys that the folder lacks: " + String.join(", ", missing),
+          "Append the lines of a member's key file, from its host, to "
+              + folder.root().resolve(ADMIN)
+              + ", and run the command again.");
+    }
+    if (pending(used).isEmpty() && ids().indexOf(current) > 0) {
+      lines.sort(Comparator.comparing(line -> !id(line).equals(Optional.of(current))));
+    }
+    write();
+  }
+
+  void rotate(Set<String> used) throws IOException {
+    if (!areManaged()) {
+      throw ClusterFolder.failure(
+          "not all members read their encryption keys from this folder",
+          "Add a key where they read them, and run `holdfast encryption change-key`.");
+    }
+    if (pending(used).isPresent()) {
+      folder.plan(
+          "Keep the new encryption key " + ids().get(0) + ", which the cluster does not use yet.");
+      return;
+    }
+    lines.add(0, EncryptionCommand.generateKey());
+    folder.plan(
+        "Add the encryption key " + ids().get(0) + " to all key files, and keep the earlier keys.");
+    write();
+  }
+
+  private void write() throws IOException {
+    if (!lines.isEmpty()) {
+      for (Path file : files) {
+        folder.change().write(file, String.join("\n", lines) + "\n");
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.server.backupfile.BackupStatus;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.certificate.PlannedMember;
+import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.input.NamedUrls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Prepares the folders so that each member restores the same backup at its next start. */
+final class FolderRestore {
+  private static final long BUMP = 1_000_000_000;
+
+  /** A second restore must go beyond the revisions that clients have seen since the first. */
+  private static final Path LAST_REVISION = Path.of("admin", "restored-revision");
+
+  private final ClusterFolder folder;
+  private final FolderChange change;
+
+  FolderRestore(ClusterFolder folder) {
+    this.folder = folder;
+    this.change = folder.change();
+  }
+
+  /**
+   * Verifies the backup and its keys before anything else.
+   *
+   * @param wanted the members of the new cluster; empty for the current ones
+   */
+  void prepare(Path backup, List<PlannedMember> wanted, boolean dryRun) throws IOException {
+    BackupStatus status = verify(backup);
+    FolderCertificates certificates = new FolderCertificates(folder);
+    for (MemberFolder member : folder.members()) {
+      if (!dryRun && certificates.isRunning(member)) {
+        throw ClusterFolder.failure(
+            "the backup is usable, but " + member.name() + " is still running",
+            "Stop all members, or applications would see two clusters.");
+      }
+    }
+    if (wanted.isEmpty()) {
+      requireAllFolders();
+    } else {
+      moveTo(wanted);
+    }
+    folder.listMembers("new", Set.of());
+    certificates.renewExpiring();
+    long revision = status.hashKv().hashRevision();
+    long restored = Math.max(revision, lastRevision()) + BUMP;
+    String token = UUID.randomUUID().toString();
+    // With this name, no partial copy can pair the token with another backup.
+    String file = "restore-" + token + ".db";
+    for (MemberFolder member : folder.members()) {
+      folder.plan(
+          "Let "
+              + member.name()
+              + " at "
+              + member.clientUrl()
+              + " restore it at its next start, as revision "
+              + restored
+              + ".");
+      if (!dryRun) {
+        change.copy(backup, Path.of(member.name(), file));
+      }
+      member.set("force-new-cluster", "");
+      member.set("initial-cluster-token", token);
+      member.set("initial-restore-file", "${config-dir}/" + file);
+      member.set("initial-restore-bump-revision", Long.toString(restored - revision));
+    }
+    change.write(LAST_REVISION, restored + "\n");
+  }
+
+  private BackupStatus verify(Path backup) throws IOException {
+    if (!Files.isRegularFile(backup)) {
+      throw CommandFailure.usage(
+          backup + " is not a file",
+          "Name a backup, such as the newest one from a member's backups folder.");
+    }
+    BackupStatus status;
+    try {
+      status = BackupStatus.of(new RealDisk(), backup, bytes -> {});
+    } catch (IOException e) {
+      throw ClusterFolder.failure(
+          "cannot use " + backup + ": " + e.getMessage(), "Choose another backup.");
+    }
+    new FolderKeys(folder)
+        .require(
+            backup.toString(), status.encryptionKeys().ids(), status.encryptionKeys().current());
+    long created = status.contents().about().createdAtMillis();
+    folder.plan(
+        "Use "
+            + backup
+            + (created == 0 ? "" : " of " + Instant.ofEpochMilli(created))
+            + ", with "
+            + status.keyCount()
+            + " keys at revision "
+            + status.hashKv().hashRevision()
+            + ". It is intact, and the folder has its encryption keys.");
+    return status;
+  }
+
+  private void requireAllFolders() {
+    for (MemberFolder member : folder.members()) {
+      String listed = member.setting("initial-cluster");
+      for (String name : listed.isEmpty() ? Set.<String>of() : NamedUrls.parse(listed).keySet()) {
+        if (folder.member(name).isEmpty()) {
+          throw ClusterFolder.failure(
+              "the member " + name + " has no folder",
+              "Name all members of the restored cluster after the backup.");
+        }
+      }
+    }
+  }
+
+  private void moveTo(List<PlannedMember> wanted) throws IOException {
+    ClusterFolder.requireDistinct(wanted);
+    for (PlannedMember planned : wanted) {
+      Optional<MemberFolder> old = folder.member(planned.name());
+      if (old.filter(files -> files.isAt(planned)).isEmpty()) {
+        folder.create(
+            planned, List.of(planned.peerUrl().toString()), old.orElse(folder.members().get(0)));
+      }
+    }
+    for (MemberFolder member : folder.members()) {
+      if (wanted.stream().noneMatch(member::isAt)) {
+        folder.retire(member.name());
+      }
+    }
+  }
+
+  private long lastRevision() throws IOException {
+    try {
+      return change.exists(LAST_REVISION) ? Long.parseLong(change.read(LAST_REVISION).strip()) : 0;
+    } catch (NumberFormatException e) {
+      throw ClusterFolder.failure(
+          LAST_REVISION + " does not contain a number",
+          "Write the highest revision that clients have seen into it.");
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.holdfast.server.crypto;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The IDs of the encryption keys that a saved state needs, collected from its records. */
+public final class RequiredKeys {
+  private final SortedSet<String> ids = new TreeSet<>();
+  private String current = "";
+
+  /** Takes any record of the state. */
+  public void learn(String bucket, byte[] key, byte[] value) {
+    if (!bucket.equals(EncryptionBook.BUCKET) || key.length == 0) {
+      return;
+    }
+    if (key[0] == EncryptionBook.KEY_ID) {
+      ids.add(new String(key, 1, key.length - 1, StandardCharsets.UTF_8));
+    } else if (Arrays.equals(key, EncryptionBook.CURRENT)) {
+      current = new String(value, StandardCharsets.UTF_8);
+    }
+  }
+
+  public SortedSet<String> ids() {
+    return Collections.unmodifiableSortedSet(ids);
+  }
+
+  /** Returns the key for new values, or an empty text if there is none. */
+  public String current() {
+    return current;
+  }
+}
