@@ -13,10 +13,23 @@ public final class TestStoreResolver implements ParameterResolver {
   /** Called by JUnit. */
   public TestStoreResolver() {}
 
-  /** Matches the type by name, because under Quarkus the test may have another class loader. */
+  /**
+   * Matches the type by name, because under Quarkus the test may have another class loader. Each
+   * loader may then register a resolver, of which only the first responds.
+   */
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType().getName().equals(TestStore.class.getName());
+    return parameter.getParameter().getType().getName().equals(TestStore.class.getName())
+        && isFirst(context);
+  }
+
+  private boolean isFirst(ExtensionContext context) {
+    ExtensionContext.Store store =
+        context.getStore(ExtensionContext.Namespace.create(TestStoreResolver.class.getName()));
+    if (store.get(context.getUniqueId()) == null) {
+      store.put(context.getUniqueId(), this);
+    }
+    return equals(store.get(context.getUniqueId()));
   }
 
   @Override
