@@ -28,6 +28,7 @@
     <module>config-core</module>
     <module>config-source</module>
     <module>spring-boot-starter</module>
+    <module>adapters</module>
     <module>common</module>
     <module>raft</module>
     <module>store</module>
@@ -92,6 +93,9 @@
     <spring-boot.version>4.0.11</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
+    <shedlock.version>7.9.0</shedlock.version>
+    <openfeature.version>1.22.0</openfeature.version>
+    <json-logic.version>1.1.0</json-logic.version>
     <hikaricp.version>6.3.3</hikaricp.version>
 
     <weld.version>6.0.4.Final</weld.version>

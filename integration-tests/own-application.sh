@@ -100,7 +100,7 @@ if [ -n "$deployed" ]; then
   tar -xzf "$work"/*.tar.gz -C "$work"
   holdfast=$work/holdfast-$version/holdfast
 else
-  (cd "$root" && ./mvnw -B -ntp -q install -DskipTests "${repository[@]}" -pl bom,config-source,spring-boot-starter,coordination,jdbc,testing,quarkus/runtime,quarkus/deployment -am)
+  (cd "$root" && ./mvnw -B -ntp -q install -DskipTests "${repository[@]}" -pl bom,config-source,spring-boot-starter,coordination,jdbc,testing,quarkus/runtime,quarkus/deployment,adapters -am)
 fi
 "$holdfast" server --version >/dev/null # builds it
 store=$(free_port) peer=$(free_port)

@@ -27,6 +27,8 @@
     <module>schema-verdicts</module>
     <module>logs</module>
     <module>adapters</module>
+    <module>guides/quarkus</module>
+    <module>guides/spring</module>
     <module>rollouts</module>
     <module>journey</module>
     <module>spring/kotlin</module>

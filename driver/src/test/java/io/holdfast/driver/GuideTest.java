@@ -36,7 +36,10 @@ class GuideTest {
           "java/driver-administration.md",
           "java/jdbc.md");
   private static final Pattern EXAMPLE =
-      Pattern.compile("(?:<!-- example: (\\w+)#(\\w+) -->\n)?```java\n(.*?)```", Pattern.DOTALL);
+      // ExcerptsTest checks the blocks that name a source file.
+      Pattern.compile(
+          "(?:<!-- example: (\\w+)#(\\w+) -->\n)?(?<!\\.java -->\n)```java\n(.*?)```",
+          Pattern.DOTALL);
 
   @TestFactory
   List<DynamicTest> everyExampleIsRunByATest() throws IOException {

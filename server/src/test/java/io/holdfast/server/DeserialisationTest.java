@@ -60,6 +60,12 @@ class DeserialisationTest {
   void theLibrariesDeserialiseNothingEither() throws IOException {
     for (String module :
         List.of(
+            "adapters/common",
+            "adapters/openfeature",
+            "adapters/quarkus-scheduler",
+            "adapters/shedlock",
+            "adapters/spring-cloud-discovery",
+            "adapters/stork",
             "api",
             "driver",
             "driver-cdi",

@@ -29,13 +29,23 @@ class ModuleDiagramTest {
   @Test
   void theArrowsAreTheDependenciesOfThePoms() throws Exception {
     for (String module : inPom(".", "/*/*[name()='modules']/*")) {
-      if (!module.matches("integration-tests|quarkus/.*")) {
+      if (!module.matches("adapters|integration-tests|quarkus/.*")) {
         assertEquals(
             namesInDiagram(module + " --> (.*)"),
             inPom(module, DEPENDENCIES + "[starts-with(., 'holdfast-')]"),
             module);
       }
     }
+  }
+
+  @Test
+  void theAdaptersShareOneArrowAndDoNotDependOnEachOther() throws Exception {
+    Set<String> used = new HashSet<>();
+    for (String module : inPom("adapters", "/*/*[name()='modules']/*")) {
+      used.addAll(inPom("adapters/" + module, DEPENDENCIES + "[starts-with(., 'holdfast-')]"));
+    }
+    used.remove("adapter-common");
+    assertEquals(namesInDiagram("adapters --> (.*)"), used);
   }
 
   @Test

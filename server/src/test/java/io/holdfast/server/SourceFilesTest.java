@@ -42,6 +42,12 @@ class SourceFilesTest {
   private static final String SERVER = Path.of("java", "io", "holdfast", "server").toString();
   static final List<Path> SOURCES =
       Stream.of(
+              "adapters/common",
+              "adapters/openfeature",
+              "adapters/quarkus-scheduler",
+              "adapters/shedlock",
+              "adapters/spring-cloud-discovery",
+              "adapters/stork",
               "api",
               "common",
               "raft",

@@ -1,0 +1,69 @@
+package io.holdfast.adapters.internal;
+
+import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.driver.discovery.Registration;
+import io.holdfast.driver.discovery.ServiceInstance;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Lists this instance under its application's name while it is ready. Thread-safe. */
+public final class SelfRegistration {
+  private static final System.Logger LOG = System.getLogger(SelfRegistration.class.getName());
+
+  private final Coordination coordination;
+  private final ServiceInstance instance;
+  private Optional<Registration> registration = Optional.empty();
+  private Optional<Long> leftNanos = Optional.empty();
+  private boolean stopped;
+
+  public SelfRegistration(Coordination coordination, ServiceInstance instance) {
+    this.coordination = coordination;
+    this.instance = instance;
+    if (coordination.isReadOnly()) {
+      stopped = true;
+      LOG.log(
+          System.Logger.Level.INFO,
+          "this instance is not registered, because holdfast.config.in-dev-mode is read-only");
+    }
+  }
+
+  /** Registers in the background, or deregisters and waits for the store. */
+  public synchronized void setReady(boolean ready) {
+    if (stopped || ready == registration.isPresent()) {
+      return;
+    }
+    String service = coordination.application();
+    LOG.log(
+        System.Logger.Level.INFO,
+        (ready ? "registering " : "deregistering ")
+            + instance.address()
+            + ":"
+            + instance.port()
+            + " as an instance of "
+            + service);
+    if (ready) {
+      registration = Optional.of(coordination.services().register(service, instance));
+    } else {
+      registration.orElseThrow().close();
+      registration = Optional.empty();
+      leftNanos = Optional.of(System.nanoTime());
+    }
+  }
+
+  /** Deregisters permanently, and waits until callers have had {@code delay} to notice it. */
+  public void stop(Duration delay) {
+    long remainingNanos;
+    synchronized (this) {
+      setReady(false);
+      stopped = true;
+      remainingNanos =
+          leftNanos.map(left -> delay.toNanos() - (System.nanoTime() - left)).orElse(0L);
+    }
+    try {
+      TimeUnit.NANOSECONDS.sleep(remainingNanos);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The logic that the adapters for Quarkus and Spring share. It is not public API. */
+package io.holdfast.adapters.internal;

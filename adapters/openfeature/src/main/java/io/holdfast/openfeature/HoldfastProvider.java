@@ -1,0 +1,172 @@
+package io.holdfast.openfeature;
+
+import dev.openfeature.sdk.ErrorCode;
+import dev.openfeature.sdk.EvaluationContext;
+import dev.openfeature.sdk.FeatureProvider;
+import dev.openfeature.sdk.Metadata;
+import dev.openfeature.sdk.ProviderEvaluation;
+import dev.openfeature.sdk.Reason;
+import dev.openfeature.sdk.Value;
+import io.github.jamsesso.jsonlogic.evaluator.JsonLogicEvaluationException;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Evaluates feature flags from the application's configuration, in memory. Thread-safe.
+ *
+ * <p>The flag {@code x} is the one of that name in the {@link FlagDefinitions}, or else the
+ * property {@code features.x}. In CDI and Spring Boot this is a bean, which takes the definitions
+ * from the property {@code flagd}.
+ */
+public final class HoldfastProvider implements FeatureProvider {
+  private static final String PREFIX = "features.";
+
+  private final Supplier<FlagDefinitions> definitions;
+  private final Function<String, Optional<String>> properties;
+
+  /**
+   * Creates a provider. Each evaluation asks its sources again.
+   *
+   * @param definitions returns the current definitions; if it throws an {@link
+   *     IllegalArgumentException}, the evaluation has the error {@code PARSE_ERROR}
+   * @param properties returns the current value of a property
+   */
+  public HoldfastProvider(
+      Supplier<FlagDefinitions> definitions, Function<String, Optional<String>> properties) {
+    this.definitions = Objects.requireNonNull(definitions, "definitions");
+    this.properties = Objects.requireNonNull(properties, "properties");
+  }
+
+  @Override
+  public Metadata getMetadata() {
+    return () -> "Holdfast";
+  }
+
+  @Override
+  public ProviderEvaluation<Boolean> getBooleanEvaluation(
+      String key, Boolean fallback, EvaluationContext context) {
+    return evaluate(key, Boolean.class, fallback, context);
+  }
+
+  @Override
+  public ProviderEvaluation<String> getStringEvaluation(
+      String key, String fallback, EvaluationContext context) {
+    return evaluate(key, String.class, fallback, context);
+  }
+
+  @Override
+  public ProviderEvaluation<Integer> getIntegerEvaluation(
+      String key, Integer fallback, EvaluationContext context) {
+    return evaluate(key, Integer.class, fallback, context);
+  }
+
+  @Override
+  public ProviderEvaluation<Double> getDoubleEvaluation(
+      String key, Double fallback, EvaluationContext context) {
+    return evaluate(key, Double.class, fallback, context);
+  }
+
+  @Override
+  public ProviderEvaluation<Value> getObjectEvaluation(
+      String key, Value fallback, EvaluationContext context) {
+    return evaluate(key, Value.class, fallback, context);
+  }
+
+  private <T> ProviderEvaluation<T> evaluate(
+      String key, Class<T> type, T fallback, EvaluationContext context) {
+    ProviderEvaluation<T> result = ProviderEvaluation.<T>builder().value(fallback).build();
+    try {
+      Optional<FlagDefinitions.Flag> flag = definitions.get().find(key);
+      if (flag.isPresent()) {
+        selectVariant(key, flag.get(), context, type, result);
+      } else {
+        readProperty(PREFIX + key, type, result);
+      }
+    } catch (IllegalArgumentException invalid) {
+      fail(result, ErrorCode.PARSE_ERROR, invalid.getMessage());
+    } catch (JsonLogicEvaluationException invalid) {
+      fail(result, ErrorCode.GENERAL, "the targeting rule failed: " + invalid.getMessage());
+    }
+    return result;
+  }
+
+  private static <T> void selectVariant(
+      String key,
+      FlagDefinitions.Flag flag,
+      EvaluationContext context,
+      Class<T> type,
+      ProviderEvaluation<T> result)
+      throws JsonLogicEvaluationException {
+    result.setFlagMetadata(flag.metadata());
+    if (!flag.enabled()) {
+      result.setReason(Reason.DISABLED.name());
+      return;
+    }
+    Optional<String> variant = flag.defaultVariant();
+    Reason reason = Reason.STATIC;
+    if (flag.targeting().isPresent()) {
+      Optional<String> targeted = Targeting.variant(flag.targeting().get(), key, context);
+      reason = targeted.isPresent() ? Reason.TARGETING_MATCH : Reason.DEFAULT;
+      variant = targeted.or(flag::defaultVariant);
+    }
+    if (variant.isEmpty()) {
+      result.setReason(Reason.DEFAULT.name());
+    } else if (flag.variants().containsKey(variant.get())) {
+      result.setVariant(variant.get());
+      convert(flag.variants().get(variant.get()), type, reason, result);
+    } else {
+      fail(result, ErrorCode.GENERAL, "targeting must return one of " + flag.variants().keySet());
+    }
+  }
+
+  private <T> void readProperty(String name, Class<T> type, ProviderEvaluation<T> result) {
+    String text = properties.apply(name).orElse("");
+    if (text.isEmpty()) {
+      fail(result, ErrorCode.FLAG_NOT_FOUND, "the flag has no definition and no property " + name);
+    } else if (type == String.class) {
+      convert(text, type, Reason.STATIC, result);
+    } else {
+      convert(type == Boolean.class ? truth(text) : Json.parse(text), type, Reason.STATIC, result);
+    }
+  }
+
+  /**
+   * Accepts the words that both MicroProfile Config and Spring do. Returns other text unchanged.
+   */
+  private static Object truth(String text) {
+    return switch (text.strip().toLowerCase(Locale.ROOT)) {
+      case "true", "on", "yes", "1" -> true;
+      case "false", "off", "no", "0" -> false;
+      default -> text;
+    };
+  }
+
+  private static <T> void convert(
+      Object json, Class<T> type, Reason reason, ProviderEvaluation<T> result) {
+    Object value = json;
+    if (type == Value.class) {
+      value = Value.objectToValue(json);
+    } else if (type == Double.class && json instanceof Integer whole) {
+      value = whole.doubleValue();
+    }
+    if (type.isInstance(value)) {
+      result.setValue(type.cast(value));
+      result.setReason(reason.name());
+    } else {
+      fail(
+          result,
+          ErrorCode.TYPE_MISMATCH,
+          "the flag's value is not of type " + type.getSimpleName());
+    }
+  }
+
+  private static void fail(ProviderEvaluation<?> result, ErrorCode code, String message) {
+    result.setVariant(null);
+    result.setReason(Reason.ERROR.name());
+    result.setErrorCode(code);
+    result.setErrorMessage(message);
+  }
+}

@@ -1,0 +1,181 @@
+package io.holdfast.openfeature;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.openfeature.sdk.ErrorCode;
+import dev.openfeature.sdk.EvaluationContext;
+import dev.openfeature.sdk.ImmutableContext;
+import dev.openfeature.sdk.MutableContext;
+import dev.openfeature.sdk.ProviderEvaluation;
+import dev.openfeature.sdk.Value;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("unit")
+class HoldfastProviderTest {
+  private static final String SWITCH = "'state':'ENABLED','variants':{'true':true,'false':false}";
+
+  private static HoldfastProvider provider(String fields) {
+    String json =
+        "{'metadata':{'team':'a','level':1},'flags':{'f':{"
+            + fields
+            + "}},'$evaluators':{"
+            + "'staff':{'ends_with':[{'var':'email'},'@example.com']},'loop':{'!':{'$ref':'loop'}}}}";
+    FlagDefinitions definitions = FlagDefinitions.valueOf(json.replace("'", "\""));
+    Map<String, String> properties =
+        Map.of(
+            "features.f",
+            "true",
+            "features.fast",
+            "ON",
+            "features.size",
+            "3",
+            "features.box",
+            "{\"depth\":2}",
+            "db.password",
+            "secret");
+    return new HoldfastProvider(
+        () -> definitions, name -> Optional.ofNullable(properties.get(name)));
+  }
+
+  @Test
+  void propertiesBelowThePrefixAreFlags() {
+    HoldfastProvider flags = provider(SWITCH + ",'defaultVariant':'false'");
+    assertFalse(flags.getBooleanEvaluation("f", true, null).getValue());
+    assertTrue(flags.getBooleanEvaluation("fast", false, null).getValue());
+    assertEquals(3, flags.getIntegerEvaluation("size", 0, null).getValue());
+    assertEquals(3.0, flags.getDoubleEvaluation("size", 0.0, null).getValue());
+    assertEquals("3", flags.getStringEvaluation("size", "", null).getValue());
+    assertEquals(
+        Map.of("depth", 2),
+        flags.getObjectEvaluation("box", new Value(), null).getValue().asStructure().asObjectMap());
+    assertEquals(
+        ErrorCode.TYPE_MISMATCH, flags.getBooleanEvaluation("size", true, null).getErrorCode());
+    assertEquals(ErrorCode.PARSE_ERROR, flags.getIntegerEvaluation("fast", 0, null).getErrorCode());
+    assertEquals(
+        ErrorCode.FLAG_NOT_FOUND,
+        flags.getStringEvaluation("db.password", "", null).getErrorCode());
+  }
+
+  @Test
+  void aDisabledFlagReturnsTheCallersDefaultAndItsMetadata() {
+    ProviderEvaluation<Integer> result =
+        provider(
+                "'state':'DISABLED','variants':{'a':1},'defaultVariant':'a','metadata':{'team':'b'}")
+            .getIntegerEvaluation("f", 7, null);
+    assertEquals("7 DISABLED", result.getValue() + " " + result.getReason());
+    assertEquals("b", result.getFlagMetadata().getString("team"));
+    assertEquals(1, result.getFlagMetadata().getInteger("level"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {}                                                       | false STATIC
+          {'$ref':'staff'}                                         | true TARGETING_MATCH
+          {'starts_with':[{'var':'email'},'bo']}                   | false TARGETING_MATCH
+          {'starts_with':[{'var':'id'},'1']}                       | false DEFAULT
+          {'===':[{'cat':[{'var':'id'},{'var':'no'}]},'12345678']} | true TARGETING_MATCH
+          {'>':[{'var':'$flagd.timestamp'},1700000000]}            | true TARGETING_MATCH
+          {'sem_ver':['v1.10','>','1.9.3+build']}                  | true TARGETING_MATCH
+          {'sem_ver':['1.0.0-rc.9','<','1.0.0-rc.10']}             | true TARGETING_MATCH
+          {'sem_ver':['1.0.0-rc','>=',1]}                          | false TARGETING_MATCH
+          {'sem_ver':['1.2.0','~','1.3.0']}                        | false TARGETING_MATCH
+          {'sem_ver':['latest','=','1']}                           | false DEFAULT
+          {'fractional':[['true',1]]}                              | false DEFAULT
+          {'fractional':[{'var':'id'},['false',0],['true']]}       | true TARGETING_MATCH
+          {'var':'email'}                                          | null ERROR
+          {'==':[1]}                                               | null ERROR
+          """)
+  void aRuleSelectsTheVariant(String rule, String expected) {
+    EvaluationContext anonymous =
+        new MutableContext().add("email", "al@example.com").add("id", 12345678);
+    ProviderEvaluation<Boolean> result =
+        provider(SWITCH + ",'defaultVariant':'false','targeting':" + rule)
+            .getBooleanEvaluation("f", false, anonymous);
+    assertEquals(expected, result.getVariant() + " " + result.getReason());
+  }
+
+  private static Set<Integer> usersAt(int percent) {
+    HoldfastProvider flags =
+        provider(
+            SWITCH
+                + ",'targeting':{'fractional':[['true',"
+                + percent
+                + "],['false',"
+                + (100 - percent)
+                + "]]}");
+    return IntStream.range(0, 10_000)
+        .filter(
+            user ->
+                flags.getBooleanEvaluation("f", false, new ImmutableContext("u" + user)).getValue())
+        .boxed()
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void raisingAPercentageKeepsItsUsers() {
+    // The exact number, because another hash would move the users of existing flags.
+    assertEquals(963, usersAt(10).size());
+    assertTrue(usersAt(25).containsAll(usersAt(10)));
+    assertEquals(10_000, usersAt(100).size());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          @,                                            | malformed JSON at line 1
+          @,'state':'DISABLED'                          | duplicate name
+          'state':'on'                                  | invalid flag f: state must be
+          'state':'ENABLED','variants':{'a':1,'b':'1'}  | the same type
+          @,'defaultVariant':'on'                       | defaultVariant must be
+          @,'targetting':{}                             | unknown field targetting
+          @,'targeting':{'log':1}                       | unknown operator log
+          @,'targeting':{'!':1,'!!':1}                  | exactly one operator
+          @,'targeting':{'$ref':'stuff'}                | must name one of
+          @,'targeting':{'$ref':'loop'}                 | circular
+          @,'targeting':{'if':[1,'true','flase']}       | targeting must return
+          @,'targeting':{'fractional':[['on',1]]}       | targeting must return
+          @,'targeting':{'fractional':[['true',0.1]]}   | whole number
+          @,'targeting':{'fractional':[['true','10%']]} | whole number
+          @,'targeting':{'fractional':[]}               | whole number
+          """)
+  void anInvalidDefinitionIsRejectedWithItsReason(String fields, String reason) {
+    assertRejected(reason, () -> provider(fields.replace("@", SWITCH)));
+  }
+
+  @Test
+  void nestingAndExpansionAreBounded() {
+    assertRejected("nesting", () -> FlagDefinitions.valueOf("[".repeat(100_000)));
+    Map<String, Object> doubling = new HashMap<>(Map.of("r40", true));
+    for (int i = 0; i < 40; i++) {
+      Object next = Map.of("$ref", "r" + (i + 1));
+      doubling.put("r" + i, List.of(next, next));
+    }
+    assertRejected("expand", () -> new RuleParser(doubling).parse(Map.of("$ref", "r0")));
+  }
+
+  private static void assertRejected(String reason, Executable parsing) {
+    String message = assertThrows(IllegalArgumentException.class, parsing).getMessage();
+    assertTrue(message.contains(reason), message);
+  }
+}

@@ -1,0 +1,2 @@
+/** The code of the guides, in one application. */
+package io.holdfast.guides.quarkus;

@@ -1,0 +1,246 @@
+package io.holdfast.guides.quarkus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Permission;
+import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.harness.Authority;
+import io.holdfast.harness.Await;
+import io.holdfast.harness.Cluster;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.JavaProcess;
+import io.holdfast.harness.Ports;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The guides for jobs, discovery, flags and gRPC, on two instances. The last step stops an instance
+ * and the store.
+ */
+@Tag("process")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class QuarkusGuidesIT {
+  private static final String PASSWORD = "only-for-this-test";
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final List<Integer> PORTS = Ports.free(2);
+  private static final int TLS_PORT = PORTS.get(0);
+  private static final int HTTP_PORT = PORTS.get(1);
+
+  @TempDir static Path folder;
+  private static Cluster cluster;
+  private static Connection store;
+  private static Coordination coordination;
+  private static JavaProcess leaving;
+  private static JavaProcess staying;
+
+  @BeforeAll
+  static void start() throws IOException {
+    Authority.Identity server = new Authority(folder).issue("server", "DNS:localhost");
+    cluster =
+        new Cluster.Plan(Flavor.HOLDFAST, 1, folder)
+            .flags("--cert-file=" + server.certificate(), "--key-file=" + server.key())
+            .moreClientUrls(index -> List.of("https://127.0.0.1:" + TLS_PORT))
+            .start();
+    String address = cluster.endpoints() + "?requestTimeout=1m";
+    try (Connection anonymous = Drivers.connect("etcd://" + address)) {
+      Administration admin = Administration.of(anonymous);
+      for (String name : List.of("root", "reader")) {
+        admin.users().add(name, PASSWORD.toCharArray());
+        admin.roles().add(name);
+        admin.users().grantRole(name, name);
+      }
+      admin.roles().grantPermission("reader", Permission.read(KeyRange.prefix("public/")));
+      admin.users().enableAuthentication();
+    }
+    String url = "etcd://root@" + address;
+    Properties login = new Properties();
+    login.setProperty("password", PASSWORD);
+    store = Drivers.connect(url, login);
+    coordination = Coordination.of(store, "orders", "prod");
+    leaving = instance(url, 0);
+    staying = instance(url, HTTP_PORT);
+    leaving.await("started in");
+    staying.await("started in");
+  }
+
+  private static JavaProcess instance(String url, int port) throws IOException {
+    return new JavaProcess(
+        JavaProcess.OWN_JAVA,
+        folder,
+        List.of(
+            "-Dholdfast.config.url=" + url,
+            "-Dholdfast.config.driver.password=" + PASSWORD,
+            "-Dholdfast.config.startup-timeout=2m",
+            "-Dquarkus.http.port=" + port,
+            "-Dquarkus.grpc.clients.store.port=" + TLS_PORT,
+            "-Dstore.password=" + PASSWORD,
+            "-jar",
+            Path.of("target/quarkus-app/quarkus-run.jar").toAbsolutePath().toString()));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    for (AutoCloseable one : Arrays.asList(leaving, staying, coordination, store, cluster)) {
+      if (one != null) {
+        one.close();
+      }
+    }
+  }
+
+  private static String logs() {
+    return leaving.log() + staying.log();
+  }
+
+  private static void await(BooleanSupplier condition) {
+    Await.until(condition, Duration.ofMinutes(2), QuarkusGuidesIT::logs);
+  }
+
+  private static HttpResponse<String> send(String path) {
+    URI uri = URI.create("http://127.0.0.1:" + HTTP_PORT + path);
+    return HTTP.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        .join();
+  }
+
+  private static String get(String path) {
+    HttpResponse<String> response = send(path);
+    assertTrue(response.statusCode() < 300, QuarkusGuidesIT::logs);
+    return response.body();
+  }
+
+  @Test
+  @Order(1)
+  void aGrpcClientReadsAndWatchesWithItsPermissions() {
+    store.put("public/greeting", "hello");
+    get("/follow?key=public/greeting");
+    store.put("public/greeting", "ahoy");
+    store.delete("public/greeting");
+    Stream.of("hello", "ahoy", "missing")
+        .forEach(value -> staying.await("public/greeting is " + value));
+    assertEquals(500, send("/follow?key=private").statusCode());
+    staying.await("PERMISSION_DENIED");
+  }
+
+  @Test
+  @Order(2)
+  void flagsFollowTheStoreAndInvalidDefinitionsAreRejected() throws IOException {
+    String page =
+        Files.readString(Flavor.launcher().resolveSibling("docs/guides/feature-flags.md"));
+    String definitions = page.replaceFirst("(?s).*?```json\n(.*?)```.*", "$1");
+    BooleanSupplier express = () -> get("/checkout?id=al&email=al@example.com").equals("express");
+    assertFalse(express.getAsBoolean());
+    store.put("config/orders/flagd", definitions);
+    await(express);
+    store.put("config/orders/flagd", definitions.replace("ENABLED", "OFF"));
+    // This instance has never evaluated a flag.
+    leaving.await("invalid flag express-checkout: state must be");
+    await(() -> send("/q/health").body().contains("1 rejected"));
+    assertTrue(express.getAsBoolean());
+    assertFalse(send("/q/health").body().contains("restart required"), QuarkusGuidesIT::logs);
+    store.delete("config/orders/flagd");
+    await(() -> !express.getAsBoolean());
+    store.put("config/orders/features/express-checkout", "true");
+    await(express);
+  }
+
+  @Test
+  @Order(3)
+  void anInstanceIsListedOnceItIsReady() {
+    leaving.await("checking readiness");
+    assertEquals(List.of(), coordination.services().names());
+    store.put("config/orders/open", "true");
+    await(() -> send("/call").statusCode() == 200);
+    await(() -> Stream.of(get("/call"), get("/call")).distinct().count() == 2);
+  }
+
+  @Test
+  @Order(4)
+  void eachTickRunsOnce() {
+    for (String job : List.of("cron", "every")) {
+      await(() -> ticks(job).size() >= 4 && logs().contains("left " + job + " to another"));
+      List<Long> ticks = ticks(job);
+      for (int i = 1; i < ticks.size(); i++) {
+        assertTrue(ticks.get(i) - ticks.get(i - 1) >= 2, job + " ran at " + ticks);
+      }
+    }
+    // A claim that lasted until the next tick would skip a run after the schedule has changed.
+    String[] claim =
+        store
+            .get(coordination.prefix() + "jobs/cron")
+            .orElseThrow()
+            .value()
+            .asUtf8()
+            .split(" ", -1);
+    assertEquals(Instant.parse(claim[0]).plusSeconds(1), Instant.parse(claim[1]));
+  }
+
+  private static List<Long> ticks(String job) {
+    return Pattern.compile("ran " + job + " at (\\d+)\\.")
+        .matcher(logs())
+        .results()
+        .map(found -> Long.valueOf(found.group(1)))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  @Order(5)
+  void aShortenedIntervalDoesNotWaitForTheOldOne() {
+    Instant now = Instant.now();
+    store.put(
+        coordination.prefix() + "jobs/every",
+        now.minusSeconds(2) + " " + now.plusSeconds(86_400) + " daily");
+    await(
+        () ->
+            !store
+                .get(coordination.prefix() + "jobs/every")
+                .orElseThrow()
+                .value()
+                .asUtf8()
+                .endsWith("daily"));
+  }
+
+  @Test
+  @Order(6)
+  void noCallFailsWhenAnInstanceOrTheStoreStops() throws Exception {
+    FutureTask<String> stopped = new FutureTask<>(leaving::stop);
+    new Thread(stopped).start();
+    while (!stopped.isDone()) {
+      get("/call");
+    }
+    assertTrue(stopped.get().contains("deregistering 127.0.0.1:"), QuarkusGuidesIT::logs);
+    cluster.member(0).kill();
+    await(() -> get("/q/health").contains("unreachable"));
+    assertEquals(
+        Set.of(get("/hello")), Stream.of(get("/call"), get("/call")).collect(Collectors.toSet()));
+  }
+}

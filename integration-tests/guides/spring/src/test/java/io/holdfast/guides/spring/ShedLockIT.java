@@ -1,0 +1,165 @@
+package io.holdfast.guides.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.harness.Cluster;
+import io.holdfast.harness.Flavor;
+import io.holdfast.shedlock.HoldfastLockProvider;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+/** ShedLock's own provider tests, and failures of the store. */
+@Tag("process")
+class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
+  private static Cluster cluster;
+  private static Connection store;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    cluster = Cluster.start(Flavor.HOLDFAST, 1, folder);
+    store = Drivers.connect("etcd://" + cluster.endpoints() + "?requestTimeout=1m");
+    // The first write is slow, and must not count against the lock of a test.
+    store.put("warm-up", "");
+  }
+
+  @AfterAll
+  static void stop() {
+    store.close();
+    cluster.close();
+  }
+
+  /**
+   * ShedLock's tests sleep for fixed times. With a clock that only they advance, a slow machine
+   * cannot fail them.
+   */
+  @BeforeEach
+  void stopTheClock(TestInfo test) {
+    if (!test.getDisplayName().matches("(fuzzTest|shouldTimeout|shouldLockAtLeastFor).*")) {
+      sleepFor(Duration.ZERO);
+    }
+  }
+
+  @Override
+  protected void sleepFor(Duration duration) {
+    ClockProvider.setClock(Clock.fixed(ClockProvider.now().plus(duration), ZoneOffset.UTC));
+  }
+
+  @AfterEach
+  void restoreTheClock() {
+    ClockProvider.setClock(Clock.systemUTC());
+  }
+
+  @Override
+  protected ExtensibleLockProvider getLockProvider() {
+    return new HoldfastLockProvider(store, "locks/");
+  }
+
+  @Override
+  protected void assertLocked(String name) {
+    assertTrue(lockedUntil(name).isAfter(ClockProvider.now()));
+  }
+
+  @Override
+  protected void assertUnlocked(String name) {
+    assertFalse(lockedUntil(name).isAfter(ClockProvider.now()));
+  }
+
+  private static Instant lockedUntil(String name) {
+    return Instant.parse(
+        store.get("locks/" + name).orElseThrow().value().asUtf8().split(" ", -1)[1]);
+  }
+
+  /** Returns a provider that runs the fault after each call of a method of its connection. */
+  private static LockProvider withFault(String afterMethod, Runnable fault) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(store, arguments);
+          if (method.getName().equals(afterMethod)) {
+            fault.run();
+          }
+          return result;
+        };
+    return new HoldfastLockProvider(
+        (Connection)
+            Proxy.newProxyInstance(
+                Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, handler),
+        "locks/");
+  }
+
+  @Test
+  void aLostResponseLosesNoLock() {
+    LockProvider provider =
+        withFault(
+            "txn",
+            () -> {
+              throw new HoldfastException(
+                  ErrorState.OUTCOME_UNKNOWN, "lost", "", List.of(), 0, true, null);
+            });
+    provider.lock(lockConfig(LOCK_NAME1)).orElseThrow().unlock();
+    assertUnlocked(LOCK_NAME1);
+  }
+
+  @Test
+  void anAttemptThatAFailoverDelaysDoesNotRepeatTheRun() {
+    LockConfiguration tick = lockConfig(LOCK_NAME1, Duration.ofMinutes(1), Duration.ofSeconds(1));
+    getLockProvider().lock(tick).orElseThrow().unlock();
+    assertEquals(
+        Optional.empty(), withFault("range", () -> sleepFor(Duration.ofSeconds(3))).lock(tick));
+  }
+
+  @Test
+  void anExpiredHolderDoesNotReleaseItsSuccessor() {
+    SimpleLock expired = getLockProvider().lock(lockConfig(LOCK_NAME1)).orElseThrow();
+    sleepFor(Duration.ofHours(1));
+    assertTrue(getLockProvider().lock(lockConfig(LOCK_NAME1)).isPresent());
+    expired.unlock();
+    assertLocked(LOCK_NAME1);
+  }
+
+  @Test
+  void anInterruptedJobReleasesItsLock() {
+    SimpleLock lock = getLockProvider().lock(lockConfig(LOCK_NAME1)).orElseThrow();
+    Thread.currentThread().interrupt();
+    lock.unlock();
+    assertTrue(Thread.interrupted());
+    assertUnlocked(LOCK_NAME1);
+  }
+
+  @Test
+  void anInvalidRecordNamesItsKey() {
+    store.put("locks/edited", "not a time");
+    assertEquals(
+        "cannot acquire the lock edited: invalid job record in locks/edited; delete the key",
+        assertThrows(LockException.class, () -> getLockProvider().lock(lockConfig("edited")))
+            .getMessage());
+  }
+}
