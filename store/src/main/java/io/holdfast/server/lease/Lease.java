@@ -173,7 +173,7 @@ final class Lease {
 
   /** Whether it has keys, and all are reports or other records of instances. */
   synchronized boolean holdsOnlyRecords() {
-    return !keys.isEmpty() && keys.stream().allMatch(key -> RecordKeys.contains(key.bytes()));
+    return !keys.isEmpty() && keys.stream().allMatch(key -> RecordKeys.hasGracePeriod(key.bytes()));
   }
 
   synchronized int keyCount() {

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader proposes by itself, and for how long that is wanted. */
 @Tag("unit")
@@ -138,13 +140,14 @@ class LeaseTimekeeperTest {
     assertTrue(lessor.graceNanos(now) > 0);
   }
 
-  @Test
-  void aReportOutlastsAPauseOfAllMembersAndALockDoesNot() {
+  @ParameterizedTest
+  @ValueSource(strings = {"locks/shop/8", "holdfast/coordination/config/shop,prod/locks/a/8"})
+  void aReportOutlastsAPauseOfAllMembersAndALockDoesNot(String lock) {
     lead(2);
     lessor.grant(LEASE, 15, now);
     lessor.attach(Key.of("holdfast/instances/shop/7"), LEASE);
     lessor.grant(LEASE + 1, 15, now);
-    lessor.attach(Key.of("locks/shop/8"), LEASE + 1);
+    lessor.attach(Key.of(lock), LEASE + 1);
     timekeeper.membersCounted(3, now);
     passSeconds(600);
     timekeeper.membersCounted(2, now);
