@@ -2,7 +2,7 @@
 # The clients that run during a step, and the checks after it. They use the Services, and so kube-proxy.
 
 store() { kubectl -n holdfast "$@"; }
-member() { store exec "holdfast-$1" -c holdfast -- holdfast "${@:2}"; }
+member() { store exec "holdfast-$1" -c holdfast -- env HOLDFAST_COMMAND_TIMEOUT=1m holdfast "${@:2}"; }
 secret() { store get secret "$1" -o json | jq -j --arg key "$2" '.data[$key] | @base64d'; }
 service_address() { kubectl -n "$1" get service "$2" -o 'jsonpath={.spec.clusterIP}'; }
 fetch() { curl --silent --show-error --fail --max-time 10 "$@"; }

@@ -249,6 +249,8 @@ step_restore() {
   restore_with_a_wrong_key
   observed lose_all_volumes
   [ "$(cluster_id)" != "$before" ] || fail "the restored cluster has the old ID, $before"
+  OLD=$before run_block 'Deleting the backups of an earlier cluster'
+  run_block 'Verifying the backups'
 }
 
 serves_certificate() {

@@ -16,9 +16,29 @@ Helm has yet to create the namespace. */ -}}
 
 {{- /* Refuses values that would have no effect, or would put the backups where they are lost. */ -}}
 {{- define "holdfast.checkValues" -}}
-{{- $archive := get (include "holdfast.flags" . | fromJson) "archive" }}
+{{- $flags := include "holdfast.flags" . | fromJson }}
+{{- $archive := get $flags "archive" }}
 {{- $s3 := hasPrefix "s3:" (lower $archive) }}
 {{- $production := include "holdfast.production" . }}
+{{- if not (regexMatch "^[0-9]+$" (toString .Values.replicas)) }}
+  {{- fail "replicas is empty, which Kubernetes takes for 1: set it to the number of members" }}
+{{- end }}
+{{- if and (kindIs "float64" .Values.image.tag) (contains "." (toJson .Values.image.tag)) }}
+  {{- fail "image.tag is a number, so 1.10 would become 1.1: put it in quotes" }}
+{{- end }}
+{{- if lt (include "holdfast.bytes" .Values.storage.size | int64) 1000000 }}
+  {{- fail "storage.size needs a unit, as in 8Gi" }}
+{{- end }}
+{{- if eq (dig "membership" "stopTimeoutSeconds" nil .Values.AsMap | toString) "0" }}
+  {{- fail "membership.stopTimeoutSeconds must be at least 1; remove it for the default" }}
+{{- end }}
+{{- if and $production (get $flags "data-dir") }}
+  {{- fail "the preset keeps and restores the data on the members' volumes: remove flags.data-dir" }}
+{{- end }}
+{{- $login := or (get $flags "archive-s3-credentials-file") (get $flags "archive-s3-web-identity-token-file") }}
+{{- if and $s3 (not (and $login (get $flags "archive-s3-endpoint"))) (not (contains "ETCD_ARCHIVE_S3_" (toJson .Values.extraEnv))) }}
+  {{- fail "a bucket needs flags.archive-s3-endpoint, and backups.s3Secret or the flags for credentials: see 'Backing up to S3' in docs/operations/kubernetes.md" }}
+{{- end }}
 {{- range $name, $value := omit (default dict .Values.backups) "size" }}
   {{- if and $value (not $production) }}
     {{- fail (printf "backups.%s has no effect without the preset: set preset=production, or remove it" $name) }}
@@ -31,11 +51,15 @@ Helm has yet to create the namespace. */ -}}
 {{- end }}
 {{- if and $production (not $s3) (not (include "holdfast.backupClaim" .)) }}
   {{- $mounted := false }}
-  {{- range .Values.extraVolumeMounts }}
-    {{- $mounted = or $mounted (hasPrefix (printf "%s/" (clean .mountPath)) (printf "%s/" (clean $archive))) }}
+  {{- range $volume := .Values.extraVolumes | default list }}
+    {{- range $.Values.extraVolumeMounts | default list }}
+      {{- if and (eq .name $volume.name) (not (pick $volume "emptyDir" "ephemeral")) }}
+        {{- $mounted = or $mounted (hasPrefix (printf "%s/" (clean .mountPath)) (printf "%s/" (clean $archive))) }}
+      {{- end }}
+    {{- end }}
   {{- end }}
   {{- if not $mounted }}
-    {{- fail "flags.archive would be lost with the members' volumes: use s3://BUCKET/PREFIX or a path in extraVolumeMounts, or remove it and set backups.className" }}
+    {{- fail "flags.archive would be lost with the members' volumes: use s3://BUCKET/PREFIX or a persistent volume in extraVolumes, or remove it and set backups.className" }}
   {{- end }}
 {{- end }}
 {{- end -}}

@@ -62,5 +62,5 @@ annotations:
 {{- end -}}
 
 {{- define "holdfast.serviceAccount" -}}
-{{ .Values.serviceAccount.name | default (ternary (include "holdfast.name" .) "default" .Values.serviceAccount.create) }}
+{{ .Values.serviceAccount.name | default (ternary (include "holdfast.name" .) "default" (not (empty .Values.serviceAccount.create))) }}
 {{- end -}}

@@ -1,7 +1,7 @@
 {{- /* Empty for "no". An upgrade with --reuse-values lacks the values that its release did not have. */ -}}
 {{- define "holdfast.production" -}}
 {{- if eq (toString .Values.preset) "production" -}}
-{{- if not .Values.backups }}{{ fail "this release predates the preset: upgrade with --reset-then-reuse-values" }}{{ end -}}
+{{- if not .Values.backups }}{{ fail "the value backups is null: remove an empty 'backups:' from your values. If the release predates the preset, upgrade with -f instead of --reuse-values" }}{{ end -}}
 {{- if not (include "holdfast.automatic" .) }}{{ fail "preset=production requires membership.automatic=true" }}{{ end -}}
 true
 {{- else if .Values.preset -}}

@@ -80,6 +80,7 @@ class ChartPresetIT {
         render(
             OWN_SECRETS
                 + ",flags.archive=s3://bucket,backups.s3Secret=s3,replicas=0,restore.enabled=true,"
+                + "flags.archive-s3-endpoint=https://s3.example,"
                 + "restore.options=--bump-revision=2000000000");
     assertLacks(manifests, "holdfast-backups");
     assertHas(
@@ -105,6 +106,19 @@ class ChartPresetIT {
   void valuesWithoutEffectAreRefused() {
     assertRefused("presets=production", "presets");
     assertRefused("tls.client.existingsecret=client", "existingsecret");
+    assertRefused("replicas=null", "replicas is empty");
+    assertRefused("resources.limit.memory=4Gi", "limit");
+    assertRefused("storage.size=16", "needs a unit");
+    assertRefused("membership.stopTimeoutSeconds=0", "at least 1");
+    assertHas(helm(CHART, "replicas=3", "--set-json=image.tag=1.10").err(), "put it in quotes");
+    assertRefused(PRESET + ",flags.data-dir=/tmp/data", "remove flags.data-dir");
+    assertRefused(PRESET + ",flags.archive=s3://bucket", "a bucket needs");
+    String own =
+        PRESET
+            + ",flags.archive=/b/a,extraVolumeMounts[0].name=b,extraVolumeMounts[0].mountPath=/b,"
+            + "extraVolumes[0].name=b,extraVolumes[0].";
+    assertRefused(own + "emptyDir.medium=Memory", "would be lost");
+    assertHas(render(own + "nfs.path=/"), "--archive=/b/a");
     assertRefused("backups.className=shared", "set preset=production");
     assertRefused(PRESET + ",backups.s3Secret=s3", "needs a bucket");
     assertRefused(PRESET + ",flags.archive=backups", "would be lost");
@@ -136,6 +150,7 @@ class ChartPresetIT {
           x-team: &team {team: shop}
           podLabels: *team
           replicas: "5"
+          serviceAccount: {create: "true"}
           image: {tag: 20260301}
           resources: null
           podDisruptionBudget: {maxUnavailable: 20%}
