@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for the first values of a starting application, and longer if the store is only busy. */
 record StartupWait(Connection connection, SourceSettings settings) {
-  private static final System.Logger LOG = Loggers.named("StartupWait");
+  private static final System.Logger LOG = Loggers.named(Loggers.STARTUP_WAIT);
   private static final long CHECK_MILLIS = 500;
 
   /**

@@ -36,7 +36,10 @@ final class MemberProbes {
     this.policy = policy;
   }
 
-  /** Probes a member whenever it has been quiet, for as long as it has urgent streams. */
+  /**
+   * Probes a member whenever it has been quiet, for as long as it has urgent streams or stays
+   * silent.
+   */
   synchronized void monitor(Endpoint endpoint) {
     if (monitored.add(endpoint)) {
       after(policy.timeouts().attemptNanos(), () -> check(endpoint));
@@ -44,7 +47,7 @@ final class MemberProbes {
   }
 
   private synchronized boolean staysMonitored(Endpoint endpoint) {
-    if (!endpoint.hasUrgentStreams()) {
+    if (!endpoint.hasUrgentStreams() && !policy.needsRecheck(endpoint, System.nanoTime())) {
       monitored.remove(endpoint);
     }
     return monitored.contains(endpoint);

@@ -264,6 +264,9 @@ final class UnaryCall<Q, A> {
     }
     boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
 
+    if (late || attempt.abandonedBecause != null) {
+      caller.probes().monitor(attempt.endpoint);
+    }
     if (unexecuted && late) {
       giveUp();
     } else if (!unexecuted && kind == CallKind.ONCE) {

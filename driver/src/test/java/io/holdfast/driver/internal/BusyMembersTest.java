@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.testing.Relay;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +57,25 @@ class BusyMembersTest {
         handshakes.add(handshakeAt(member));
       }
       assertEquals(List.of("closed", "none", "waiting"), handshakes.stream().sorted().toList());
+    }
+  }
+
+  @Test
+  void requestsDoNotReturnToAMemberThatStaysFrozen() throws Exception {
+    try (FakeStore store = FakeStore.start();
+        Relay frozen = Relay.notYetAccepting(store.port);
+        Connection connection =
+            Drivers.connect(
+                "etcd://"
+                    + frozen.endpoint()
+                    + ","
+                    + store.endpoint()
+                    + "?loadBalanceHosts=false&connectTimeout=1h&requestTimeout=8s")) {
+      assertThrows(HoldfastException.class, () -> connection.put("a", "1"));
+      // Longer than one timeout keeps requests away.
+      TimeUnit.SECONDS.sleep(16);
+      connection.put("a", "2");
+      assertEquals(1, store.puts.get());
     }
   }
 

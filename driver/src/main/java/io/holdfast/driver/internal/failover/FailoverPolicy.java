@@ -421,7 +421,15 @@ public final class FailoverPolicy<M> {
     return kind == CallKind.QUEUED && isPatient() ? QUEUED_NANOS : 0;
   }
 
-  /** Returns the time until a member that a lock depends on needs a probe; 0 if it does now. */
+  /**
+   * Returns whether requests would soon return to a silent member, unless a probe times out too.
+   */
+  public synchronized boolean needsRecheck(M member, long nowNanos) {
+    MemberState<M> state = members.get(member);
+    return balancing != Balancing.STICKY && state != null && state.silentEndNanos - nowNanos > 0;
+  }
+
+  /** Returns the time until a monitored member needs a probe; 0 if it does now. */
   public synchronized long probeDueNanos(M member, long nowNanos) {
     MemberState<M> state = members.get(member);
     long silentNanos = state == null || members.size() == 1 ? 0 : nowNanos - state.respondedNanos;

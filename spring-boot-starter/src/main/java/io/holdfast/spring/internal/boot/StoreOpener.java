@@ -79,6 +79,10 @@ public abstract class StoreOpener implements Ordered {
     @Override
     public synchronized void publish(LogRecord record) {
       String message = getFormatter().formatMessage(record);
+      if (record.getLoggerName().endsWith(Loggers.STARTUP_WAIT)) {
+        // Deferred, it would appear only after the wait, or never if a probe ends the process.
+        System.err.println("holdfast: " + message);
+      }
       if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
         log.warn(message, record.getThrown());
       } else if (record.getLevel().intValue() >= Level.INFO.intValue()) {
