@@ -19,8 +19,7 @@ cd "$WORK/operator"
 INSTALL_MEMBER=$WORK/program/install-member
 first_port=${FIRST_PORT:-24600}
 export PATH=$WORK/program:$PATH HOLDFAST_DIAL_TIMEOUT=60s HOLDFAST_COMMAND_TIMEOUT=60s
-unset HOLDFAST_ARCHIVE
-holdfast prepare
+HOLDFAST_ARCHIVE='' holdfast prepare
 export HOLDFAST_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'
 . "$root/integration-tests/packages/support.sh"
 . "$root/integration-tests/year/hosts.sh"

@@ -1,5 +1,6 @@
 package io.holdfast.server.app.cluster;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
@@ -167,7 +169,13 @@ final class FolderCertificates {
 
   /** Whether the member's client port presents the certificate that is in its folder. */
   boolean isInstalled(MemberFolder member) throws IOException {
-    return certificate(member, Side.SERVER).equals(Optional.of(presented(member)));
+    X509Certificate wanted = certificate(member, Side.SERVER).orElseThrow();
+    if (wanted.equals(presented(member))) {
+      return true;
+    }
+    // A member looks for changed files at most once a second.
+    Uninterruptibles.sleepUninterruptibly(2, TimeUnit.SECONDS);
+    return wanted.equals(presented(member));
   }
 
   /** Whether a member of this cluster accepts connections at the member's address. */
