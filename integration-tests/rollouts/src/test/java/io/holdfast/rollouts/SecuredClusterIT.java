@@ -67,6 +67,7 @@ class SecuredClusterIT {
     run(
         "holdfast cluster rotate-ca trust; refused 'previous step' holdfast cluster rotate-ca issue");
     run("copy n1 n2 n3\n" + commands(PAGE, "Switch to the new CAs"));
+    run("refused 'does not know' holdfast cluster renew --directory outdated --timeout 1s");
     anApplicationReceivesAPut();
     String findings = run("holdfast doctor --config-file n1/holdfast.yaml");
     // The limits of the machine that runs the test are not the guide's.

@@ -292,6 +292,15 @@ class ClusterFolderTest {
     Files.writeString(settings, "log-level: debug\n", StandardOpenOption.APPEND);
     install(0, host);
 
+    Files.writeString(
+        host.resolve("peer-ca.pem"), Files.readString(cluster.resolve("admin/ca.pem")));
+    contains(install(1, host), "no CA in common");
+    Files.writeString(
+        host.resolve("peer-ca.pem"),
+        Files.readString(cluster.resolve("a/peer-ca.pem")),
+        StandardOpenOption.APPEND);
+    install(0, host);
+
     String key = "1".repeat(64);
     Files.writeString(host.resolve("encryption-keys"), key, StandardOpenOption.APPEND);
     String refusal = install(1, host);

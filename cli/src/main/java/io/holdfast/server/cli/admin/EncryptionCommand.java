@@ -223,7 +223,8 @@ public final class EncryptionCommand extends Group {
           if (id.equals(before)) {
             store.complain(
                 "warning: the key was not rotated, because the first key in the key file is"
-                    + " already in use. Add the new key as the first line on every member.");
+                    + " already in use. After `holdfast cluster rotate-key`, copy the folders to all"
+                    + " hosts. Without that folder, add the new key as the first line on every member.");
           }
           return CommandOutput.line(
               "New values are encrypted with key " + id, Map.of("key_id", id));

@@ -140,6 +140,7 @@ public final class ClusterCommand extends Group {
                 && failure.exitCode() != ExitCodes.REFUSED) {
               throw failure;
             }
+            new FolderCertificates(folder).requireKnownCa();
             folder.warn(
                 "the folder's members and keys were not compared with the cluster: "
                     + failure.getMessage());

@@ -1,5 +1,6 @@
 package io.holdfast.server.app.cluster;
 
+import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.pem.Identity;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,6 +187,25 @@ final class FolderCertificates {
       return true;
     } catch (IOException unreachable) {
       return false;
+    }
+  }
+
+  /** A copy of the folder from before a CA rotation must not bring the old CAs back. */
+  void requireKnownCa() {
+    boolean unknown = false;
+    for (MemberFolder member : folder.members()) {
+      try {
+        presented(member);
+        return;
+      } catch (IOException failed) {
+        unknown |= Throwables.getRootCause(failed) instanceof CertPathBuilderException;
+      }
+    }
+    if (unknown) {
+      throw ClusterFolder.failure(
+          "the members present certificates from a CA that this folder does not know",
+          "If the CAs were rotated, use the latest copy of the folder. If the members got"
+              + " certificates from another CA by mistake, pass that CA as --cacert, or stop them.");
     }
   }
 
