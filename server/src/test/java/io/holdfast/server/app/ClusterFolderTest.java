@@ -166,6 +166,11 @@ class ClusterFolderTest {
   }
 
   @Test
+  void aSecondFileIsNotTakenForAHost() {
+    contains(cluster(2, "restore", "backup.db", "pom.xml"), "is a file, not a host");
+  }
+
+  @Test
   void nothingIsRestoredWithoutTheKeys() throws Exception {
     String backup = backup();
     Path keys = cluster.resolve("admin/encryption-keys");

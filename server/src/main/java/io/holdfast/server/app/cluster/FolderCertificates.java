@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,13 +181,14 @@ final class FolderCertificates {
     return wanted.equals(presented(member));
   }
 
-  /** Whether a member of this cluster accepts connections at the member's address. */
+  /** Whether a server accepts TLS connections at the member's address. */
   boolean isRunning(MemberFolder member) {
     try {
       presented(member);
       return true;
-    } catch (IOException unreachable) {
-      return false;
+    } catch (IOException failed) {
+      // An expired or unknown certificate still comes from a running server.
+      return failed.getCause() instanceof CertificateException;
     }
   }
 

@@ -71,7 +71,7 @@ final class FolderKeys {
     if (!missing.isEmpty()) {
       throw ClusterFolder.failure(
           user + " needs encryption keys that the folder lacks: " + String.join(", ", missing),
-          "Append the lines of a member's key file, from its host, to "
+          "Use a later copy of the folder. Or append the lines of a host's key file to "
               + folder.root().resolve(ADMIN)
               + ", and run the command again.");
     }

@@ -35,6 +35,12 @@ final class FolderRestore {
    * @param wanted the members of the new cluster; empty for the current ones
    */
   void prepare(Path backup, List<PlannedMember> wanted, boolean dryRun) throws IOException {
+    for (PlannedMember member : wanted) {
+      if (Files.isRegularFile(Path.of(member.name()))) {
+        throw CommandFailure.usage(
+            member.name() + " is a file, not a host", "Name only one backup.");
+      }
+    }
     BackupStatus status = verify(backup);
     FolderCertificates certificates = new FolderCertificates(folder);
     for (MemberFolder member : folder.members()) {

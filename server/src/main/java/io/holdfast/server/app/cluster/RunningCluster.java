@@ -145,6 +145,7 @@ final class RunningCluster {
     if (member.isPresent()) {
       folder.plan("Remove " + name + " from the cluster.");
       members.remove(member.get());
+      warnOfQuorum();
       requests.add(() -> api.remove(member.get().id()));
     } else if (folder.member(name).isPresent() || folder.change().wasRetired(Path.of(name))) {
       folder.plan("Skip the removal of " + name + ", which is no longer a member.");
@@ -154,6 +155,25 @@ final class RunningCluster {
           "Its members are "
               + folder.members().stream().map(MemberFolder::name).collect(Collectors.joining(", "))
               + ".");
+    }
+  }
+
+  /** The cluster decides, but a dry run does not ask it. */
+  private void warnOfQuorum() {
+    FolderCertificates certificates = new FolderCertificates(folder);
+    List<Member> voters = members.stream().filter(member -> !member.learner()).toList();
+    long running =
+        voters.stream()
+            .flatMap(member -> folderOf(member).stream())
+            .filter(certificates::isRunning)
+            .count();
+    if (2 * running <= voters.size()) {
+      folder.warn(
+          "only "
+              + running
+              + " of the "
+              + voters.size()
+              + " remaining members can be reached, which is no quorum: start or replace the others first");
     }
   }
 
