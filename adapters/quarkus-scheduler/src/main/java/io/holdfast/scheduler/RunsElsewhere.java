@@ -13,7 +13,10 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -29,6 +32,7 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   private static final Duration RESOLUTION = Duration.ofSeconds(1);
 
   private final Optional<JobClaims> claims;
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   @Inject
   RunsElsewhere(Instance<Coordination> coordination) {
@@ -51,13 +55,21 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   @Override
   public boolean test(ScheduledExecution execution) {
     String job = execution.getTrigger().getId();
+    if (Thread.currentThread().getName().startsWith("vert.x-eventloop") && warned.add(job)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the job "
+              + job
+              + " blocks an event loop while it waits for the store; make it a void method without @NonBlocking");
+    }
     Instant tick = execution.getScheduledFireTime().truncatedTo(ChronoUnit.SECONDS);
-    Duration period = period(execution.getTrigger(), tick);
+    Instant next = Objects.requireNonNullElse(execution.getTrigger().getNextFireTime(), tick);
+    Duration period = period(execution.getTrigger(), tick, next);
     // The second condition lets a shortened interval take effect before the old one has passed.
     Predicate<JobClaims.Claim> isOver =
         last -> !last.until().isAfter(tick) || !last.from().plus(period).isAfter(tick);
     try {
-      return claims.flatMap(all -> all.claim(job, tick, tick.plus(period), isOver)).isEmpty();
+      return claims.flatMap(all -> all.claim(job, tick, tick.plus(period), next, isOver)).isEmpty();
     } catch (HoldfastException failure) {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -71,10 +83,8 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
    * lasts until the next execution. That is also safe for cron, but would skip a run after the job
    * is moved to an earlier time; the API does not say which kind a trigger is.
    */
-  private static Duration period(Trigger trigger, Instant tick) {
-    Instant next = trigger.getNextFireTime();
+  private static Duration period(Trigger trigger, Instant tick, Instant next) {
     if (trigger.getClass().getSimpleName().equals("CronTrigger")
-        || next == null
         || next.isBefore(tick.plus(RESOLUTION))) {
       return RESOLUTION;
     }

@@ -19,7 +19,8 @@ import net.javacrumbs.shedlock.support.LockException;
  * Keeps ShedLock's locks in the store, with one key for each name. Thread-safe.
  *
  * <p>As with ShedLock's other providers, locks expire by the clocks of the instances. A failure of
- * the store is thrown as a {@link LockException}.
+ * the store is thrown as a {@link LockException}, except that a release is retried in the
+ * background.
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider {
   private final JobClaims claims;
@@ -49,6 +50,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
                 lock.getName(),
                 now,
                 lock.getLockAtMostUntil(),
+                lock.getLockAtLeastUntil(),
                 last -> !last.until().isAfter(now)));
   }
 
@@ -75,12 +77,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
       // A job that a shutdown has interrupted must still release its lock.
       boolean interrupted = Thread.interrupted();
       try {
-        change(
-            "release",
-            lockConfiguration,
-            () ->
-                claims.moveEnd(
-                    lockConfiguration.getName(), claim, lockConfiguration.getUnlockTime()));
+        claims.release(lockConfiguration.getName(), claim, lockConfiguration.getUnlockTime());
       } finally {
         if (interrupted) {
           Thread.currentThread().interrupt();

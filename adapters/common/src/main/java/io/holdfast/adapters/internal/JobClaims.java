@@ -11,10 +11,12 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +27,8 @@ import java.util.function.Predicate;
  */
 public final class JobClaims {
   private static final int FAILURES_MAX = 3;
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+  private static final System.Logger LOG = System.getLogger(JobClaims.class.getName());
 
   private final Connection connection;
   private final String prefix;
@@ -41,25 +45,98 @@ public final class JobClaims {
     this.prefix = prefix;
   }
 
-  /** Claims a job if it has no claim, or one that {@code isOver} accepts. */
-  public Optional<Claim> claim(String job, Instant from, Instant until, Predicate<Claim> isOver) {
+  /**
+   * Claims a job if it has no claim, or one that {@code isOver} accepts.
+   *
+   * @param retryUntil limits retries, so that frequent jobs do not pile up in an outage
+   */
+  public Optional<Claim> claim(
+      String job, Instant from, Instant until, Instant retryUntil, Predicate<Claim> isOver) {
     Claim wanted = new Claim(from, until, UUID.randomUUID().toString());
-    return write(job, wanted, stored -> stored.map(isOver::test).orElse(true), false);
+    return write(
+        job,
+        wanted,
+        stored -> {
+          stored.ifPresent(last -> warnIfInFuture(job, last));
+          return stored.map(isOver::test).orElse(true);
+        },
+        retryUntil);
+  }
+
+  /** Does not replace the claim, because this instance's clock may be the wrong one. */
+  private void warnIfInFuture(String job, Claim last) {
+    if (last.from().isAfter(Instant.now().plus(CLOCK_TOLERANCE))) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the job "
+              + job
+              + " is skipped, because its last run is dated in the future, at "
+              + last.from()
+              + "; correct the instances' clocks, then delete the key "
+              + prefix
+              + job);
+    }
   }
 
   /** Moves the end of a claim. Returns empty if another claim has replaced it. */
   public Optional<Claim> moveEnd(String job, Claim held, Instant until) {
     Claim wanted = new Claim(held.from(), until, held.token());
     return write(
-        job, wanted, stored -> stored.map(Claim::token).equals(Optional.of(held.token())), true);
+        job,
+        wanted,
+        stored -> stored.map(Claim::token).equals(Optional.of(held.token())),
+        Instant.MAX);
   }
 
-  /** Retries only while the caller may hold the claim, which would otherwise block the job. */
+  /** Ends a claim at {@code end}. In an outage, keeps trying in the background until it expires. */
+  public void release(String job, Claim held, Instant end) {
+    if (!tryRelease(job, held, end, true)) {
+      Thread retries = new Thread(() -> retryRelease(job, held, end), "holdfast-job-release");
+      retries.setDaemon(true);
+      retries.start();
+    }
+  }
+
+  private void retryRelease(String job, Claim held, Instant end) {
+    try {
+      do {
+        TimeUnit.SECONDS.sleep(1);
+      } while (Instant.now().isBefore(held.until()) && !tryRelease(job, held, end, false));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if another attempt may succeed. */
+  private boolean tryRelease(String job, Claim held, Instant end, boolean first) {
+    try {
+      moveEnd(job, held, end);
+      return true;
+    } catch (HoldfastException failure) {
+      if (first || !failure.isTransient()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "cannot release the lock "
+                + job
+                + ": "
+                + failure.getMessage()
+                + "; the job is blocked until "
+                + held.until()
+                + (failure.isTransient() ? ", unless a retry succeeds or" : ", unless")
+                + " you delete the key "
+                + prefix
+                + job);
+      }
+      return !failure.isTransient();
+    }
+  }
+
+  /** An unknown outcome is retried at any time, because the claim would otherwise block the job. */
   private Optional<Claim> write(
-      String job, Claim wanted, Predicate<Optional<Claim>> mayReplace, boolean held) {
+      String job, Claim wanted, Predicate<Optional<Claim>> mayReplace, Instant retryUntil) {
     Bytes key = Bytes.utf8(prefix + job);
     RangeRequest read = RangeRequest.of(KeyRange.single(key)).consistency(Consistency.LINEARIZABLE);
-    boolean mayHold = held;
+    boolean mayHold = false;
     int failures = 0;
     while (true) {
       try {
@@ -81,7 +158,8 @@ public final class JobClaims {
         }
       } catch (HoldfastException failure) {
         mayHold |= failure.outcomeUnknown();
-        if (!mayHold || !failure.isTransient() || ++failures == FAILURES_MAX) {
+        boolean retry = mayHold || Instant.now().isBefore(retryUntil);
+        if (!retry || !failure.isTransient() || ++failures == FAILURES_MAX) {
           throw failure;
         }
       }

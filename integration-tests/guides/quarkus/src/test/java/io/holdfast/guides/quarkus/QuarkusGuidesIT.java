@@ -230,6 +230,14 @@ class QuarkusGuidesIT {
   }
 
   @Test
+  @Order(5)
+  void aClaimFromAWrongClockIsReported() {
+    String key = coordination.prefix() + "jobs/cron";
+    store.put(key, "2999-01-01T00:00:00Z 2999-01-01T00:00:01Z ahead");
+    staying.await("correct the instances' clocks, then delete the key " + key);
+  }
+
+  @Test
   @Order(6)
   void noCallFailsWhenAnInstanceOrTheStoreStops() throws Exception {
     FutureTask<String> stopped = new FutureTask<>(leaving::stop);

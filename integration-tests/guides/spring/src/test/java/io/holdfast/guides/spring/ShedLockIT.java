@@ -9,6 +9,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
 import io.holdfast.shedlock.HoldfastLockProvider;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -134,6 +136,45 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
     getLockProvider().lock(tick).orElseThrow().unlock();
     assertEquals(
         Optional.empty(), withFault("range", () -> sleepFor(Duration.ofSeconds(3))).lock(tick));
+  }
+
+  @Test
+  void aTimeoutIsRetriedWithinLockAtLeastFor() {
+    AtomicInteger attempts = new AtomicInteger();
+    LockProvider provider =
+        withFault(
+            "range",
+            () -> {
+              if (attempts.incrementAndGet() <= 3) {
+                throw new HoldfastException(ErrorState.TIMED_OUT, "timed out");
+              }
+            });
+    assertThrows(LockException.class, () -> provider.lock(lockConfig(LOCK_NAME1)));
+    assertEquals(1, attempts.get());
+    assertTrue(
+        provider
+            .lock(lockConfig(LOCK_NAME1, Duration.ofHours(1), Duration.ofHours(1)))
+            .isPresent());
+  }
+
+  @Test
+  void aReleaseOutlastsAnOutage() {
+    AtomicInteger failures = new AtomicInteger();
+    LockProvider provider =
+        withFault(
+            "range",
+            () -> {
+              if (failures.getAndDecrement() > 0) {
+                throw new HoldfastException(ErrorState.CONNECTION_FAILED, "refused");
+              }
+            });
+    SimpleLock lock = provider.lock(lockConfig(LOCK_NAME1)).orElseThrow();
+    failures.set(6);
+    lock.unlock();
+    Await.until(
+        () -> !lockedUntil(LOCK_NAME1).isAfter(ClockProvider.now()),
+        Duration.ofMinutes(2),
+        () -> "the lock was not released");
   }
 
   @Test
