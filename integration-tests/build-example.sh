@@ -35,6 +35,18 @@ for module in config-source spring-boot-starter; do
   stage "holdfast-$module" "$target/reduced-pom.xml" "$target/holdfast-$module-$version.jar"
 done
 
+if [[ " ${*:4} " == *" -Pcoordination "* ]]; then
+  stage holdfast-coordination "$root/coordination/pom.xml"
+  for module in driver driver-cdi adapters/{common,quarkus-scheduler,shedlock,spring-cloud-discovery,stork}; do
+    artifact=$(sed -n 's:^  <artifactId>\(.*\)</artifactId>.*:\1:p' "$root/$module/pom.xml")
+    jar=$root/$module/target/$artifact-$version.jar
+    [ -f "$jar" ] || fail "$module is not packaged; run ./mvnw -DskipTests -pl $module -am package"
+    stage "$artifact" "$root/$module/pom.xml" "$jar"
+  done
+  cp -p "$root/driver/target/holdfast-driver-$version-all.jar" \
+    "$repository/io/holdfast/holdfast-driver/$staged_version/holdfast-driver-$staged_version-all.jar"
+fi
+
 properties=src/main/resources/application.properties
 grep -q '^# Holdfast:' "$example/$properties" || fail "$example/$properties needs a last section that starts with \"# Holdfast:\""
 cp -pR "$example/pom.xml" "$example/src" "$project"

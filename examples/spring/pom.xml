@@ -49,4 +49,54 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Adds src/coordination: a call to the other example by its name, and a job that runs on one instance. -->
+    <profile>
+      <id>coordination</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-spring-cloud-discovery</artifactId>
+          <version>${holdfast.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-shedlock</artifactId>
+          <version>${holdfast.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+          <version>5.1.1</version>
+        </dependency>
+        <dependency>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-spring</artifactId>
+          <version>7.9.0</version>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>add-source</goal>
+                  <goal>add-resource</goal>
+                </goals>
+                <configuration>
+                  <sources><source>src/coordination/java</source></sources>
+                  <resources><resource><directory>src/coordination/resources</directory></resource></resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

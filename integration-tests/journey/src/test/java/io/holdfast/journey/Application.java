@@ -99,6 +99,7 @@ final class Application {
     command.add("-Dmaven.repo.local=" + System.getProperty("holdfast.maven.repository"));
     command.add(
         "-DargLine=" + String.join(" ", Instance.JVM_OPTIONS) + " '-Duser.home=" + home() + "'");
+    command.add("-Pcoordination");
     command.addAll(List.of(arguments));
     // Maven itself keeps the user's installation and settings.
     Map<String, String> environment = new HashMap<>(environment());

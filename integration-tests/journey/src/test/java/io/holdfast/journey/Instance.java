@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A packaged example that runs with the profile prod. It keeps its port across restarts. */
 final class Instance extends Service {
@@ -45,6 +46,11 @@ final class Instance extends Service {
     }
   }
 
+  /** Starts it once with these JVM options and the long timeouts. */
+  void startAlsoWith(String... jvmOptions) {
+    startWith(Stream.concat(LONG_TIMEOUTS.stream(), Stream.of(jvmOptions)).toArray(String[]::new));
+  }
+
   @Override
   ProcessBuilder command() {
     Example example = application.example();
@@ -53,6 +59,8 @@ final class Instance extends Service {
     words.addAll(JVM_OPTIONS);
     words.add("-Duser.home=" + application.home());
     words.addAll(List.of(example.options.formatted(port).split(" ", -1)));
+    // Most steps have no callers to wait for.
+    words.add("-Dholdfast.discovery.shutdown-delay=0s");
     words.addAll(options);
     words.addAll(List.of("-jar", "target/" + example.jar));
     ProcessBuilder command = new ProcessBuilder(words).directory(application.project().toFile());
@@ -86,7 +94,7 @@ final class Instance extends Service {
     await("return \"" + body + "\" at " + path, () -> get(path).equals(body));
   }
 
-  private HttpResponse<String> send(String path) {
+  HttpResponse<String> send(String path) {
     URI uri = URI.create("http://127.0.0.1:" + port + path);
     try {
       return HTTP.send(

@@ -68,6 +68,9 @@ final class Journey implements AutoCloseable {
       root.run("holdfast user grant-role erin " + name + "-editors");
       root.run("holdfast user grant-role avi " + name + "-approvers");
       applications.put(example, new Application(example, folder.resolve(name), lines));
+      if (example == Example.QUARKUS) {
+        CoordinationSteps.addTicks(application(example).project());
+      }
       application(example).maven("package", "-DskipTests");
     }
   }

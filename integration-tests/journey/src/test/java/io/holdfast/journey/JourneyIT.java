@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,8 +124,8 @@ class JourneyIT {
 
   @Order(56)
   @Test
-  void aReceiverLearnsOfEachChangeAlthoughTheLeaderIsKilled() throws Exception {
-    new TeamSteps(journey).killTheLeaderDuringChanges();
+  void webhooksJobsAndCallsContinueAlthoughTheLeaderIsKilled() throws Throwable {
+    new CoordinationSteps(journey).tickDuring(new TeamSteps(journey)::killTheLeaderDuringChanges);
   }
 
   @Order(60)
@@ -145,22 +147,35 @@ class JourneyIT {
 
   @Order(70)
   @Test
-  void applicationsRunAndRestartDuringAnOutageAndFollowChangesAfterIt() {
+  void applicationsRunAndRestartDuringAnOutageAndFollowChangesAfterIt() throws Throwable {
     changeGreetings("before");
+    new CoordinationSteps(journey)
+        .callDuring(
+            () -> {
+              journey.members.forEach(Member::kill);
+              long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+              List<Instance> restarted =
+                  Stream.of(Example.values()).map(JourneyIT::restartWithoutTheStore).toList();
+              TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+              journey.startMembers();
+              changeGreetings("after");
+              restarted.forEach(one -> one.awaitResponse("/greeting", "after"));
+            });
+  }
 
-    journey.members.forEach(Member::kill);
-    for (Example example : Example.values()) {
-      journey.instance(example).awaitLog("unreachable");
-      journey.instance(example).awaitReady();
-      assertEquals("before", journey.instance(example).get("/greeting"));
-      journey.instance(example).stop();
-      journey.instance(example).startWith();
-      journey.instance(example).awaitReady();
-      assertEquals("before", journey.instance(example).get("/greeting"));
-    }
-
-    journey.startMembers();
-    changeGreetings("after");
+  /** Uses a further instance, because callers cannot learn that the first one has stopped. */
+  private static Instance restartWithoutTheStore(Example example) {
+    journey.instance(example).awaitLog("unreachable");
+    journey.instance(example).awaitReady();
+    assertEquals("before", journey.instance(example).get("/greeting"));
+    Instance further = journey.application(example).addInstance();
+    further.startWith();
+    further.awaitReady();
+    further.stop();
+    further.startWith();
+    further.awaitReady();
+    assertEquals("before", further.get("/greeting"));
+    return further;
   }
 
   @Order(80)

@@ -69,9 +69,14 @@ abstract class Service {
     return process.exitValue();
   }
 
+  /** Sends SIGTERM. */
+  void terminate() {
+    process.destroy();
+  }
+
   /** Sends SIGTERM, and waits for the exit. */
   void stop() {
-    process.destroy();
+    terminate();
     awaitExit();
   }
 
