@@ -55,7 +55,7 @@ public final class HoldfastAutoConfiguration {
   @Bean
   @Lazy
   CoordinationConnection holdfastCoordinationConnection(SpringStore store) {
-    return new CoordinationConnection(store.sharedSettings().connect());
+    return new CoordinationConnection(store.sharedSettings().connectToOneMember());
   }
 
   @Bean

@@ -16,10 +16,14 @@ import io.holdfast.driver.election.Elections;
 import io.holdfast.driver.election.Term;
 import io.holdfast.driver.lock.Hold;
 import io.holdfast.driver.lock.Locks;
+import io.holdfast.driver.shared.internal.SharedSettings;
+import io.holdfast.driver.testing.Relay;
 import io.holdfast.driver.testing.StorePool;
 import io.holdfast.driver.testing.StoreProcess;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +85,25 @@ class RealCoordinationTest {
     assertTrue(coordination.services().register("shop", ONE).awaitListed(LONG));
     assertEquals(List.of("shop"), Coordination.of(connection, "orders", "prod").services().names());
     assertEquals(List.of(), Coordination.of(connection, "orders", "dev").services().names());
+  }
+
+  @Test
+  void anInstanceConnectsToOneMember() throws Exception {
+    int port = URI.create(store.url()).getPort();
+    try (Relay first = new Relay(port);
+        Relay second = new Relay(port)) {
+      String url = "etcd://" + first.endpoint() + "," + second.endpoint();
+      Map<String, String> timeouts =
+          Map.of("requestTimeout", "60s", "attemptTimeout", "60s", "connectTimeout", "60s");
+      try (Connection own =
+          new SharedSettings(url, timeouts, "config/", "shop", List.of("prod"), false, false)
+              .connectToOneMember()) {
+        for (int round = 0; round < 4; round++) {
+          Locks.of(own).lock("report").acquire().close();
+        }
+        assertEquals(1, first.connections() + second.connections());
+      }
+    }
   }
 
   @Test

@@ -105,7 +105,7 @@ record CoordinationSteps(Journey journey) {
       assertTrue(journey.instance(Example.QUARKUS).get("/partner").startsWith("orders says "));
       assertTrue(journey.instance(Example.SPRING).get("/partner").startsWith("shop says "));
       calls += 2;
-      TimeUnit.MILLISECONDS.sleep(100);
+      TimeUnit.MILLISECONDS.sleep(250);
     }
     return calls;
   }

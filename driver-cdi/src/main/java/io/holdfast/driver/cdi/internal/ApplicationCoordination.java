@@ -32,7 +32,8 @@ public class ApplicationCoordination {
                           null));
       String profile = settings.checkedProfile();
       Coordination coordination =
-          Coordination.of(settings.connect(), settings.root(), settings.application(), profile);
+          Coordination.of(
+              settings.connectToOneMember(), settings.root(), settings.application(), profile);
       opened = Optional.of(settings.readOnly() ? coordination.asReadOnly() : coordination);
     }
     return opened.orElseThrow();

@@ -52,9 +52,21 @@ public record SharedSettings(
 
   /** Opens a connection, which sends nothing yet. */
   public Connection connect() {
+    return connect(Map.of());
+  }
+
+  private Connection connect(Map<String, String> defaults) {
     Properties given = new Properties();
+    given.putAll(defaults);
     given.putAll(properties);
     return Drivers.connect(url, given);
+  }
+
+  /**
+   * Opens a connection that stays with one member, because each instance of a fleet may have one.
+   */
+  public Connection connectToOneMember() {
+    return connect(Map.of("stickyHost", "true", "rebalanceTime", "5m"));
   }
 
   /**
