@@ -97,10 +97,24 @@ public final class Services {
     return register(
         service,
         instance,
-        cause ->
+        new RegistrationListener() {
+          private volatile boolean warned;
+
+          @Override
+          public void onNotListed(HoldfastException cause) {
+            warned = true;
             LOG.log(
                 System.Logger.Level.WARNING,
-                "the service instance " + name + " is not listed: " + cause.getMessage()));
+                "the service instance " + name + " is not listed: " + cause.getMessage());
+          }
+
+          @Override
+          public void onListed() {
+            if (warned) {
+              LOG.log(System.Logger.Level.INFO, "the service instance " + name + " is listed now");
+            }
+          }
+        });
   }
 
   /**

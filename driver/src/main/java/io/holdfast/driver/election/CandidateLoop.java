@@ -29,6 +29,7 @@ final class CandidateLoop implements Candidacy {
   private Optional<HeldTerm> current = Optional.empty();
   private Optional<Bytes> formerKey = Optional.empty();
   private boolean closing;
+  private boolean warned;
 
   /** While the key is given up; interrupting that would hide whether the store knows. */
   private boolean resigning;
@@ -83,8 +84,16 @@ final class CandidateLoop implements Candidacy {
           && known.errorState() == ErrorState.CONNECTION_CLOSED) {
         throw known;
       }
-      log(System.Logger.Level.WARNING, "failed to campaign and will retry", failed);
+      log(
+          warned ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+          "failed to campaign and will retry",
+          failed);
+      warned = true;
       return false;
+    }
+    if (warned) {
+      warned = false;
+      log(System.Logger.Level.INFO, "has reached the store again, and leads", null);
     }
     formerKey = Optional.of(term.key());
     try {

@@ -18,6 +18,7 @@ import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +39,7 @@ final class LockQueueEntry {
   /** How a place was lost. */
   record Loss(LeaseListener.Reason reason, Instant deadline) {}
 
+  private static final long REVOCATION_PAUSE_MILLIS = 1000;
   private static final System.Logger LOG = System.getLogger(LockQueueEntry.class.getName());
 
   private final Connection connection;
@@ -270,10 +272,20 @@ final class LockQueueEntry {
     if (failure != null && key != null) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "cannot release the {0} now; it expires within {1} s: {2}",
+          "cannot release the {0} now; it expires after the store has been available for {1} s: {2}",
           line.title(),
           lease.ttl().toSeconds(),
           Failures.known(failure).getMessage());
+      retryRevocation(failure);
+    }
+    return null;
+  }
+
+  /** A store that returns gives each lease a new TTL, for which the next holder would wait. */
+  private Void retryRevocation(Throwable failure) {
+    if (Failures.known(failure).isTransient()) {
+      Threads.later(
+          REVOCATION_PAUSE_MILLIS, () -> lease.revoke().exceptionally(this::retryRevocation));
     }
     return null;
   }

@@ -33,7 +33,7 @@ class RealLockOutageTest {
         Locks brief = Locks.of(connection, Duration.ofSeconds(2));
         Locks others = Locks.of(connection, Duration.ofMinutes(10))) {
       BlockingQueue<LeaseListener.Reason> told = new LinkedBlockingQueue<>();
-      Hold released = brief.lock("jobs").acquire();
+      Hold released = others.lock("jobs").acquire();
       Hold lost = brief.lock("reports").acquire();
       lost.onLost((reason, deadline) -> told.add(reason));
       CompletionStage<Hold> waiting = others.lock("jobs").acquireAsync();
@@ -49,7 +49,7 @@ class RealLockOutageTest {
       assertEquals("08001", unreachable.state());
       assertTrue(others.lock("other").tryAcquire(Duration.ofMillis(100)).isEmpty());
       store.restart();
-      // The key that could not be deleted goes with its lease.
+      // The release is retried, long before the lease would expire.
       assertTrue(waiting.toCompletableFuture().get(PATIENCE, TimeUnit.SECONDS).isHeld());
       line.await("reports/", 0);
     }
