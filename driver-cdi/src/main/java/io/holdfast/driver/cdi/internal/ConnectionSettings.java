@@ -26,7 +26,8 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 record ConnectionSettings(Config config, String name) {
   static final String ENABLE_SOURCE =
-      "enable the ConfigSource with holdfast.config.url; a test needs @HoldfastTest or Dev Services";
+      "enable the ConfigSource with holdfast.config.url; a test needs @HoldfastTest or,"
+          + " on Quarkus, the Dev Services of io.holdfast:holdfast-quarkus";
 
   private static final String START = "holdfast.";
 
