@@ -7,6 +7,7 @@ import io.holdfast.driver.coordination.Coordination;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.scheduler.ScheduledExecution;
 import io.quarkus.scheduler.Trigger;
+import jakarta.enterprise.inject.CreationException;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -45,7 +46,10 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
       if (!coordination.get().isReadOnly()) {
         return Optional.of(coordination.get());
       }
-    } catch (InvalidUrlException noStore) {
+    } catch (CreationException failed) {
+      if (!(failed.getCause() instanceof InvalidUrlException noStore)) {
+        throw failed;
+      }
       reason = noStore.getMessage();
     }
     LOG.log(System.Logger.Level.WARNING, "jobs with RunsElsewhere are skipped: " + reason);

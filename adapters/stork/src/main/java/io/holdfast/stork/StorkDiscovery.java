@@ -14,6 +14,7 @@ import io.smallrye.stork.impl.DefaultServiceInstance;
 import io.smallrye.stork.spi.StorkInfrastructure;
 import io.smallrye.stork.spi.internal.ServiceDiscoveryLoader;
 import io.smallrye.stork.utils.ServiceInstanceIds;
+import jakarta.enterprise.inject.CreationException;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -39,7 +40,10 @@ final class StorkDiscovery implements ServiceDiscoveryLoader {
   static Optional<Coordination> find(Instance<Coordination> coordination, String consequence) {
     try {
       return Optional.of(coordination.get());
-    } catch (InvalidUrlException noStore) {
+    } catch (CreationException failed) {
+      if (!(failed.getCause() instanceof InvalidUrlException noStore)) {
+        throw failed;
+      }
       System.getLogger(StorkDiscovery.class.getName())
           .log(System.Logger.Level.WARNING, consequence + ": " + noStore.getMessage());
       return Optional.empty();
