@@ -94,7 +94,7 @@ public class ConnectionExtension implements BuildCompatibleExtension {
     }
     if (!bean.isSynthetic()) {
       for (InjectionPointInfo point : bean.injectionPoints()) {
-        note(point.type(), point.qualifiers(), point::declaration);
+        note(typeOf(point), point.qualifiers(), point::declaration);
       }
     }
   }
@@ -122,6 +122,19 @@ public class ConnectionExtension implements BuildCompatibleExtension {
         && isConnection(type.asParameterizedType().typeArguments().get(0))) {
       wanted.addAll(names(qualifiers));
     }
+  }
+
+  /** For an {@code Instance<T>}, Quarkus reports only {@code T} as the type. */
+  private static Type typeOf(InjectionPointInfo point) {
+    if (!isConnection(point.type()) && recipe(point.type()).isEmpty()) {
+      return point.type();
+    }
+    DeclarationInfo place = point.declaration();
+    Type declared = place.isField() ? place.asField().type() : place.asParameter().type();
+    return declared.isParameterizedType()
+            && LATER.contains(declared.asParameterizedType().genericClass().declaration().name())
+        ? declared
+        : point.type();
   }
 
   private static Optional<Class<?>> recipe(Type type) {
