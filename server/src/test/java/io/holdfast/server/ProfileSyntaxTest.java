@@ -31,8 +31,9 @@ class ProfileSyntaxTest {
 
   @Test
   void onlyApplicationKeysWritesTheNamesOfLayers() throws IOException {
+    // The folders of CoordinationKeys look like layers, but hold no configuration.
     assertEquals(
-        Set.of("ApplicationKeys", "Layer"),
+        Set.of("ApplicationKeys", "CoordinationKeys", "Layer"),
         classesWith("\",\" \\+ profile|(?i:name|application|stem|shared)(\\(\\))? \\+ \",\""));
   }
 
