@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 class FailoverSimulationTest {
   private static final int FLEET = 1000;
+  private static final List<Condition> FAULTS =
+      List.of(Condition.FROZEN, Condition.SLOW, Condition.FULL, Condition.DEAD);
 
   private final List<SimulatedClient> clients = new ArrayList<>();
   private Simulation simulation;
@@ -54,7 +56,7 @@ class FailoverSimulationTest {
     for (int fault = 0; fault < 30; fault++) {
       simulation.run(simulation.random.nextLong(15, 40));
       SimulatedMember member = members.get(simulation.random.nextInt(3));
-      member.become(Condition.values()[simulation.random.nextInt(1, Condition.values().length)]);
+      member.become(FAULTS.get(simulation.random.nextInt(FAULTS.size())));
       simulation.run(simulation.random.nextLong(1, 90));
       assertEquals(List.of(), withLostLease(), "fault " + fault + ": " + member.condition);
       member.become(Condition.HEALTHY);
