@@ -198,7 +198,7 @@ class ClusterFolderTest {
     cluster(0, "restore", backup, "--dry-run");
     assertEquals(before, files());
 
-    contains(cluster(0, "restore", backup), "as revision 100000000");
+    long revision = restore(backup);
     contains(
         assertThrows(StartupException.class, () -> start("a")).getMessage(), "previous cluster");
     Path data = cluster.resolve("a/data");
@@ -207,11 +207,26 @@ class ClusterFolderTest {
         new DoctorChecks(options("a")).findings().toString(), "a dry run of recovery succeeds");
     assertFalse(Files.exists(data));
     try (Member member = start("a")) {
-      assertTrue(await(member.auth().status()).header().revision() > 1_000_000_000);
+      assertEquals(revision, await(member.auth().status()).header().revision());
     }
     Files.move(data, directory.resolve("lost"));
     contains(assertThrows(StartupException.class, () -> start("a")).getMessage(), "has run before");
-    contains(cluster(0, "restore", backup), "as revision 200000000");
+    assertEquals(revision + 1_000_000_000, restore(backup));
+  }
+
+  @Test
+  void aFolderThatWasSavedBeforeARestoreRepeatsNoRevision() throws Exception {
+    String backup = backup();
+    long first = restore(backup);
+    Files.delete(cluster.resolve("admin/restored-revision"));
+    long second = restore(backup);
+    assertTrue(second > first, second + " after " + first);
+  }
+
+  /** Returns the revision at which the members will start. */
+  private long restore(String backup) {
+    return Long.parseLong(
+        cluster(0, "restore", backup).replaceAll("(?s).*as revision (\\d+).*", "$1"));
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +59,7 @@ final class FolderRestore {
     folder.listMembers("new", Set.of());
     certificates.renewExpiring();
     long revision = status.hashKv().hashRevision();
-    long restored = Math.max(revision, lastRevision()) + BUMP;
+    long restored = Math.max(Math.max(revision, lastRevision()) + BUMP, revisionByClock());
     String token = UUID.randomUUID().toString();
     // With this name, no partial copy can pair the token with another backup.
     String file = "restore-" + token + ".db";
@@ -138,6 +139,14 @@ final class FolderRestore {
         folder.retire(member.name());
       }
     }
+  }
+
+  /**
+   * Grows faster than any cluster's revision, so that a folder without a record of the last restore
+   * also goes beyond it. JavaScript represents it exactly for 285 years.
+   */
+  private static long revisionByClock() {
+    return ChronoUnit.MICROS.between(Instant.parse("2026-01-01T00:00:00Z"), Instant.now());
   }
 
   private long lastRevision() throws IOException {
