@@ -99,7 +99,7 @@ same_build() {
 }
 
 make_archives() {
-  say "creating the class cache for faster startup on Java $java_version, once $(if_learns '(about a minute)' '(a few seconds)')"
+  say "creating the class cache for faster startup on Java $java_version, once $(if_learns '(one to three minutes)' '(a few seconds)')"
   begin_trial || return 0
   trial_pid=
   trap 'kill "$trial_pid" 2>/dev/null && wait "$trial_pid" || true; remove_trial; exit 130' HUP INT TERM
