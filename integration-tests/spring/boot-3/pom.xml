@@ -16,4 +16,14 @@
     <tested.boot>${spring-boot-3.version}</tested.boot>
     <tested.cloud>4.3.3</tested.cloud>
   </properties>
+
+  <dependencies>
+    <!-- As docs/java/jdbc.md requires on Boot 3. -->
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.4.240</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>
