@@ -7,10 +7,12 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.shared.internal.Contenders;
+import io.holdfast.driver.shared.internal.ManualLeaderListener;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Keeps the candidates of an election, and tells when the oldest one changes. */
 final class LeaderTracker implements WatchListener {
@@ -66,8 +68,15 @@ final class LeaderTracker implements WatchListener {
   }
 
   private Optional<Leader> leader() {
+    Optional<Leader> elected = oldest(found -> Contenders.isOfElection(name, found));
+    return elected.isEmpty() && listener instanceof ManualLeaderListener
+        ? oldest(found -> Contenders.hasCandidateName(name, found))
+        : elected;
+  }
+
+  private Optional<Leader> oldest(Predicate<KeyValue> counts) {
     return candidates.values().stream()
-        .filter(found -> Contenders.isOfElection(name, found))
+        .filter(counts)
         .min(Comparator.comparingLong(KeyValue::createRevision))
         .map(Leader::new);
   }

@@ -7,6 +7,7 @@ import io.holdfast.driver.election.Election;
 import io.holdfast.driver.election.Leader;
 import io.holdfast.driver.election.LeaderListener;
 import io.holdfast.driver.election.Term;
+import io.holdfast.driver.shared.internal.ManualLeaderListener;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -101,11 +102,13 @@ public final class ElectCommand implements Callable<Integer> {
     }
   }
 
+  private interface Observer extends LeaderListener, ManualLeaderListener {}
+
   private int follow(Connection store) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     PrintWriter err = spec.commandLine().getErr();
     LeaderListener listener =
-        new LeaderListener() {
+        new Observer() {
           @Override
           public void onLeader(Optional<Leader> leader) {
             leader.ifPresentOrElse(

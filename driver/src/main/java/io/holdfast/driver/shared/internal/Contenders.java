@@ -27,7 +27,11 @@ public final class Contenders {
 
   /** A candidate's key also ends with a lease ID. */
   public static boolean isOfElection(String name, KeyValue found) {
-    return isOfLock(name + "/", found)
-        && LEASE_ID.matcher(found.key().asUtf8().substring(name.length() + 1)).matches();
+    return isOfLock(name + "/", found) && hasCandidateName(name, found);
+  }
+
+  /** Whether the key has the form {@code NAME/LEASE}, with or without that lease. */
+  public static boolean hasCandidateName(String name, KeyValue found) {
+    return LEASE_ID.matcher(found.key().asUtf8().substring(name.length() + 1)).matches();
   }
 }
