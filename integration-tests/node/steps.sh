@@ -282,10 +282,21 @@ renew_and_reinstall() {
 
 step_secrets() { observed renew_and_reinstall; }
 
+pod_ids() { store get pod holdfast-{0,1,2} --no-headers -o custom-columns=:.metadata.uid; }
+all_pods_are_new() { [ "$(pod_ids | grep -cvxF "$1")" = 3 ]; }
+
+# kubectl's own wait can miss a deletion, and then never ends, because the new pod has the same name.
+replace_pods() {
+  local old
+  old=$(pod_ids)
+  store delete pod holdfast-{0,1,2} --wait=false
+  await all_pods_are_new "$old"
+}
+
 survives_new_pods() { # survives_new_pods [OPTION...]
   await_members
   member 1 put greeting hello "$@"
-  store delete pod holdfast-{0,1,2}
+  replace_pods
   await_members
   expect '^hello$' "$(member 1 get greeting --print-value-only "$@")"
   member 1 doctor
