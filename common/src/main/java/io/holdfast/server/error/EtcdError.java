@@ -170,6 +170,9 @@ public enum EtcdError {
   NO_SUCH_ROLLOUT(StatusCode.NOT_FOUND, "holdfast: no such draft or rollout"),
   ROLLOUT_STATE(StatusCode.FAILED_PRECONDITION, "holdfast: draft or rollout in the wrong state"),
   DRAFT_CONFLICT(StatusCode.FAILED_PRECONDITION, "holdfast: draft conflict"),
+  /** The member that has proposed the command decides on it again. */
+  PRECONDITION_FAILED(
+      StatusCode.FAILED_PRECONDITION, "holdfast: other keys changed during the request; retry"),
   APPROVAL_REQUIRED(StatusCode.PERMISSION_DENIED, "holdfast: approval required"),
   APPROVAL_DENIED(StatusCode.PERMISSION_DENIED, "holdfast: approval not permitted"),
   EMERGENCY_DENIED(

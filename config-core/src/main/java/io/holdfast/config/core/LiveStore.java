@@ -8,6 +8,7 @@ import io.holdfast.config.core.keys.SourceKeys;
 import io.holdfast.config.core.keys.StoredKeys;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.rollout.Candidate;
+import io.holdfast.config.core.rollout.OverlayGate;
 import io.holdfast.config.core.rollout.Participant;
 import io.holdfast.config.core.schema.SchemaPublisher;
 import io.holdfast.config.core.settings.ConfigSetting;
@@ -48,6 +49,7 @@ public abstract class LiveStore implements AutoCloseable {
   private final String endpoints;
   private final SavedValuesEnvelope seal;
   private final StartHold hold;
+  private final OverlayGate gate;
 
   /** Guards itself and the next three fields, and is taken before this object's own lock. */
   private final StoredKeys keys;
@@ -93,6 +95,7 @@ public abstract class LiveStore implements AutoCloseable {
     this.keys = new StoredKeys(settings.layers(), settings.documents());
     this.overlays = new Overlays(keys, settings.layers(), settings.documents());
     this.connection = SourceConnection.open(settings);
+    this.gate = OverlayGate.on(connection);
     this.hold = new StartHold(settings.lastGoodStart().isPresent());
     this.seal = new SavedValuesEnvelope(settings.savedValuesKey());
     this.endpoints = String.join(", ", connection.endpoints());
@@ -133,7 +136,7 @@ public abstract class LiveStore implements AutoCloseable {
     if (saved.isPresent() && container) {
       saver.ifPresent(ValueSaver::awaitFollower);
     }
-    new StoreWatch(connection, settings, new SnapshotKeeper()).open();
+    new StoreWatch(connection, settings, gate, new SnapshotKeeper()).open();
     try {
       Optional<Long> timeout =
           new StartupWait(connection, settings)
@@ -241,7 +244,7 @@ public abstract class LiveStore implements AutoCloseable {
   private Optional<Participant> newParticipant() {
     return report
         .filter(instance -> settings.rollouts())
-        .map(own -> new Participant(connection, own, new Overlaid(), settings.restart()));
+        .map(own -> new Participant(connection, own, new Overlaid(), gate, settings.restart()));
   }
 
   public RolloutMembership rollouts() {

@@ -6,6 +6,7 @@ import io.holdfast.config.core.keys.Retention.Accident;
 import io.holdfast.config.core.keys.Retention.Past;
 import io.holdfast.config.core.keys.SourceKeys;
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.rollout.OverlayGate;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -59,6 +60,7 @@ final class StoreWatch {
 
   private final Connection connection;
   private final SourceSettings settings;
+  private final OverlayGate gate;
   private final Receiver receiver;
   private final Retention retention;
   private final AccidentLog log;
@@ -67,9 +69,10 @@ final class StoreWatch {
   /** How many listings in a row came from a store without the expected name. */
   private int wrongListings;
 
-  StoreWatch(Connection connection, SourceSettings settings, Receiver receiver) {
+  StoreWatch(Connection connection, SourceSettings settings, OverlayGate gate, Receiver receiver) {
     this.connection = connection;
     this.settings = settings;
+    this.gate = gate;
     this.receiver = receiver;
     this.retention = new Retention(settings.layers(), settings.retains(), receiver.stored());
     this.log = new AccidentLog(String.join(", ", connection.endpoints()));
@@ -129,7 +132,7 @@ final class StoreWatch {
 
   /** One watch of the driver. Its fields are guarded by the lock of the outer object. */
   private final class Attempt implements ClusterListener {
-    /** A listener must not block, so calls wait here while the store's history is read. */
+    /** A listener must not block, so calls wait here while the store is asked something. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private Watch watch;
@@ -168,10 +171,25 @@ final class StoreWatch {
 
     @Override
     public void onResync(WatchResync listing) {
-      inOrder(() -> examine(listing));
+      inOrder(() -> whenAdmitted(listing.revision(), () -> examine(listing)));
     }
 
+    private void whenAdmitted(long revision, Runnable call) {
+      CompletableFuture<Void> admitted = gate.admit(revision);
+      if (admitted.isDone() && !admitted.isCompletedExceptionally()) {
+        call.run();
+      } else {
+        after(admitted, call);
+      }
+    }
+
+    /** Later calls wait for the answer. Without one, the layers are listed again. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both outcomes.
+    private void after(CompletableFuture<?> answer, Runnable call) {
+      asking = true;
+      answer.whenComplete((done, failure) -> answered(call, failure));
+    }
+
     private void examine(WatchResync listing) {
       if (settings.storeName().isPresent()
           && listing.keyValues().stream().noneMatch(StoreWatch.this::isExpectedName)) {
@@ -181,13 +199,16 @@ final class StoreWatch {
       cluster.prefer();
       Map<String, CompletableFuture<Past>> asked = new HashMap<>();
       retention.vanishedIn(listing.keyValues()).forEach(layer -> asked.put(layer, past(layer)));
-      asking = true;
-      CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-          .whenComplete((done, failure) -> answered(listing, asked, failure));
+      after(
+          CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
+          () -> {
+            Map<String, Past> pasts = new HashMap<>();
+            asked.forEach((layer, past) -> pasts.put(layer, past.join()));
+            passOn(listing, pasts);
+          });
     }
 
-    private void answered(
-        WatchResync listing, Map<String, CompletableFuture<Past>> asked, Throwable failure) {
+    private void answered(Runnable call, Throwable failure) {
       synchronized (StoreWatch.this) {
         asking = false;
         if (ended) {
@@ -198,10 +219,8 @@ final class StoreWatch {
           receiver.onDisconnected(Failures.known(failure));
           return;
         }
-        Map<String, Past> pasts = new HashMap<>();
-        asked.forEach((layer, past) -> pasts.put(layer, past.join()));
         try {
-          passOn(listing, pasts);
+          call.run();
           drain();
         } catch (RuntimeException | Error thrown) {
           onClosed(Optional.of(thrown));
@@ -241,7 +260,7 @@ final class StoreWatch {
 
     @Override
     public void onEvents(WatchBatch batch) {
-      inOrder(() -> apply(batch));
+      inOrder(() -> whenAdmitted(batch.revision(), () -> apply(batch)));
     }
 
     private void apply(WatchBatch batch) {

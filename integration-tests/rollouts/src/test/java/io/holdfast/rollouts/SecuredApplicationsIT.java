@@ -9,6 +9,8 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.Lease;
+import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
@@ -92,6 +94,7 @@ class SecuredApplicationsIT {
           String printed = guide.walk(PAGE, "Roll out a change", anybody);
           assertTrue(printed.endsWith("faster: completed\n"), printed);
           assertEquals(List.of("normal", "slow", "fast"), orders.modes());
+          neverGetsAnEffectThatWasNotApproved(root, ann, orders);
 
           Rollouts rollouts = Administration.of(root).rollouts();
           rollouts.create(
@@ -109,6 +112,31 @@ class SecuredApplicationsIT {
       assertDenied("shop", store -> store.put("config/shop/mode", "own"));
       assertDenied("orders", store -> store.get("config/orders,dev/mode"));
     }
+  }
+
+  /** The draft removes prod's override. The base value then changes, and later its lease ends. */
+  private void neverGetsAnEffectThatWasNotApproved(
+      Connection root, Connection ann, ShopProcess orders) {
+    Rollouts rollouts = Administration.of(ann).rollouts();
+    String base = "config/orders/mode";
+    Lease lease = root.leases().grant(Duration.ofHours(1));
+    root.put(PutRequest.of(base, "approved").lease(lease.id()));
+    rollouts.create(
+        Draft.of("inherit", "config/orders/", "", KeyChange.delete("config/orders,prod/mode")));
+    try (Connection bob = Drivers.connect(url("bob"))) {
+      Administration.of(bob).rollouts().approve("inherit", "");
+    }
+    List<Runnable> changes =
+        List.of(() -> root.put(base, "unseen"), () -> root.leases().revoke(lease.id()));
+    for (Runnable change : changes) {
+      root.put(PutRequest.of(base, "approved").lease(lease.id()));
+      rollouts.start("inherit", new Plan("1", Duration.ofHours(1), PATIENCE));
+      Await.until(() -> orders.has("approved"), PATIENCE, orders::log);
+      change.run();
+      Await.until(() -> !orders.has("approved"), PATIENCE, orders::log);
+    }
+    assertEquals(
+        List.of("normal", "slow", "fast", "approved", "fast", "approved", "fast"), orders.modes());
   }
 
   /** Its role is for one profile. */

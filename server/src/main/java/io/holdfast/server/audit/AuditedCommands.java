@@ -94,7 +94,9 @@ final class AuditedCommands implements AppliedTrail {
 
   @Override
   public void applied(AppliedCommand applied) {
-    if (applied.index() <= notedIndex) {
+    // After a failed precondition, the same request is proposed again.
+    if (applied.index() <= notedIndex
+        || applied.refusal().filter(EtcdError.PRECONDITION_FAILED::equals).isPresent()) {
       return;
     }
     List<Touched> keys = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.holdfast.server.rollout;
 
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
@@ -54,6 +56,21 @@ public record Change(
           invalid("more than 10,000 keys or 8 MiB; split the changes"));
     }
     return List.copyOf(valid.values());
+  }
+
+  /** The new values by their keys, as the model of an application takes them. */
+  public static Map<Octets, Optional<StoredValue>> asWrites(List<Change> changes) {
+    Map<Octets, Optional<StoredValue>> writes = new LinkedHashMap<>();
+    for (Change change : changes) {
+      writes.put(Octets.of(change.key().bytes()), change.after().map(Change::stored));
+    }
+    return writes;
+  }
+
+  private static StoredValue stored(Value value) {
+    return StoredValue.of(
+        value.bytes(),
+        Optional.of(value.contentType().toString().strip()).filter(type -> !type.isEmpty()));
   }
 
   static StoreException invalid(String detail) {

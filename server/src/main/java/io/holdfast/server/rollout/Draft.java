@@ -27,6 +27,15 @@ public record Draft(
     Signature approval,
     Rejection rejection) {
 
+  /** In the ID that a reviewer gets, this precedes the digest of an effect that has changed. */
+  public static final char REVIEW_MARK = '-';
+
+  /** The draft's own ID, given that or the one that a reviewer got. */
+  public static String ownId(String id) {
+    int mark = id.indexOf(REVIEW_MARK);
+    return mark < 0 ? id : id.substring(0, mark);
+  }
+
   public Draft approvedBy(String user, List<String> roles, Signature signature) {
     return new Draft(
         id,
@@ -42,6 +51,11 @@ public record Draft(
         roles,
         signature,
         Rejection.NONE);
+  }
+
+  /** For one whose approval no longer counts. */
+  public Draft withoutApproval() {
+    return rejected(rejection);
   }
 
   /** Withdraws the approval, which also stops a member that knows no rejections. */

@@ -76,6 +76,21 @@ public final class RolloutKeys {
     return Key.of(DATA + draftId + "/part/" + padded(number));
   }
 
+  /** What a draft that needs approval would have changed when it was created. */
+  public static Key createdEffect(String draftId) {
+    return Key.of(DATA + draftId + "/effect/created");
+  }
+
+  /** What it would have changed when it was last approved. */
+  public static Key approvedEffect(String draftId) {
+    return Key.of(DATA + draftId + "/effect/approved");
+  }
+
+  /** Whether a key under {@link #DATA} is one of these two. */
+  public static boolean isEffect(String key) {
+    return key.endsWith("/effect/created") || key.endsWith("/effect/approved");
+  }
+
   /** Created by the transaction that writes the changes. */
   public static Key completed(String draftId) {
     return Key.of(DATA + draftId + "/completed");

@@ -13,6 +13,7 @@ import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.machine.Instance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -76,6 +77,15 @@ public record RolloutReader(StoreView view) {
     return keys(KeyRange.single(key)).stream().mapToLong(KeyValue::modRevision).sum();
   }
 
+  /** The revision that created the first key of a range; 0 if it has none. */
+  public long creationOf(KeyRange range) {
+    return keys(range).stream().mapToLong(KeyValue::createRevision).min().orElse(0);
+  }
+
+  public long creationOf(Draft draft) {
+    return creationOf(RolloutKeys.parts(draft.id()));
+  }
+
   /** The content type of a key that exists, which is empty if it has none. */
   public Optional<Octets> typeOf(Key key) {
     long modRevision = modRevision(key);
@@ -89,6 +99,16 @@ public record RolloutReader(StoreView view) {
     return type.filter(one -> one.modRevision() == modRevision)
         .map(KeyValue::value)
         .orElseGet(() -> new byte[0]);
+  }
+
+  /** What follows {@link RolloutKeys#ACTIVE} in the keys of some ranges under it, sorted. */
+  public List<String> activeTargets(Collection<KeyRange> ranges) {
+    return ranges.stream()
+        .flatMap(range -> keys(range).stream())
+        .map(pair -> text(pair.key()).substring(RolloutKeys.ACTIVE.length()))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   public List<ApprovalRule> rules() {

@@ -5,6 +5,7 @@ import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
@@ -23,6 +24,7 @@ public final class Transaction {
   private final RolloutReader reader;
   private final List<Compare> compares = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
+  private Precondition precondition = Precondition.NONE;
 
   public Transaction(RolloutReader reader) {
     this.reader = reader;
@@ -30,6 +32,16 @@ public final class Transaction {
 
   public Command.Txn build() {
     return new Command.Txn(compares, operations, List.of());
+  }
+
+  public Precondition precondition() {
+    return precondition;
+  }
+
+  /** For ranges in which a deletion must fail the transaction too. */
+  public Transaction onlyIf(Precondition more) {
+    precondition = precondition.and(more);
+    return this;
   }
 
   /** Replaces a record; {@code modRevision} is 0 for a new one. */

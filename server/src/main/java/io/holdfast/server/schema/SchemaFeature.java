@@ -8,6 +8,7 @@ import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.api.SchemasGrpcService;
 import io.holdfast.server.schema.usecase.Plans;
@@ -42,6 +43,7 @@ public final class SchemaFeature implements GrpcFeature {
     context.add(SchemaUseCases.class, schemas);
     context.add(LayerList.Source.class, (store, caller) -> new LayerList(member, store, caller));
     context.add(PlanService.class, new Plans(member, cache));
+    context.add(EffectModel.class, new StoredEffects(member, cache));
     context.add(BindableService.class, new SchemasGrpcService(schemas));
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.server.service;
 
 import com.google.common.collect.ImmutableSet;
+import java.util.EnumSet;
 
 /**
  * Every reason for which a write is treated more leniently. The chain skips the phases that an
@@ -21,7 +22,7 @@ public enum Exemption {
       WritePhase.VALIDATION),
   MAINTENANCE(
       "the cluster's own commands name no key, and must work when clients are refused",
-      WritePhase.values());
+      EnumSet.complementOf(EnumSet.of(WritePhase.APPROVED_EFFECTS)).toArray(WritePhase[]::new));
 
   private final String reason;
   private final ImmutableSet<WritePhase> skipped;

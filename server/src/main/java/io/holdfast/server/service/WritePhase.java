@@ -18,6 +18,8 @@ public enum WritePhase {
   PACING,
   /** Defaults are filled in, which may take writes of their own. */
   DEFAULTS,
+  /** The write alters the effect of no approved rollout in progress. No exemption skips this. */
+  APPROVED_EFFECTS,
   /** All members support the command, and this one has memory and disk space for it. */
   CAPACITY
 }

@@ -463,6 +463,7 @@ public final class Applier implements StateMachine {
     try {
       checkPermission(data, command);
       AlarmGate.check(alarms, command, format, data);
+      format.precondition(data).check(store);
       result = execute(command);
     } catch (StoreException e) {
       refusal = e;

@@ -8,7 +8,17 @@ public interface CommandFormat {
   /**
    * @param requestId identifies the request on the member that proposes it; never 0
    */
-  byte[] encode(long requestId, Caller caller, Annotation annotation, Command command);
+  byte[] encode(
+      long requestId,
+      Caller caller,
+      Annotation annotation,
+      Precondition precondition,
+      Command command);
+
+  /** The same without a precondition. */
+  default byte[] encode(long requestId, Caller caller, Annotation annotation, Command command) {
+    return encode(requestId, caller, annotation, Precondition.NONE, command);
+  }
 
   /** The same for a command that changes no application. */
   default byte[] encode(long requestId, Caller caller, Command command) {
@@ -29,6 +39,9 @@ public interface CommandFormat {
 
   /** When and why an entry was proposed, as far as it says. Throws like {@link #caller}. */
   Annotation annotation(byte[] entry);
+
+  /** Reads only a few bytes of an entry that has none. Throws like {@link #caller}. */
+  Precondition precondition(byte[] entry);
 
   /**
    * The request id of an entry, read without decoding the command.

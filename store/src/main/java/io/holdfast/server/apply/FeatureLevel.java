@@ -32,10 +32,12 @@ public enum FeatureLevel {
   /** Log entries that are applied although the NOSPACE alarm is active. */
   RESERVE(8, "+8+seal+roles+companions", "rollbacks in a full store"),
   /** Rollouts whose leader asks instances to exit. */
-  RESTARTS(9, "+9+seal+roles+companions", "automatic restarts");
+  RESTARTS(9, "+9+seal+roles+companions", "automatic restarts"),
+  /** Log entries with a {@link Precondition}. */
+  PRECONDITIONS(10, "+10+seal+roles+companions", "approvals that hold against concurrent writes");
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = RESTARTS;
+  public static final FeatureLevel LATEST = PRECONDITIONS;
 
   /** From level 4 on, the suffix has the level's number, which a later release raises. */
   private static final Pattern NUMBERED = Pattern.compile("\\+([4-9]|[1-9]\\d)\\+seal\\+");

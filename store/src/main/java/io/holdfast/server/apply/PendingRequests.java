@@ -67,12 +67,16 @@ public final class PendingRequests {
    * @throws io.holdfast.server.error.StoreException TOO_MANY_REQUESTS when too many wait already
    */
   public Pending register(Caller caller, Command command, long deadlineNanos) {
-    return register(caller, Annotation.NONE, command, deadlineNanos);
+    return register(caller, Annotation.NONE, Precondition.NONE, command, deadlineNanos);
   }
 
   /** The same for a write that may change an application. */
   public Pending register(
-      Caller caller, Annotation annotation, Command command, long deadlineNanos) {
+      Caller caller,
+      Annotation annotation,
+      Precondition precondition,
+      Command command,
+      long deadlineNanos) {
     if (size.incrementAndGet() > pendingMax) {
       size.decrementAndGet();
       throw EtcdError.TOO_MANY_REQUESTS.asException();
@@ -82,7 +86,7 @@ public final class PendingRequests {
         new Pending(
             id,
             command,
-            format.encode(id, caller, annotation, command),
+            format.encode(id, caller, annotation, precondition, command),
             deadlineNanos,
             new CompletableFuture<>());
     pendingById.put(id, pending);

@@ -348,8 +348,18 @@ class ApplierTest {
     private int decoded;
 
     @Override
-    public byte[] encode(long requestId, Caller caller, Annotation annotation, Command command) {
-      return codec.encode(requestId, caller, annotation, command);
+    public byte[] encode(
+        long requestId,
+        Caller caller,
+        Annotation annotation,
+        Precondition precondition,
+        Command command) {
+      return codec.encode(requestId, caller, annotation, precondition, command);
+    }
+
+    @Override
+    public Precondition precondition(byte[] entry) {
+      return codec.precondition(entry);
     }
 
     @Override

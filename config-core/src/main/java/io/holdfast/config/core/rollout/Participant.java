@@ -82,6 +82,7 @@ public final class Participant {
       Connection connection,
       InstanceReport report,
       Candidate candidate,
+      OverlayGate gate,
       Optional<RestartSettings> restart) {
     this.connection = connection;
     this.report = report;
@@ -89,6 +90,7 @@ public final class Participant {
         new Trial.Context(
             draft -> Administration.of(connection).rollouts().overlay(draft),
             candidate,
+            gate,
             new ReadinessProbe(CHECK_TIMEOUT),
             this::report);
     this.restarts = restart.filter(RestartResponder::isAllowed).map(this::responder);

@@ -7,6 +7,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.Failures;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.Evidence;
 import java.lang.System.Logger.Level;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,7 @@ final class Trial {
   record Context(
       Function<String, Rollouts.Overlay> drafts,
       Candidate candidate,
+      OverlayGate gate,
       ReadinessProbe probe,
       Runnable onResult) {}
 
@@ -75,6 +78,12 @@ final class Trial {
    */
   private record Applied(Set<String> changed, boolean unaffected) {}
 
+  /** A request that blocks. */
+  @FunctionalInterface
+  private interface StoreCall<T> {
+    T run() throws InterruptedException;
+  }
+
   private final Context context;
   private final Candidate candidate;
   private final Assignment assignment;
@@ -99,6 +108,7 @@ final class Trial {
   // The thread's own, and before its start that of the starting application.
   private boolean atStart;
   private Optional<Applied> applied = Optional.empty();
+  private Optional<OverlayGate.Hold> hold = Optional.empty();
   private boolean warned;
   private long publishedNanos;
 
@@ -223,11 +233,15 @@ final class Trial {
         LOG.log(Level.WARNING, "cannot try the rollout " + assignment.name(), unexpected);
         refuse("the instance cannot try the change: " + unexpected.getClass().getName());
       }
+      if (applied.isEmpty()) {
+        hold.ifPresent(OverlayGate.Hold::release);
+      }
       // The values stay as they are until the assignment ends.
       awaitEnd();
     } catch (InterruptedException assignmentEnded) {
       withdraw();
     } finally {
+      hold.ifPresent(OverlayGate.Hold::release);
       finished.countDown();
     }
   }
@@ -279,7 +293,7 @@ final class Trial {
   /** Those that this instance reads; empty if there is nothing to try. */
   private Optional<List<KeyChange>> readChanges(Optional<Duration> patience)
       throws InterruptedException {
-    Rollouts.Overlay draft = readDraft(patience);
+    Rollouts.Overlay draft = retrying(patience, () -> context.drafts().apply(assignment.draft()));
     if (draft.completedRevision().isPresent()) {
       return Optional.empty();
     }
@@ -289,14 +303,32 @@ final class Trial {
       refuse("the draft was deleted, or changes no key that the instance may read");
       return Optional.empty();
     }
+    hold = Optional.of(context.gate().hold(assignment));
+    // If the assignment is gone, its watch ends this thread. A start cannot wait for that.
+    while (!retrying(patience, this::isAssigned)) {
+      if (atStart) {
+        return Optional.empty();
+      }
+      pauseBeforeRetry();
+      stopIfEnded();
+    }
     return Optional.of(changes);
   }
 
-  private Rollouts.Overlay readDraft(Optional<Duration> patience) throws InterruptedException {
+  private boolean isAssigned() throws InterruptedException {
+    try {
+      return hold.orElseThrow().confirm().get();
+    } catch (ExecutionException failed) {
+      throw Failures.known(failed.getCause());
+    }
+  }
+
+  private <T> T retrying(Optional<Duration> patience, StoreCall<T> call)
+      throws InterruptedException {
     long beganNanos = System.nanoTime();
     while (true) {
       try {
-        return context.drafts().apply(assignment.draft());
+        return call.run();
       } catch (HoldfastException failure) {
         stopIfEnded();
         if (patience.filter(max -> System.nanoTime() - beganNanos >= max.toNanos()).isPresent()) {

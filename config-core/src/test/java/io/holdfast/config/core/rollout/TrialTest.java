@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -55,6 +56,9 @@ class TrialTest {
           List.of(KeyChange.put("config/shop/size", "2"), KeyChange.put("config/shop,eu/a", "2")),
           OptionalLong.empty());
   private volatile Trial trial;
+  private volatile OptionalLong assignedAt = OptionalLong.of(10);
+  private final OverlayGate gate =
+      new OverlayGate(assignment -> CompletableFuture.completedFuture(assignedAt));
   private ReadinessProbe probe = new ReadinessProbe(Duration.ofMinutes(5));
 
   private final Candidate application =
@@ -119,7 +123,11 @@ class TrialTest {
     trial =
         new Trial(
             new Trial.Context(
-                this::read, application, probe, () -> results.add(trial.result().orElseThrow())),
+                this::read,
+                application,
+                gate,
+                probe,
+                () -> results.add(trial.result().orElseThrow())),
             assignment(0, spreadMillis),
             List.of());
   }
@@ -158,6 +166,32 @@ class TrialTest {
 
   private static Assignment assignment(int check, int spreadMillis) {
     return new Assignment("shop", "1", "2", "3", check, "bigger", spreadMillis, "");
+  }
+
+  @Test
+  void aStoredChangeAfterTheRollbackWaitsUntilTheOverlayIsRemoved() throws InterruptedException {
+    start();
+    await(() -> overlaid);
+    assignedAt = OptionalLong.of(12);
+    assertTrue(gate.admit(11).isDone());
+
+    assignedAt = OptionalLong.empty();
+    assertTrue(gate.admit(12).isDone());
+    CompletableFuture<Boolean> metOverlay = gate.admit(14).thenApply(admitted -> overlaid);
+    assertFalse(metOverlay.isDone());
+    end();
+    assertFalse(metOverlay.join());
+  }
+
+  @Test
+  void anInstanceDoesNotStartWithARolloutThatHasEnded() throws InterruptedException {
+    assignedAt = OptionalLong.empty();
+    create();
+    trial.applyAtStart(Duration.ofMinutes(1));
+    trial.start();
+    gate.admit(14).join();
+    end();
+    assertEquals(List.of(), calls);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandFormat;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.PendingRequests;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.TokenBook;
 import io.holdfast.server.backend.Backend;
@@ -178,13 +179,23 @@ public final class EtcdReplay {
   /** Gives the applier what was read of the entry that it is given. */
   private final class Logged implements CommandFormat {
     @Override
-    public byte[] encode(long requestId, Caller proposer, Annotation annotation, Command proposed) {
+    public byte[] encode(
+        long requestId,
+        Caller proposer,
+        Annotation annotation,
+        Precondition precondition,
+        Command proposed) {
       throw new IllegalStateException("nothing is proposed in a replay");
     }
 
     @Override
     public Caller caller(byte[] entry) {
       return caller;
+    }
+
+    @Override
+    public Precondition precondition(byte[] entry) {
+      return Precondition.NONE;
     }
 
     @Override

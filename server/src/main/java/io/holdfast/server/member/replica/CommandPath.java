@@ -137,7 +137,7 @@ public final class CommandPath {
           ? recordLevel().thenCompose(done -> checkCapacity(write, next))
           : CompletableFuture.failedStage(refusal);
     }
-    if (rules.missesHistory(command)) {
+    if (rules.missesHistory(command) || rules.missesPrecondition(write)) {
       return recordLevel().thenCompose(done -> checkCapacity(write, next));
     }
     if (rules.mayUseReserve(write) && isFullFor(command) && reserve.take(write)) {
@@ -196,7 +196,7 @@ public final class CommandPath {
             });
     Ticket ticket = new Ticket(request, own ? who.gone() : () -> false);
     int bytesMax = who.has(Exemption.LARGE) ? LARGE_BYTES_MAX : member.config().maxRequestBytes();
-    if (request.entry().length > bytesMax) {
+    if (request.entry().length > bytesMax + write.precondition().sizeBytes()) {
       ticket.refused(EtcdError.REQUEST_IS_TOO_LARGE);
     } else {
       member.node().propose(ticket);
@@ -254,7 +254,12 @@ public final class CommandPath {
     while (true) {
       EncryptionRules encodedBy = member.config().encryption().rules();
       PendingRequests.Pending request =
-          pending.register(write.caller(), annotation, write.command(), deadlineNanos);
+          pending.register(
+              write.caller(),
+              annotation,
+              rules.preconditionOf(write),
+              write.command(),
+              deadlineNanos);
       if (encodedBy.equals(member.config().encryption().rules())) {
         return request;
       }

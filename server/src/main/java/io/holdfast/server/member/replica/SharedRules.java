@@ -5,6 +5,7 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.PermissionGate;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
@@ -67,6 +68,18 @@ final class SharedRules {
   /** Whether a write would be in an application's history if the level were recorded first. */
   boolean missesHistory(Command command) {
     return !levels.supports(FeatureLevel.HISTORY) && canChangeLayer(command) && levels.mayRise();
+  }
+
+  /** Whether a write would keep its precondition if the level were recorded first. */
+  boolean missesPrecondition(WriteRequest write) {
+    return !write.precondition().isEmpty() && preconditionOf(write).isEmpty() && levels.mayRise();
+  }
+
+  /** An earlier release would apply the command in any case, so no member may refuse it. */
+  Precondition preconditionOf(WriteRequest write) {
+    return write.precondition().isEmpty() || levels.supports(FeatureLevel.PRECONDITIONS)
+        ? write.precondition()
+        : Precondition.NONE;
   }
 
   /** Whether all members would apply this write in a full store. */

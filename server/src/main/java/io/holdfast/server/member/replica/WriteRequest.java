@@ -2,6 +2,7 @@ package io.holdfast.server.member.replica;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.service.Exemption;
@@ -13,12 +14,14 @@ import java.util.Optional;
  *
  * @param memory the reservation of the call that waits for it
  * @param preview present if nothing is to be written
+ * @param precondition left out while a member is too old to evaluate it
  */
 public record WriteRequest(
     Requester requester,
     Command command,
     Optional<ResponseMemory> memory,
-    Optional<WritePreview> preview) {
+    Optional<WritePreview> preview,
+    Precondition precondition) {
   public WriteRequest {
     if (command instanceof Operation && requester.has(Exemption.MAINTENANCE)) {
       throw new IllegalArgumentException(
@@ -27,7 +30,7 @@ public record WriteRequest(
   }
 
   public WriteRequest(Requester requester, Command command, Optional<ResponseMemory> memory) {
-    this(requester, command, memory, Optional.empty());
+    this(requester, command, memory, Optional.empty(), Precondition.NONE);
   }
 
   public WriteRequest(Requester requester, Command command) {
@@ -45,15 +48,20 @@ public record WriteRequest(
   }
 
   public WriteRequest with(Command other) {
-    return new WriteRequest(requester, other, memory, preview);
+    return new WriteRequest(requester, other, memory, preview, precondition);
   }
 
   public WriteRequest by(Requester other) {
-    return new WriteRequest(other, command, memory, preview);
+    return new WriteRequest(other, command, memory, preview, precondition);
   }
 
   public WriteRequest previewedIn(WritePreview other) {
-    return new WriteRequest(requester, command, memory, Optional.of(other));
+    return new WriteRequest(requester, command, memory, Optional.of(other), precondition);
+  }
+
+  /** Adds a precondition. The write fails with PRECONDITION_FAILED unless all of them hold. */
+  public WriteRequest onlyIf(Precondition more) {
+    return new WriteRequest(requester, command, memory, preview, precondition.and(more));
   }
 
   public WriteRequest by(Caller author) {

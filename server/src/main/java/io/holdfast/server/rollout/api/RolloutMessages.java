@@ -112,7 +112,7 @@ final class RolloutMessages {
     RolloutInfo.Builder info =
         RolloutInfo.newBuilder()
             .setName(rollout.title())
-            .setDraftId(draft.id())
+            .setDraftId(status.draftId())
             .setTarget(rollout.target())
             .setMessage(draft.message())
             .setAuthor(draft.author())

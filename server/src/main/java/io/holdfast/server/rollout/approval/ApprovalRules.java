@@ -1,13 +1,18 @@
 package io.holdfast.server.rollout.approval;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.RolloutKeys;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** All approval rules, indexed so that a key is compared only with its application's. Immutable. */
@@ -17,6 +22,11 @@ public final class ApprovalRules {
   private final PrefixIndex<ApprovalRule> byKey;
   private final PrefixIndex<ProtectedProperties> byApplication;
 
+  /** Those that an application with a rule reads. */
+  private final PrefixIndex<ApplicationKeys> sharedLayers;
+
+  private final List<ApplicationKeys> applications;
+
   public ApprovalRules(List<ApprovalRule> all, long revision) {
     this.all = all;
     this.revision = revision;
@@ -25,6 +35,16 @@ public final class ApprovalRules {
         new PrefixIndex<>(
             all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList(),
             one -> one.application().ownPrefixes());
+    this.applications =
+        all.stream()
+            .flatMap(rule -> ProtectedProperties.of(rule).stream())
+            .map(ProtectedProperties::application)
+            .distinct()
+            .toList();
+    this.sharedLayers =
+        new PrefixIndex<>(
+            applications.stream().map(ApplicationKeys::shared).distinct().toList(),
+            ApplicationKeys::ownPrefixes);
   }
 
   public List<ApprovalRule> all() {
@@ -59,6 +79,57 @@ public final class ApprovalRules {
   /** Whether a change of these keys could be subject to a rule. */
   public boolean concerns(KeyRange keys) {
     return !byKey.overlapping(keys).isEmpty() || !near(keys).isEmpty();
+  }
+
+  /**
+   * The keys under {@link RolloutKeys#ACTIVE} that exist while a rollout is in progress whose
+   * approved effect these keys could alter. Empty if no rule is near them.
+   */
+  public Set<KeyRange> activeKeysNear(Stream<KeyRange> written) {
+    Set<String> targets = new LinkedHashSet<>();
+    written.forEach(
+        keys -> {
+          near(keys).forEach(one -> addTargets(one.application(), targets));
+          sharedLayers.overlapping(keys).forEach(shared -> targets.add(shared.root()));
+          for (ApprovalRule rule : byKey.overlapping(keys)) {
+            Optional<Layer> layer =
+                keys.isSingle() ? Layer.of(Key.of(keys.start()).toString()) : Optional.empty();
+            layer
+                .filter(one -> one.root().startsWith(rule.prefix()))
+                .ifPresentOrElse(
+                    one -> addTargets(one.owner(), targets), () -> targets.add(rule.prefix()));
+          }
+        });
+    Set<KeyRange> ranges = new LinkedHashSet<>();
+    for (String target : targets) {
+      ranges.add(KeyRange.prefix(RolloutKeys.ACTIVE + target));
+      // A draft can also have a folder above the application as its target.
+      for (int end = target.indexOf('/');
+          end >= 0 && end < target.length() - 1;
+          end = target.indexOf('/', end + 1)) {
+        ranges.add(KeyRange.single(RolloutKeys.active(target.substring(0, end + 1))));
+      }
+    }
+    return ranges;
+  }
+
+  private static void addTargets(ApplicationKeys owner, Set<String> targets) {
+    targets.add(owner.isShared() ? owner.root() : owner.target());
+    targets.add(owner.shared().target());
+  }
+
+  /** The applications with this root that a rule names. */
+  List<ApplicationKeys> applicationsUnder(String root) {
+    return applications.stream().filter(one -> one.root().equals(root)).toList();
+  }
+
+  /** The rules on an application's keys, or on a folder above them. */
+  List<ApprovalRule> concerning(ApplicationKeys place) {
+    KeyRange base = KeyRange.prefix(place.target());
+    return Stream.concat(
+            byKey.overlapping(base).stream(), near(base).stream().map(ProtectedProperties::rule))
+        .distinct()
+        .toList();
   }
 
   List<ProtectedProperties> near(KeyRange keys) {

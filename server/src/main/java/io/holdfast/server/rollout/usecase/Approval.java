@@ -4,7 +4,6 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
@@ -29,16 +28,19 @@ import java.util.stream.Collectors;
  * @param rules those that cover its changes
  */
 record Approval(
-    List<ApprovalRule> rules, List<Change> changes, ApprovalRules all, RolloutReader reader) {
+    List<ApprovalRule> rules, List<Change> changes, ApprovalRules all, ApprovedEffects effects) {
+  static final String DISTURBED =
+      "another rollout in progress alters the approved effect; start it when that has ended";
+
   /** Reads only the draft's own values, so it is the same for everyone who may read them. */
   static Approval of(
-      ApprovalRules all, RolloutReader reader, List<Change> changes, Predicate<Key> readable) {
+      ApprovalRules all, ApprovedEffects effects, List<Change> changes, Predicate<Key> readable) {
     Set<Key> known = changes.stream().map(Change::key).filter(readable).collect(Collectors.toSet());
     return new Approval(
-        new Coverage(all, Optional.of(reader), known::contains).addAll(changes).rules(),
+        new Coverage(all, Optional.of(effects.reader()), known::contains).addAll(changes).rules(),
         changes,
         all,
-        reader);
+        effects);
   }
 
   /** A write that relies on this must find no later rule. */
@@ -74,7 +76,7 @@ record Approval(
       }
     }
     if (!rules.isEmpty()) {
-      byLayer.values().removeIf(some -> of(all, reader, some, key -> true).rules().isEmpty());
+      byLayer.values().removeIf(some -> of(all, effects, some, key -> true).rules().isEmpty());
     }
     return List.copyOf(byLayer.keySet());
   }
@@ -104,8 +106,23 @@ record Approval(
         && (draft.approver().isEmpty() || !draft.approverRoles().containsAll(roles()));
   }
 
-  /** Until the start, an approval counts only while its approver could give it again. */
   boolean isMissing(AuthState auth, Rollout rollout) {
+    return lacksApprover(auth, rollout) || isOutdated(rollout);
+  }
+
+  /** Whether the draft no longer has the effect for which it was approved. */
+  boolean isOutdated(Rollout rollout) {
+    return !rollout.draft().approver().isEmpty() && !effects.isAsApproved(rollout, this);
+  }
+
+  static String whyOutdated(Rollout rollout) {
+    return "the approval by "
+        + Texts.shortened(rollout.draft().approver())
+        + " has ended, because other changes have altered what the draft does";
+  }
+
+  /** Until the start, an approval counts only while its approver could give it again. */
+  boolean lacksApprover(AuthState auth, Rollout rollout) {
     Draft draft = rollout.draft();
     return wasNeverGiven(draft)
         || (!rules.isEmpty()
@@ -120,23 +137,22 @@ record Approval(
   }
 
   /**
-   * Whether a rule was set while the rollout was in progress. It may cover changes that the
-   * approver has not seen.
+   * Whether the effect has changed, or a rule was set while the rollout was in progress. That may
+   * cover changes that the approver has not seen.
    */
   boolean isMissingSinceStart(AuthState auth, Rollout active) {
     return !active.start().emergency()
         && (wasNeverGiven(active.draft())
-            || (hasRuleNewerThan(active.draft()) && isMissing(auth, active)));
+            || (hasRuleNewerThan(active.draft()) && lacksApprover(auth, active))
+            || isOutdated(active));
   }
 
   private boolean hasRuleNewerThan(Draft draft) {
-    long created = creationOf(RolloutKeys.parts(draft.id()));
+    RolloutReader reader = effects.reader();
+    long created = reader.creationOf(draft);
     return rules.stream()
         .anyMatch(
-            rule -> creationOf(KeyRange.single(RolloutKeys.approval(rule.prefix()))) > created);
-  }
-
-  private long creationOf(KeyRange keys) {
-    return reader.keys(keys).stream().mapToLong(KeyValue::createRevision).min().orElse(0);
+            rule ->
+                reader.creationOf(KeyRange.single(RolloutKeys.approval(rule.prefix()))) > created);
   }
 }

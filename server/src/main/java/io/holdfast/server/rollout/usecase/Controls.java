@@ -4,6 +4,7 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
@@ -12,6 +13,7 @@ import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Signature;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Progression;
@@ -21,8 +23,10 @@ import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Starts, pauses, promotes and aborts rollouts. */
 record Controls(StepRunner steps) {
@@ -38,7 +42,8 @@ record Controls(StepRunner steps) {
       Name name,
       List<Stage> stages,
       long timeoutMillis,
-      Run.Options options) {
+      Run.Options options,
+      WritePriority priority) {
     long reportMillis = timeout("report", timeoutMillis, DEFAULT_REPORT_TIMEOUT_MILLIS);
     Run.Options wanted = checked(options, stages);
     Permissions permissions = steps.permissions(who.caller());
@@ -60,9 +65,14 @@ record Controls(StepRunner steps) {
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
-    boolean emergency = approval.isMissing(permissions.auth(), draft);
+    Set<KeyRange> decidedOn = new HashSet<>();
+    boolean emergency = !isApproved(who, draft, approval, decidedOn);
+    if (!stages.isEmpty()) {
+      decidedOn.addAll(approval.effects().requireNoneAltered(draft, changes, permissions));
+    }
     if (emergency) {
       permissions = withoutApproval(who, draft, approval);
+      draft = draft.with(draft.draft().withoutApproval());
     }
     Requester elevated =
         permissions.elevated(
@@ -80,6 +90,7 @@ record Controls(StepRunner steps) {
             run);
     Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
     transaction.underRulesOf(approval.rulesRevision());
+    transaction.onlyIf(approval.effects().unchanged(draft, decidedOn));
     if (stages.isEmpty()) {
       started = started.ended(Rollout.State.COMPLETED, "", now);
       transaction.markCompleted(draft.draft());
@@ -93,8 +104,24 @@ record Controls(StepRunner steps) {
     }
     // Instances cannot report to a full store, so stages would only use up its reserve.
     StepRunner writer = stages.isEmpty() ? steps.withReserve() : steps;
+    StepRunner.Attempt<Rollout> write =
+        writer.write(StepRunner.publishing(elevated, started), transaction, started);
     return steps.ifValid(
-        who, checked, writer.write(StepRunner.publishing(elevated, started), transaction, started));
+        who, checked, decidedOn.isEmpty() ? write : priority.forNextAttempt(write, draft.target()));
+  }
+
+  /** Adds the layers on which a positive answer depends. */
+  private boolean isApproved(Requester who, Rollout draft, Approval approval, Set<KeyRange> read) {
+    if (approval.lacksApprover(steps.member().applier().auth(), draft)) {
+      return false;
+    }
+    Verdict verdict = approval.effects().besideOthers(draft, approval);
+    if (verdict.same()) {
+      read.addAll(verdict.layers());
+    } else if (!who.has(Exemption.EMERGENCY) && !approval.isOutdated(draft)) {
+      throw new StoreException(EtcdError.ROLLOUT_STATE, draft.title() + ": " + Approval.DISTURBED);
+    }
+    return verdict.same();
   }
 
   private static void requireNotRejected(Rollout draft) {
@@ -139,15 +166,17 @@ record Controls(StepRunner steps) {
                 ? ""
                 : "; the approver needs the role "
                     + Texts.shortened(String.join(" and ", approval.roles())))
-            + (rollout.draft().approver().isEmpty()
-                ? ""
-                : "; the approval by "
-                    + Texts.shortened(rollout.draft().approver())
-                    + " no longer counts");
+            + (rollout.draft().approver().isEmpty() ? "" : "; " + whyEnded(rollout, approval));
     if (!who.has(Exemption.EMERGENCY)) {
       throw new StoreException(EtcdError.APPROVAL_REQUIRED, detail);
     }
     return steps.permissions(steps.gate().inEmergency(who.caller(), detail));
+  }
+
+  private static String whyEnded(Rollout rollout, Approval approval) {
+    return approval.isOutdated(rollout)
+        ? Approval.whyOutdated(rollout)
+        : "the approval by " + Texts.shortened(rollout.draft().approver()) + " no longer counts";
   }
 
   private static long timeout(String which, long millis, long defaultMillis) {
@@ -255,6 +284,7 @@ record Controls(StepRunner steps) {
     Approval approval = steps.approval(reader, changes);
     if (approval.isMissingSinceStart(permissions.auth(), rollout)) {
       permissions = withoutApproval(who, rollout, approval);
+      stored = new Stored(rollout.with(rollout.draft().withoutApproval()), stored.modRevision());
     }
     boolean override =
         rollout.start().overridesSchema()

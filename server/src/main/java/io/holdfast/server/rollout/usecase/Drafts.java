@@ -3,6 +3,7 @@ package io.holdfast.server.rollout.usecase;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Command;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.WritePreview;
@@ -84,10 +85,19 @@ record Drafts(StepRunner steps) {
             .sorted(Summary.NEWEST_FIRST)
             .toList();
     Retention.expired(rollout, others).forEach(transaction::deleteWhole);
-    Status status = new Status(rollout, !steps.approval(reader, changes).rules().isEmpty(), false);
+    Approval approval = steps.approval(reader, changes);
+    if (!approval.rules().isEmpty()) {
+      recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
+    }
+    Status status = new Status(rollout, !approval.rules().isEmpty(), false);
     StepRunner.Attempt<Status> step =
         steps.write(permissions.elevated(who, false), transaction, status);
     return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
+  }
+
+  private static void recordEffect(
+      Key key, Rollout rollout, Approval approval, Transaction transaction) {
+    transaction.put(Command.Put.of(key, approval.effects().record(rollout, approval)));
   }
 
   /** Runs the checks of {@link #create} on the readable keys, and returns the draft's changes. */
@@ -405,10 +415,23 @@ record Drafts(StepRunner steps) {
     }
     Rollout reviewed = rollout.with(verdict.apply(rollout.draft(), approval));
     boolean rejected = reviewed.draft().isRejected();
+    String id = approval.effects().reviewId(rollout, approval, permissions);
+    Transaction transaction = new Transaction(reader).store(reviewed, stored.modRevision());
+    if (!rejected) {
+      if (!name.reviewedId(rollout).map(id::equals).orElse(true)) {
+        throw new StoreException(
+            EtcdError.ROLLOUT_STATE,
+            "other changes have altered what "
+                + rollout.title()
+                + " does; review it again, which gives you a new ID");
+      }
+      recordEffect(
+          RolloutKeys.approvedEffect(rollout.draft().id()), rollout, approval, transaction);
+    }
     return steps.write(
         permissions.elevated(false),
-        new Transaction(reader).store(reviewed, stored.modRevision()),
-        new Status(permissions.shown(reviewed), rejected, rejected));
+        transaction,
+        new Status(permissions.shown(reviewed), id, rejected, rejected));
   }
 
   StepRunner.Attempt<Status> delete(RolloutReader reader, Requester who, Name name) {

@@ -22,11 +22,9 @@ import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Gives starting instances the free places of rollouts. The record has the limit and the count, so
@@ -39,9 +37,7 @@ final class Joins {
   private final StepRunner steps;
   private final Worker worker;
   private final Lessor lessor;
-
-  /** By application: the last of the joins that take turns here, so that they do not conflict. */
-  private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
+  private final Turns turns = new Turns();
 
   Joins(StepRunner steps, Worker worker, Lessor lessor) {
     this.steps = steps;
@@ -66,16 +62,9 @@ final class Joins {
   }
 
   private CompletionStage<Response<List<Assignment>>> inTurn(Requester who, Joining joining) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    return Optional.ofNullable(last.put(joining.application(), done))
-        .orElseGet(() -> CompletableFuture.completedFuture(null))
-        .thenCompose(
-            free -> steps.take(worker, reader -> decide(reader, who, joining), ATTEMPTS_MAX))
-        .whenComplete(
-            (joined, failure) -> {
-              last.remove(joining.application(), done);
-              done.complete(null);
-            });
+    return turns.take(
+        joining.application(),
+        () -> steps.take(worker, reader -> decide(reader, who, joining), ATTEMPTS_MAX));
   }
 
   private List<Summary> restarting(RolloutReader reader, Joining joining) {

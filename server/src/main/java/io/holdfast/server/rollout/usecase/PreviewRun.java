@@ -89,9 +89,10 @@ final class PreviewRun {
     storeRevision = reader.revision();
     if (!request.storedDraft().isEmpty()) {
       Queries queries = new Queries(steps, reader, permissions);
-      Rollout rollout = queries.find(new Name(request.storedDraft(), ""));
+      Name name = new Name(request.storedDraft(), "");
+      Rollout rollout = queries.find(name);
       addStored(reader, rollout);
-      plan = queries.plan(rollout, plans, request.options());
+      plan = queries.plan(name, rollout, plans, request.options());
       return this;
     }
     for (List<Change> changes : request.assumed()) {
@@ -164,13 +165,23 @@ final class PreviewRun {
         preview.add(Finding.refusal(Kind.OTHER, "", "the draft was rejected"));
       }
       reader.conflicts(readable).forEach(key -> preview.add(Drafts.conflict(key)));
-      Approval approval = Approval.of(steps.gate().rules(), reader, all, permissions::mayRead);
-      if (approval.isMissing(permissions.auth(), rollout)) {
-        steps.gate().report(who, approval.rules(), true, preview);
-      }
+      addApproval(rollout, steps.approval(reader, all, permissions::mayRead), preview);
     }
     List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
     revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
+  }
+
+  private void addApproval(Rollout draft, Approval approval, WritePreview preview) {
+    boolean outdated = approval.isOutdated(draft);
+    if (outdated) {
+      preview.add(new Finding(Kind.OTHER, false, "", "", Approval.whyOutdated(draft)));
+    }
+    if (outdated || approval.lacksApprover(permissions.auth(), draft)) {
+      steps.gate().report(who, approval.rules(), true, preview);
+    } else if (!approval.effects().besideOthers(draft, approval).same()) {
+      preview.add(
+          new Finding(Kind.OTHER, !who.has(Exemption.EMERGENCY), "", "", Approval.DISTURBED));
+    }
   }
 
   /**
@@ -195,7 +206,7 @@ final class PreviewRun {
   private void assume(List<Change> changes, Command.Txn txn) {
     WorkMeter.hold(changes.stream().mapToLong(one -> CHANGE_BYTES + one.sizeBytes()).sum());
     written.add(txn.success());
-    planned.add(Queries.writesOf(changes));
+    planned.add(Change.asWrites(changes));
     if (planned.size() < request.assumed().size() + request.revisions().size()
         && changes.stream().anyMatch(one -> SCHEMAS.contains(one.key()))) {
       series.notes().add("the stored schemas apply, not those that an earlier revision writes");

@@ -19,7 +19,6 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Names;
@@ -34,7 +33,6 @@ import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,10 +64,12 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
                 .map(Instance::name)
                 .toList()
             : List.of();
+    Approval approval = approvalOf(changes);
     Status review =
-        review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, changes);
+        review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, approval);
     return new Status(
         review.rollout(),
+        approval.effects().reviewId(rollout, approval, permissions),
         review.needsApproval(),
         review.mayApprove(),
         instances,
@@ -103,17 +103,25 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         .toList();
   }
 
-  /** {@code changes} is empty unless it can start. */
-  private Status review(Rollout rollout, List<Change> changes) {
-    // A possible reviewer gets the same verdict as when they approve.
-    boolean reviewer = changes.stream().anyMatch(one -> permissions.mayChange(List.of(one)));
-    Approval approval =
-        Approval.of(
-            steps.gate().rules(), reader, changes, key -> reviewer || permissions.mayRead(key));
+  /** A possible reviewer gets the same verdict as when they approve. */
+  private Approval approvalOf(List<Change> changes) {
+    boolean reviewer = isReviewer(changes);
+    return steps.approval(reader, changes, key -> reviewer || permissions.mayRead(key));
+  }
+
+  private boolean isReviewer(List<Change> changes) {
+    return changes.stream().anyMatch(one -> permissions.mayChange(List.of(one)));
+  }
+
+  /** The approval has no changes unless it can start. An outdated one is not shown. */
+  private Status review(Rollout rollout, Approval approval) {
+    boolean outdated = approval.isOutdated(rollout);
     return new Status(
-        permissions.shown(rollout),
-        rollout.draft().isRejected() || approval.isMissing(permissions.auth(), rollout),
-        reviewer && approval.objection(permissions, rollout).isEmpty());
+        permissions.shown(outdated ? rollout.with(rollout.draft().withoutApproval()) : rollout),
+        outdated
+            || rollout.draft().isRejected()
+            || approval.lacksApprover(permissions.auth(), rollout),
+        isReviewer(approval.changes()) && approval.objection(permissions, rollout).isEmpty());
   }
 
   private boolean mayReadReport(Instance instance) {
@@ -147,7 +155,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         .map(
             one ->
                 review && one.canStart()
-                    ? WorkMeter.part(() -> review(one, reader.changes(one.draft())))
+                    ? WorkMeter.part(() -> review(one, approvalOf(reader.changes(one.draft()))))
                     : Status.of(permissions.shown(one)))
         .toList();
   }
@@ -157,9 +165,29 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
   }
 
+  /**
+   * A client reads the ID and the plan in two requests, so the plan says if the ID in its request
+   * stands for another effect.
+   */
+  Plan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
+    Plan plan = plan(rollout, plans, options);
+    Optional<String> given = name.reviewedId(rollout);
+    if (!rollout.canStart() || given.isEmpty()) {
+      return plan;
+    }
+    Approval approval = approvalOf(reader.changes(rollout.draft()));
+    String current = approval.effects().reviewId(rollout, approval, permissions);
+    return current.equals(given.get())
+        ? plan
+        : plan.withNotes(
+            List.of(
+                "other changes have altered the effect; to approve this plan, use the ID "
+                    + current));
+  }
+
   /** A completed rollout is compared with the revision before the one that wrote it. */
-  Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
-    Map<Octets, Optional<StoredValue>> writes = writesOf(reader.changes(rollout.draft()));
+  private Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
+    Map<Octets, Optional<StoredValue>> writes = Change.asWrites(reader.changes(rollout.draft()));
     long revision = reader.revision();
     if (rollout.state() == Rollout.State.COMPLETED) {
       revision =
@@ -187,20 +215,6 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         revision,
         List.of(writes),
         options.withPrefix(rollout.place().root()));
-  }
-
-  static Map<Octets, Optional<StoredValue>> writesOf(List<Change> changes) {
-    Map<Octets, Optional<StoredValue>> writes = new LinkedHashMap<>();
-    for (Change change : changes) {
-      writes.put(Octets.of(change.key().bytes()), change.after().map(Queries::stored));
-    }
-    return writes;
-  }
-
-  private static StoredValue stored(Value value) {
-    return StoredValue.of(
-        value.bytes(),
-        Optional.of(value.contentType().toString().strip()).filter(type -> !type.isEmpty()));
   }
 
   Diff diff(Name name, int part, PlanService plans) {
@@ -235,7 +249,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
                 permissions.caller(),
                 reader.revision(),
                 List.of(
-                    writesOf(changes.stream().map(Change::inverse).toList()), writesOf(changes)),
+                    Change.asWrites(changes.stream().map(Change::inverse).toList()),
+                    Change.asWrites(changes)),
                 new PlanService.Options(
                     Optional.of(rollout.place().root()),
                     Set.of(),

@@ -4,10 +4,6 @@ import com.google.common.collect.Maps;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.RestartRequest;
-import io.holdfast.server.auth.AuthState;
-import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Origin;
-import io.holdfast.server.auth.Role;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.lease.Lessor;
@@ -27,7 +23,6 @@ import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
-import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -102,12 +97,17 @@ final class RolloutDriver {
     /** Since when fewer instances run than at the start. */
     Optional<Long> absentNanos = Optional.empty();
 
-    Tracked(ApplicationKeys target, long nowNanos) {
+    Tracked(Rollout rollout, long nowNanos) {
+      ApplicationKeys target = rollout.place();
       reports =
           new ChangeNotifier.Counter(
               List.of(
                   RolloutKeys.INSTANCES + target.readers(), Assignment.PREFIX + target.readers()));
-      keys = new ChangeNotifier.Counter(target.ownPrefixes());
+      keys =
+          new ChangeNotifier.Counter(
+              ApprovedEffects.isApproved(rollout)
+                  ? ApprovedEffects.inputsOf(target)
+                  : target.ownPrefixes());
       conflictCheckNanos = nowNanos;
       changesNotBeforeNanos = nowNanos;
     }
@@ -215,7 +215,7 @@ final class RolloutDriver {
     for (Stored stored : active) {
       Tracked one =
           tracked.computeIfAbsent(
-              stored.rollout().run().id(), id -> new Tracked(stored.rollout().place(), now));
+              stored.rollout().run().id(), id -> new Tracked(stored.rollout(), now));
       if (one.stored != null && one.stored.modRevision() != stored.modRevision()) {
         // A look at the previous revision may have found nothing, so it is repeated.
         one.seenChanges = -1;
@@ -365,7 +365,7 @@ final class RolloutDriver {
     return taken;
   }
 
-  /** Rolls back if a key of the draft has changed; otherwise writes the changes, if that is due. */
+  /** Rolls back if its keys or its effect have changed; else writes the changes, if that is due. */
   private StepRunner.Attempt<Rollout> compare(RolloutReader reader, Stored stored, Step due) {
     Rollout rollout = stored.rollout();
     List<Change> changes = reader.changes(rollout.draft());
@@ -373,6 +373,11 @@ final class RolloutDriver {
     if (!conflicts.isEmpty()) {
       return attemptOf(
           reader, stored, new Step.RollBack(Texts.keys(conflicts) + " changed during the rollout"));
+    }
+    // A member of an earlier release does not guard the effect.
+    if (ApprovedEffects.isApproved(rollout)
+        && steps.approval(reader, changes).isOutdated(rollout)) {
+      return attemptOf(reader, stored, new Step.RollBack(ApprovedEffects.ALTERED));
     }
     if (!(due instanceof Step.Promote passed)) {
       return steps.nothing(reader, rollout);
@@ -390,7 +395,7 @@ final class RolloutDriver {
     return logged(
         steps.complete(
             reader,
-            starter(rollout, "Complete"),
+            steps.starter(rollout, "Complete"),
             stored,
             changes,
             approval,
@@ -442,7 +447,7 @@ final class RolloutDriver {
     if (step instanceof Step.Proceed proceed) {
       Rollout next = rollout.at(proceed.run(), steps.nowMillis());
       return steps.write(
-          starter(rollout, "Advance"),
+          steps.starter(rollout, "Advance"),
           new Transaction(reader)
               .release(next, proceed.released())
               .assign(next, proceed.assigned())
@@ -451,13 +456,14 @@ final class RolloutDriver {
     } else if (step instanceof Step.Restart restart) {
       String call =
           restart.written().stream().anyMatch(RestartRequest::isExit) ? "Restart" : "Advance";
-      return new AutomaticRestarts(steps, reader).take(starter(rollout, call), stored, restart);
+      return new AutomaticRestarts(steps, reader)
+          .take(steps.starter(rollout, call), stored, restart);
     } else if (step instanceof Step.EndRestarts end) {
       return new AutomaticRestarts(steps, reader)
-          .end(starter(rollout, "Advance"), stored, end.failure());
+          .end(steps.starter(rollout, "Advance"), stored, end.failure());
     } else if (step instanceof Step.RollBack back) {
       return logged(
-          steps.rollBack(reader, starter(rollout, "RollBack"), stored, back),
+          steps.rollBack(reader, steps.starter(rollout, "RollBack"), stored, back),
           System.Logger.Level.WARNING,
           // The reason quotes instance reports, which can quote values.
           "rollout "
@@ -477,27 +483,5 @@ final class RolloutDriver {
                   done.ifPresent(written -> LOGGER.log(level, line));
                   return done;
                 });
-  }
-
-  /** The audit log attributes the leader's steps to whoever started the rollout. */
-  private Requester starter(Rollout rollout, String call) {
-    AuthState auth = member.applier().auth();
-    Origin origin = new Origin("", "Rollouts/" + call, steps.nowMillis());
-    String user = rollout.start().user();
-    Caller caller;
-    if (!auth.isEnabled()) {
-      caller = new Caller.Anonymous(origin);
-    } else if (user.isEmpty()) {
-      caller = Caller.CLUSTER;
-    } else {
-      caller = new Caller.SignedIn(user, auth.revision(), origin, List.of(Role.ROOT));
-    }
-    // Schemas are checked against the values that the starter may read now.
-    Caller viewer =
-        caller instanceof Caller.SignedIn
-            ? auth.fromOutside(user, rollout.start().signature().tokenRoles())
-            : caller;
-    return Requester.of(viewer)
-        .as(caller, Permissions.exemptions(rollout.start().overridesSchema()));
   }
 }

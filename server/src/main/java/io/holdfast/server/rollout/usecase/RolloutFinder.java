@@ -3,6 +3,7 @@ package io.holdfast.server.rollout.usecase;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
@@ -52,18 +53,18 @@ record RolloutFinder(RecordIndex index, RolloutReader reader, Permissions permis
             .filter(
                 one ->
                     qualifier.isEmpty()
-                        || qualifier.equals(one.draftId())
+                        || Draft.ownId(qualifier).equals(one.draftId())
                         || qualifier.startsWith(ApplicationKeys.of(one.target()).application()))
             .filter(permissions::mayKnow)
             .flatMap(one -> reader.find(one.name()).stream())
-            .filter(
-                one -> qualifiers(one.rollout()).contains(qualifier) && visible.test(one.rollout()))
+            .filter(one -> isQualifiedBy(one.rollout(), qualifier) && visible.test(one.rollout()))
             .toList();
     return preferring(found, one -> one.environment().equals(qualifier));
   }
 
-  private static List<String> qualifiers(Rollout one) {
-    return List.of("", one.draft().id(), one.place().application(), one.environment());
+  private static boolean isQualifiedBy(Rollout one, String qualifier) {
+    return List.of("", one.place().application(), one.environment()).contains(qualifier)
+        || Draft.ownId(qualifier).equals(one.draft().id());
   }
 
   private Stored choose(Name name, List<Stored> all, Predicate<Rollout> applicable) {
@@ -77,7 +78,8 @@ record RolloutFinder(RecordIndex index, RolloutReader reader, Permissions permis
         all.stream()
             .filter(
                 one ->
-                    name.draftId().isEmpty() || name.draftId().equals(one.rollout().draft().id()))
+                    name.draftId().isEmpty()
+                        || Draft.ownId(name.draftId()).equals(one.rollout().draft().id()))
             .toList();
     if (reviewed.isEmpty()) {
       throw new StoreException(

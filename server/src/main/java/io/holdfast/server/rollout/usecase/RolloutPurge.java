@@ -22,6 +22,7 @@ import io.holdfast.server.rollout.StartScope;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.approval.RecordedEffect;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
@@ -100,6 +101,10 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
       return StartScope.concerns(key, application);
     } else if (key.startsWith(MIRRORED_ALERTS)) {
       return contains(application, key.substring(MIRRORED_ALERTS.length()));
+    } else if (RolloutKeys.isEffect(key)) {
+      // A weak secret could be guessed from its digest.
+      return RecordedEffect.parse(part.value()).digests().stream()
+          .anyMatch(one -> contains(application, one.target()));
     }
     List<KeyRange> layers = application.ownPrefixes().stream().map(KeyRange::prefix).toList();
     return ChangeCodec.changesIn(part.value()).stream()

@@ -11,13 +11,16 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
+import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
@@ -51,17 +54,25 @@ public final class RolloutUseCases {
   public record NewDraft(String name, String target, String message, boolean replace) {}
 
   /** Names a rollout; a draft ID that is not empty must match too. */
-  public record Name(String name, String draftId) {}
+  public record Name(String name, String draftId) {
+    /** The ID under which the caller has seen a draft, if either part has one. */
+    Optional<String> reviewedId(Rollout rollout) {
+      return Optional.of(draftId.isEmpty() ? name.substring(name.indexOf('@') + 1) : draftId)
+          .filter(id -> Draft.ownId(id).equals(rollout.draft().id()));
+    }
+  }
 
   /**
    * A rollout with what surrounds it.
    *
+   * @param draftId the draft's own, or that of {@link ApprovedEffects#reviewId}
    * @param chosen the IDs of the instances that have an assignment
    * @param waitingFor empty unless it is in progress or still restarts instances
    * @param stillRunning the instances that started with the changes before a rollback
    */
   public record Status(
       Rollout rollout,
+      String draftId,
       boolean needsApproval,
       boolean mayApprove,
       List<Instance> instances,
@@ -71,8 +82,13 @@ public final class RolloutUseCases {
       Names stillRunning,
       Names restartCandidates) {
     Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
+      this(rollout, rollout.draft().id(), needsApproval, mayApprove);
+    }
+
+    Status(Rollout rollout, String draftId, boolean needsApproval, boolean mayApprove) {
       this(
           rollout,
+          draftId,
           needsApproval,
           mayApprove,
           List.of(),
@@ -100,6 +116,7 @@ public final class RolloutUseCases {
   private final MemberContext member;
   private final StepRunner steps;
   private final ApprovalCheck gate;
+  private final EffectGuard guard;
   private final Uploads uploads;
   private final Drafts drafts;
   private final Controls controls;
@@ -119,8 +136,17 @@ public final class RolloutUseCases {
     RecordIndex index = new RecordIndex(member::store);
     replica.heap().include(index::heapBytes);
     member.applier().addListener(index);
+    this.extensions = context.useCases().extensions();
     this.steps =
-        new StepRunner(member, replica.clientWork(), replica.commands(), large, index, gate);
+        new StepRunner(
+            member,
+            replica.clientWork(),
+            replica.commands(),
+            large,
+            index,
+            gate,
+            () -> extensions.get(EffectModel.class));
+    this.guard = new EffectGuard(steps, replica.lessor());
     this.workers =
         new ControlWorkers(
             replica.reads(), replica.heap().budget(), name -> context.thread("-rollout-" + name));
@@ -131,7 +157,6 @@ public final class RolloutUseCases {
     this.urgent = new Controls(steps.urgent());
     this.joins = new Joins(steps, workers.overlays, replica.lessor());
     this.others = context.useCases().others();
-    this.extensions = context.useCases().extensions();
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
     this.driver = new RolloutDriver(steps.urgent(), workers, signals, replica.lessor());
@@ -142,6 +167,12 @@ public final class RolloutUseCases {
   public void tick(long nowNanos) {
     driver.tick(nowNanos);
     waiting.tick(nowNanos);
+    guard.tick(nowNanos);
+  }
+
+  /** Keeps the effects of approved rollouts in progress as they are. */
+  public WriteCheck guard() {
+    return guard;
   }
 
   public WaitingDrafts waiting() {
@@ -212,6 +243,7 @@ public final class RolloutUseCases {
 
   public CompletionStage<Response<Status>> start(
       Requester who, Name name, List<Stage> stages, long reportTimeoutMillis, Run.Options options) {
+    WritePriority priority = new WritePriority(steps);
     return steps
         .commands()
         .require(options.equals(Run.Options.NONE) ? Feature.ROLLOUTS : Feature.ROLLOUT_OPTIONS)
@@ -221,7 +253,9 @@ public final class RolloutUseCases {
                     who,
                     steps.workerOf(who),
                     reader ->
-                        controls.start(reader, who, name, stages, reportTimeoutMillis, options)));
+                        controls.start(
+                            reader, who, name, stages, reportTimeoutMillis, options, priority)))
+        .whenComplete((started, failure) -> priority.release());
   }
 
   /** Returns the assignments with which an instance is to start. */
@@ -312,7 +346,8 @@ public final class RolloutUseCases {
       Requester who, Name name, PlanService.Options options) {
     return query(
         who,
-        queries -> queries.plan(queries.find(name), extensions.get(PlanService.class), options));
+        queries ->
+            queries.plan(name, queries.find(name), extensions.get(PlanService.class), options));
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {

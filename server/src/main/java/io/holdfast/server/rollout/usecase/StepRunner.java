@@ -4,7 +4,11 @@ import com.google.common.collect.Sets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Feature;
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Origin;
+import io.holdfast.server.auth.Role;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -13,6 +17,8 @@ import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
@@ -33,6 +39,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +54,8 @@ record StepRunner(
     CommandPath commands,
     Set<Exemption> exemptions,
     RecordIndex index,
-    ApprovalCheck gate) {
+    ApprovalCheck gate,
+    Supplier<EffectModel> effects) {
   private static final int ATTEMPTS_MAX = 10;
   private static final int CHANGE_BYTES = 64;
 
@@ -62,16 +71,17 @@ record StepRunner(
     return () -> commands.chain().dryRun(approved, changes).thenCompose(valid -> step.run());
   }
 
-  private CompletionStage<Response<CommandResult.Txn>> submit(Requester who, Command.Txn txn) {
+  private CompletionStage<Response<CommandResult.Txn>> submit(
+      Requester who, Command.Txn txn, Precondition precondition) {
     return commands
         .chain()
-        .submit(new WriteRequest(who.with(exemptions), txn))
+        .submit(new WriteRequest(who.with(exemptions), txn).onlyIf(precondition))
         .thenApply(done -> done.map(CommandResult.Txn.class::cast));
   }
 
   /** May also write keys that require approval, and those that hold rollouts. */
   CompletionStage<Response<CommandResult.Txn>> approved(Requester who, Command.Txn txn) {
-    return submit(who.with(Set.of(Exemption.APPROVED)), txn);
+    return submit(who.with(Set.of(Exemption.APPROVED)), txn, Precondition.NONE);
   }
 
   Permissions permissions(Caller caller) {
@@ -93,7 +103,11 @@ record StepRunner(
 
   /** For a caller who may read all the changes. */
   Approval approval(RolloutReader reader, List<Change> changes) {
-    return Approval.of(gate.rules(), reader, changes, key -> true);
+    return approval(reader, changes, key -> true);
+  }
+
+  Approval approval(RolloutReader reader, List<Change> changes, Predicate<Key> readable) {
+    return Approval.of(gate.rules(), new ApprovedEffects(this, reader), changes, readable);
   }
 
   /** The rollouts of a target that are in progress. */
@@ -108,13 +122,19 @@ record StepRunner(
   /** The same, with writes that do not queue behind those of clients. */
   StepRunner urgent() {
     return new StepRunner(
-        member, clientWork, commands, Set.of(Exemption.LARGE, Exemption.URGENT), index, gate);
+        member,
+        clientWork,
+        commands,
+        Set.of(Exemption.LARGE, Exemption.URGENT),
+        index,
+        gate,
+        effects);
   }
 
   /** The same, with writes that a full store takes from its reserve. */
   StepRunner withReserve() {
     Set<Exemption> all = Set.copyOf(Sets.union(exemptions, Set.of(Exemption.RESERVE)));
-    return new StepRunner(member, clientWork, commands, all, index, gate);
+    return new StepRunner(member, clientWork, commands, all, index, gate, effects);
   }
 
   /** Takes turns with other users, within the memory budget, until the caller has gone. */
@@ -174,12 +194,17 @@ record StepRunner(
   /** Approval rules apply to this one. */
   <T> Attempt<T> writeDirectly(Requester who, Transaction transaction, T result) {
     return () ->
-        submit(who, transaction.build())
+        submit(who, transaction.build(), transaction.precondition())
             .thenApply(
                 done ->
                     done.body().succeeded()
                         ? Optional.of(new Response<>(done.header(), result))
-                        : Optional.empty());
+                        : Optional.<Response<T>>empty())
+            .exceptionallyCompose(
+                failure ->
+                    isOvertaken(failure)
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : CompletableFuture.failedStage(failure));
   }
 
   <T> Attempt<T> nothing(RolloutReader reader, T result) {
@@ -259,6 +284,33 @@ record StepRunner(
                         ? approved(elevated, release)
                             .thenCompose(released -> CompletableFuture.failedStage(failure))
                         : CompletableFuture.failedStage(failure));
+  }
+
+  /** The audit log attributes the leader's steps to whoever started the rollout. */
+  Requester starter(Rollout rollout, String call) {
+    AuthState auth = member.applier().auth();
+    Origin origin = new Origin("", "Rollouts/" + call, nowMillis());
+    String user = rollout.start().user();
+    Caller caller;
+    if (!auth.isEnabled()) {
+      caller = new Caller.Anonymous(origin);
+    } else if (user.isEmpty()) {
+      caller = Caller.CLUSTER;
+    } else {
+      caller = new Caller.SignedIn(user, auth.revision(), origin, List.of(Role.ROOT));
+    }
+    // Schemas are checked against the values that the starter may read now.
+    Caller viewer =
+        caller instanceof Caller.SignedIn
+            ? auth.fromOutside(user, rollout.start().signature().tokenRoles())
+            : caller;
+    return Requester.of(viewer)
+        .as(caller, Permissions.exemptions(rollout.start().overridesSchema()));
+  }
+
+  /** Whether a write was refused because what it was decided on has changed. */
+  static boolean isOvertaken(Throwable failure) {
+    return errorOf(failure).equals(Optional.of(EtcdError.PRECONDITION_FAILED));
   }
 
   static Optional<EtcdError> errorOf(Throwable failure) {

@@ -2,6 +2,7 @@ package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricFamilies;
@@ -17,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * Counts the drafts that wait for approval, by rule. That takes their changes, so it is done in the
- * background, and a draft is read again only when it, a rule or a permission has changed.
+ * background, and a draft is read again only when it, a rule or a permission has changed, or the
+ * layers of an approved one.
  */
 public final class WaitingDrafts {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -28,8 +30,13 @@ public final class WaitingDrafts {
   /** The revisions of what a result depends on. */
   private record Inputs(long records, long rules, long auth) {}
 
-  /** The rules are empty unless the draft waits. */
-  private record Result(Inputs inputs, List<ApprovalRule> rules) {}
+  /**
+   * What was found of one draft.
+   *
+   * @param rules empty unless it waits
+   * @param layers those on which its approval depends, if it has one
+   */
+  private record Result(Inputs inputs, List<ApprovalRule> rules, Precondition layers) {}
 
   private final StepRunner steps;
   private final Worker worker;
@@ -76,12 +83,21 @@ public final class WaitingDrafts {
     Inputs inputs = inputsAt(changes);
     if (steps.gate().rules().all().isEmpty()) {
       results = Map.of();
-    } else if (!inputs.equals(counted)) {
+    } else if (!inputs.equals(counted) || hasOutdatedResult(nowNanos)) {
       counting = true;
       steps
           .read(worker, this::pass)
           .whenComplete((done, failure) -> passed(inputs, done != null && done.body()));
     }
+  }
+
+  private boolean hasOutdatedResult(long nowNanos) {
+    notBeforeNanos = nowNanos + PAUSE_NANOS;
+    return results.values().stream().anyMatch(this::hasOtherLayers);
+  }
+
+  private boolean hasOtherLayers(Result result) {
+    return !result.layers().holdsIn(steps.member().store());
   }
 
   /** A pass that has failed, as without a leader, is repeated like an incomplete one. */
@@ -106,9 +122,10 @@ public final class WaitingDrafts {
     for (Summary draft : steps.index().under(reader, "").filter(this::mayWait).toList()) {
       Inputs inputs = inputsAt(draft.modRevision());
       Result result = results.get(draft.name());
-      if ((result == null || !result.inputs().equals(inputs)) && bytes < PASS_BYTES) {
+      if ((result == null || !result.inputs().equals(inputs) || hasOtherLayers(result))
+          && bytes < PASS_BYTES) {
         bytes += draft.bytes();
-        result = new Result(inputs, WorkMeter.part(() -> awaited(reader, draft.name())));
+        result = WorkMeter.part(() -> examine(reader, draft.name(), inputs));
       }
       if (result != null) {
         next.put(draft.name(), result);
@@ -125,12 +142,17 @@ public final class WaitingDrafts {
             .anyMatch(steps.gate().rules()::concerns);
   }
 
-  private List<ApprovalRule> awaited(RolloutReader reader, String name) {
+  private Result examine(RolloutReader reader, String name, Inputs inputs) {
     Rollout draft = reader.find(name).map(RolloutReader.Stored::rollout).orElse(null);
     if (draft == null || draft.draft().isRejected()) {
-      return List.of();
+      return new Result(inputs, List.of(), Precondition.NONE);
     }
     Approval approval = steps.approval(reader, reader.changes(draft.draft()));
-    return approval.isMissing(auth(), draft) ? approval.rules() : List.of();
+    List<String> layers =
+        draft.draft().approver().isEmpty() ? List.of() : ApprovedEffects.inputsOf(draft.place());
+    return new Result(
+        inputs,
+        approval.isMissing(auth(), draft) ? approval.rules() : List.of(),
+        Precondition.unchanged(layers.stream().map(KeyRange::prefix).toList(), reader.revision()));
   }
 }

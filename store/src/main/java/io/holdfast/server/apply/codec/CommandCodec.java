@@ -6,10 +6,12 @@ import com.google.protobuf.MessageLite;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandFormat;
 import io.holdfast.server.apply.FeatureLevel;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.apply.codec.log.LogAnnotation;
 import io.holdfast.server.apply.codec.log.LogEntry;
 import io.holdfast.server.apply.codec.log.LogHeader;
 import io.holdfast.server.apply.codec.log.LogMemberAttributes;
+import io.holdfast.server.apply.codec.log.LogPrecondition;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.InvariantViolation;
@@ -37,6 +39,9 @@ public final class CommandCodec implements CommandFormat {
   private static final int HEADER_TAG = LogEntry.HEADER_FIELD_NUMBER << 3 | LENGTH_DELIMITED;
   private static final int ATTRIBUTES_TAG =
       LogEntry.MEMBER_ATTRIBUTES_FIELD_NUMBER << 3 | LENGTH_DELIMITED;
+  private static final int PRECONDITION_TAG =
+      LogEntry.PRECONDITION_FIELD_NUMBER << 3 | LENGTH_DELIMITED;
+  private static final byte[] NO_BYTES = {};
   private static final int ID_TAG = LogHeader.ID_FIELD_NUMBER << 3;
 
   /** Stands for the key when a message is encrypted. */
@@ -57,23 +62,69 @@ public final class CommandCodec implements CommandFormat {
   }
 
   @Override
-  public byte[] encode(long requestId, Caller caller, Annotation annotation, Command command) {
+  public byte[] encode(
+      long requestId,
+      Caller caller,
+      Annotation annotation,
+      Precondition precondition,
+      Command command) {
     LogHeader header = header(requestId, caller, annotation);
     MessageLite body = new CommandWriter(seal, requestId).message(command);
     int number = CommandWriter.fieldNumber(command);
+    byte[] reads = precondition.isEmpty() ? NO_BYTES : field(precondition);
     byte[] entry =
         new byte
             [CodedOutputStream.computeMessageSize(LogEntry.HEADER_FIELD_NUMBER, header)
+                + reads.length
                 + CodedOutputStream.computeMessageSize(number, body)];
     try {
       CodedOutputStream out = CodedOutputStream.newInstance(entry);
       out.writeMessage(LogEntry.HEADER_FIELD_NUMBER, header);
+      out.writeRawBytes(reads);
       out.writeMessage(number, body);
       out.checkNoSpaceLeft();
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
     return entry;
+  }
+
+  /** With its tag. */
+  private static byte[] field(Precondition precondition) {
+    LogPrecondition.Builder logged = LogPrecondition.newBuilder();
+    for (Precondition.Read read : precondition.reads()) {
+      logged
+          .addReadsBuilder()
+          .setKey(CommandWriter.bytes(read.range().start()))
+          .setRangeEnd(CommandWriter.rangeEnd(read.range()))
+          .setRevision(read.revision());
+    }
+    return LogEntry.newBuilder().setPrecondition(logged).build().toByteArray();
+  }
+
+  @Override
+  public Precondition precondition(byte[] entry) {
+    Cursor cursor = new Cursor(entry);
+    InvariantViolation.check(
+        cursor.varint() == HEADER_TAG, READABLE, "an entry does not begin with its header");
+    cursor.skipMessage();
+    if (cursor.varint() != PRECONDITION_TAG) {
+      return Precondition.NONE;
+    }
+    try {
+      int length = (int) cursor.varint();
+      return new Precondition(
+          LogPrecondition.parser().parseFrom(entry, cursor.position, length).getReadsList().stream()
+              .map(
+                  read ->
+                      new Precondition.Read(
+                          CommandReader.range(read.getKey(), read.getRangeEnd()),
+                          read.getRevision()))
+              .toList());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new InvariantViolation(
+          READABLE, "an entry's precondition is malformed: " + e.getMessage());
+    }
   }
 
   private LogHeader header(long requestId, Caller caller, Annotation annotation) {
@@ -201,6 +252,11 @@ public final class CommandCodec implements CommandFormat {
 
     Cursor(byte[] bytes) {
       this.bytes = bytes;
+    }
+
+    void skipMessage() {
+      long length = varint();
+      position = (int) Math.min(bytes.length, position + Math.max(0, length));
     }
 
     long varint() {

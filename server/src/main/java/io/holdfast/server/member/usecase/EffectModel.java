@@ -1,0 +1,44 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Resolves applications as plans do, for a feature that compares effects without showing them. It
+ * checks no permission. Call it only inside {@link #withinLimits}.
+ */
+public interface EffectModel {
+  /** Empty if the work has exceeded a limit of size or time. */
+  <T> Optional<T> withinLimits(Supplier<T> work);
+
+  /**
+   * Reads some layers of an application.
+   *
+   * @return the stored state, or each state that the write can lead to if it changes these layers
+   */
+  List<Application> read(
+      StoreView view,
+      ApplicationKeys place,
+      Collection<KeyRange> layers,
+      Optional<Operation> write);
+
+  /** The lists of profiles in schemas and instance reports, each with the strongest first. */
+  Set<List<String>> profilesInUse(StoreView view, ApplicationKeys place);
+
+  /** The applications that have keys under a root. */
+  Set<ApplicationKeys> applications(StoreView view, String root);
+
+  /**
+   * A digest of the properties that differ between two states, with their former and new values,
+   * both as written and as expanded. It is empty if none differs.
+   */
+  String difference(Application before, Application after, List<String> profiles);
+}

@@ -1,0 +1,266 @@
+package io.holdfast.server.rollout.approval;
+
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.approval.RecordedEffect.Digest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What a draft changes in the protected profiles, at one revision of the store. Layers that are too
+ * large to resolve are compared by their keys' revisions, so that any change of them counts.
+ */
+public final class DraftEffect {
+  /** With more rollouts on one instance, their combinations are not tried. */
+  private static final int OVERLAYS_MAX = 4;
+
+  /**
+   * What may come between the stored keys and an instance.
+   *
+   * @param write one that is about to be applied
+   * @param overlays the changes of the other rollouts that an application's instances can be in
+   */
+  public record Interference(
+      Optional<Operation> write, Function<ApplicationKeys, List<List<Change>>> overlays) {
+    public static final Interference NONE = new Interference(Optional.empty(), place -> List.of());
+
+    private boolean concerns(Collection<KeyRange> layers) {
+      return write.isEmpty()
+          || WrittenKeys.of(write.get()).anyMatch(one -> layers.stream().anyMatch(one::overlaps));
+    }
+  }
+
+  /**
+   * The result of a comparison.
+   *
+   * @param layers it stays the same while these do
+   */
+  public record Verdict(boolean same, Set<KeyRange> layers) {}
+
+  /** The lists of profiles to examine, and the states of their layers. */
+  private record Reading(Set<List<String>> lists, Set<KeyRange> layers, List<Application> states) {}
+
+  private final EffectModel model;
+  private final StoreView view;
+  private final Map<Octets, Optional<StoredValue>> changes;
+  private final List<ProtectedProfiles> protectedProfiles;
+
+  /** Takes a draft's target and changes, and the rules that cover those. */
+  public DraftEffect(
+      EffectModel model,
+      StoreView view,
+      ApplicationKeys target,
+      List<Change> changes,
+      List<ApprovalRule> covering,
+      ApprovalRules all) {
+    this.model = model;
+    this.view = view;
+    this.changes = asLatest(changes);
+    this.protectedProfiles =
+        ProtectedProfiles.of(
+            target, changes, covering, all, root -> model.applications(view, root));
+  }
+
+  /** Of two documents the later one wins, and a draft is later than all stored keys. */
+  private static Map<Octets, Optional<StoredValue>> asLatest(List<Change> changes) {
+    Map<Octets, Optional<StoredValue>> writes = Change.asWrites(changes);
+    writes.replaceAll((key, value) -> value.map(one -> one.at(Long.MAX_VALUE)));
+    return writes;
+  }
+
+  /** The effect on the stored keys. */
+  public RecordedEffect record() {
+    return model
+        .withinLimits(
+            () -> {
+              List<Digest> digests = new ArrayList<>();
+              protectedProfiles.forEach(one -> digests.addAll(WorkMeter.part(() -> digests(one))));
+              return RecordedEffect.of(view.revision(), digests);
+            })
+        .orElseGet(() -> RecordedEffect.ofLayers(view.revision(), digestOfLayers()));
+  }
+
+  private List<Digest> digests(ProtectedProfiles one) {
+    Reading reading = read(one, Set.of(), Optional.empty());
+    return reading.lists.stream()
+        .sorted(Comparator.comparing(List::toString))
+        .map(list -> new Digest(one.place().target(), list, digest(reading.states.get(0), list)))
+        .toList();
+  }
+
+  /**
+   * Compares the effect with an earlier one, with each combination of the overlays.
+   *
+   * @param past the store at the revision of the record
+   */
+  public Verdict compare(RecordedEffect recorded, StoreView past, Interference interference) {
+    Set<KeyRange> layers = new HashSet<>();
+    if (recorded.layers().isEmpty()) {
+      Map<String, Map<List<String>, String>> digests =
+          recorded.digests().stream()
+              .collect(
+                  Collectors.groupingBy(
+                      Digest::target, Collectors.toMap(Digest::profiles, Digest::value)));
+      Optional<Boolean> same =
+          model.withinLimits(
+              () ->
+                  protectedProfiles.stream()
+                      .allMatch(
+                          one -> {
+                            Map<List<String>, String> own =
+                                digests.getOrDefault(one.place().target(), Map.of());
+                            return WorkMeter.part(
+                                () -> isSame(one, own, past, interference, layers));
+                          }));
+      if (same.isPresent()) {
+        return new Verdict(same.get(), layers);
+      }
+    }
+    return compareLayers(recorded, past, interference);
+  }
+
+  private boolean isSame(
+      ProtectedProfiles one,
+      Map<List<String>, String> recorded,
+      StoreView past,
+      Interference interference,
+      Set<KeyRange> layers) {
+    ApplicationKeys place = one.place();
+    if (!interference.concerns(place.prefixes().stream().map(KeyRange::prefix).toList())) {
+      return true;
+    }
+    Reading reading = read(one, recorded.keySet(), interference.write());
+    if (!interference.concerns(reading.layers)) {
+      return true;
+    }
+    layers.addAll(reading.layers);
+    List<List<Change>> overlays = interference.overlays().apply(place);
+    Map<List<String>, String> former = new HashMap<>(recorded);
+    if (!former.keySet().containsAll(reading.lists)) {
+      Application then = model.read(past, place, reading.layers, Optional.empty()).get(0);
+      reading.lists.forEach(list -> former.computeIfAbsent(list, absent -> digest(then, list)));
+    }
+    for (List<String> list : reading.lists) {
+      Set<List<Change>> reaching = reaching(overlays, place, list);
+      if (reaching.size() > OVERLAYS_MAX) {
+        return false;
+      }
+      for (Application state : reading.states) {
+        for (Set<List<Change>> some : Sets.powerSet(reaching)) {
+          String digest = WorkMeter.part(() -> digest(overlaid(state, some), list));
+          // The approver has not seen a new application or profile, but no effect there is safe.
+          if (!digest.equals(former.get(list))
+              && (recorded.containsKey(list) || !digest.isEmpty())) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  private static Set<List<Change>> reaching(
+      List<List<Change>> overlays, ApplicationKeys place, List<String> profiles) {
+    List<String> layers = place.layers(profiles);
+    return overlays.stream()
+        .filter(
+            overlay ->
+                overlay.stream()
+                    .flatMap(change -> place.layerOf(change.key().toString()).stream())
+                    .anyMatch(layers::contains))
+        .collect(Collectors.toSet());
+  }
+
+  private static Application overlaid(Application stored, Set<List<Change>> overlays) {
+    return overlays.isEmpty()
+        ? stored
+        : stored.with(asLatest(overlays.stream().flatMap(List::stream).toList()));
+  }
+
+  private String digest(Application state, List<String> profiles) {
+    return WorkMeter.part(() -> model.difference(state, state.with(changes), profiles));
+  }
+
+  /** Reads no layer that only other profiles use. A key can name a profile with further layers. */
+  private Reading read(ProtectedProfiles one, Set<List<String>> known, Optional<Operation> write) {
+    Set<List<String>> lists = new HashSet<>(known);
+    lists.addAll(one.ownLists());
+    lists.addAll(model.profilesInUse(view, one.place()));
+    lists.removeIf(list -> !one.includes(list));
+    while (true) {
+      Set<KeyRange> layers = one.layersOf(lists.stream());
+      List<Application> states = model.read(view, one.place(), layers, write);
+      for (Application state : states) {
+        Sets.union(state.profiles(key -> true), state.with(changes).profiles(changes::containsKey))
+            .stream()
+            .filter(one::includes)
+            .forEach(lists::add);
+      }
+      if (layers.equals(one.layersOf(lists.stream()))) {
+        return new Reading(lists, layers, states);
+      }
+    }
+  }
+
+  private Verdict compareLayers(RecordedEffect recorded, StoreView past, Interference other) {
+    Set<KeyRange> layers = ownLayers();
+    if (!other.concerns(layers)) {
+      return new Verdict(true, Set.of());
+    }
+    String former = recorded.layers().isEmpty() ? digestOfLayers(past) : recorded.layers();
+    return new Verdict(
+        other.write().isEmpty()
+            && protectedProfiles.stream()
+                .allMatch(one -> other.overlays().apply(one.place()).isEmpty())
+            && former.equals(digestOfLayers()),
+        layers);
+  }
+
+  private Set<KeyRange> ownLayers() {
+    return protectedProfiles.stream()
+        .flatMap(one -> one.layersOf(one.ownLists().stream()).stream())
+        .collect(Collectors.toSet());
+  }
+
+  private String digestOfLayers() {
+    return digestOfLayers(view);
+  }
+
+  private String digestOfLayers(StoreView store) {
+    Hasher hasher = Hashing.sha256().newHasher();
+    ownLayers().stream()
+        .sorted(Comparator.comparing(range -> Octets.of(range.start())))
+        .forEach(
+            layer ->
+                store.forEach(
+                    layer,
+                    false,
+                    pair ->
+                        hasher
+                            .putInt(pair.key().length)
+                            .putBytes(pair.key())
+                            .putLong(pair.modRevision())));
+    return hasher.hash().toString();
+  }
+}

@@ -1,0 +1,108 @@
+package io.holdfast.server.rollout.approval;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Change;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The profiles of one application in which an approval fixes the effect of a draft.
+ *
+ * @param profiles empty for all
+ */
+record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
+
+  /**
+   * Those that the rules of a draft protect. A draft of the shared layer also reaches the
+   * applications that have a rule of their own.
+   *
+   * @param applicationsUnder lists the applications of a root
+   */
+  static List<ProtectedProfiles> of(
+      ApplicationKeys target,
+      List<Change> changes,
+      List<ApprovalRule> covering,
+      ApprovalRules all,
+      Function<String, Set<ApplicationKeys>> applicationsUnder) {
+    Set<ProtectedProfiles> found = new LinkedHashSet<>();
+    for (ApplicationKeys place : placesOf(target, changes, covering)) {
+      Optional<ProtectedProfiles> own = under(covering, place);
+      own.ifPresent(found::add);
+      if (own.isPresent() && place.isShared()) {
+        boolean aboveAll = covering.stream().anyMatch(rule -> isAbove(rule, place));
+        Set<ApplicationKeys> readers = new LinkedHashSet<>(all.applicationsUnder(place.root()));
+        readers.addAll(aboveAll ? applicationsUnder.apply(place.root()) : Set.of());
+        readers.remove(place);
+        readers.forEach(one -> under(all.concerning(one), one).ifPresent(found::add));
+      }
+    }
+    return found.stream().sorted(Comparator.comparing(one -> one.place.target())).toList();
+  }
+
+  /** A draft can name a folder above or below an application as its target. */
+  private static Set<ApplicationKeys> placesOf(
+      ApplicationKeys target, List<Change> changes, List<ApprovalRule> covering) {
+    Set<ApplicationKeys> places = new LinkedHashSet<>();
+    changes.forEach(one -> Layer.of(one.key().toString()).map(Layer::owner).ifPresent(places::add));
+    covering.stream()
+        .flatMap(rule -> ProtectedProperties.of(rule).stream())
+        .filter(one -> !one.profiles().isEmpty())
+        .forEach(one -> places.add(one.application()));
+    if (places.stream().noneMatch(one -> one.root().startsWith(target.target()))) {
+      places.add(target);
+    }
+    return places;
+  }
+
+  private static Optional<ProtectedProfiles> under(
+      List<ApprovalRule> rules, ApplicationKeys place) {
+    Set<String> profiles = new TreeSet<>();
+    boolean all = false;
+    for (ApprovalRule rule : rules) {
+      all |= isAbove(rule, place);
+      for (ProtectedProperties one : ProtectedProperties.of(rule)) {
+        if (one.application().equals(place)) {
+          all |= one.profiles().isEmpty();
+          profiles.addAll(one.profiles());
+        }
+      }
+    }
+    return all || !profiles.isEmpty()
+        ? Optional.of(new ProtectedProfiles(place, all ? Set.of() : profiles))
+        : Optional.empty();
+  }
+
+  private static boolean isAbove(ApprovalRule rule, ApplicationKeys place) {
+    return place.root().startsWith(rule.prefix());
+  }
+
+  boolean includes(List<String> active) {
+    return profiles.isEmpty() || !Collections.disjoint(profiles, active);
+  }
+
+  /** The lists that are examined although no key names them. */
+  List<List<String>> ownLists() {
+    return profiles.isEmpty() ? List.of(List.of()) : profiles.stream().map(List::of).toList();
+  }
+
+  /** What these lists of profiles read. */
+  Set<KeyRange> layersOf(Stream<List<String>> lists) {
+    Set<KeyRange> layers = new HashSet<>();
+    (profiles.isEmpty()
+            ? place.prefixes().stream()
+            : lists.flatMap(active -> place.layers(active).stream()))
+        .forEach(prefix -> layers.add(KeyRange.prefix(prefix)));
+    return layers;
+  }
+}

@@ -1,0 +1,224 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Draft;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.approval.DraftEffect;
+import io.holdfast.server.rollout.approval.DraftEffect.Interference;
+import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
+import io.holdfast.server.rollout.approval.RecordedEffect;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Compares what drafts would change now with what their approvers saw (docs/adr/0099). */
+record ApprovedEffects(StepRunner steps, RolloutReader reader) {
+  static final String ALTERED = "another change has altered its effect, so it needs a new approval";
+
+  /** A precondition with more layers names their root instead. */
+  private static final int LAYERS_MAX = 256;
+
+  /** The prefixes of all keys on which the effect of a draft for this target can depend. */
+  static List<String> inputsOf(ApplicationKeys target) {
+    return target.isShared() ? List.of(target.root()) : target.prefixes();
+  }
+
+  private DraftEffect effect(Rollout rollout, Approval approval) {
+    return effect(rollout, approval, reader.view(), approval.changes());
+  }
+
+  private DraftEffect effect(
+      Rollout rollout, Approval approval, StoreView view, List<Change> changes) {
+    return new DraftEffect(
+        steps.effects().get(), view, rollout.place(), changes, approval.rules(), approval.all());
+  }
+
+  /** The present effect, as the value of a key. */
+  byte[] record(Rollout rollout, Approval approval) {
+    return effect(rollout, approval).record().toBytes();
+  }
+
+  /** Whether the effect on the stored keys is the approved one. */
+  boolean isAsApproved(Rollout rollout, Approval approval) {
+    return withApproved(rollout, approval, Interference.NONE).same();
+  }
+
+  private Verdict withApproved(Rollout rollout, Approval approval, Interference interference) {
+    return compare(
+        rollout, approval, RolloutKeys.approvedEffect(rollout.draft().id()), interference);
+  }
+
+  /** An earlier release has recorded no effect, so that at the draft's creation counts. */
+  private Verdict compare(Rollout rollout, Approval approval, Key key, Interference interference) {
+    if (approval.rules().isEmpty()) {
+      return new Verdict(true, Set.of());
+    }
+    RecordedEffect recorded =
+        reader
+            .pair(key)
+            .map(pair -> RecordedEffect.parse(pair.value()))
+            .orElseGet(() -> RecordedEffect.of(reader.creationOf(rollout.draft()), List.of()));
+    return effect(rollout, approval).compare(recorded, at(recorded.revision()), interference);
+  }
+
+  /** Of a compacted revision, only the keys that have not been written since are known. */
+  private StoreView at(long revision) {
+    MvccStore store = steps.member().store();
+    return revision >= Math.max(1, store.compactRevision()) && revision <= reader.revision()
+        ? new PinnedView(store, revision, bytes -> {})
+        : new SomeKeys(reader.view(), pair -> pair.modRevision() <= revision);
+  }
+
+  /**
+   * The ID under which a draft is reviewed. It is the draft's own until another change alters the
+   * effect. Its suffix then depends only on keys that the reviewer may read.
+   */
+  String reviewId(Rollout rollout, Approval approval, Permissions reviewer) {
+    String id = rollout.draft().id();
+    if (!rollout.canStart()
+        || compare(rollout, approval, RolloutKeys.createdEffect(id), Interference.NONE).same()) {
+      return id;
+    }
+    RecordedEffect seen =
+        effect(
+                rollout,
+                approval,
+                new SomeKeys(reader.view(), pair -> reviewer.mayRead(Key.of(pair.key()))),
+                approval.changes().stream().filter(one -> reviewer.mayRead(one.key())).toList())
+            .record();
+    return id + Draft.REVIEW_MARK + Texts.digest(seen.digests() + seen.layers());
+  }
+
+  /** Whether it is in progress, and only because of an approval. */
+  static boolean isApproved(Rollout active) {
+    return active.isActive() && !active.start().emergency() && !active.draft().approver().isEmpty();
+  }
+
+  /** Compares the effect of a rollout in progress as it will be after a write. */
+  Verdict after(Operation write, Rollout active, Set<String> ending) {
+    return withApproved(
+        active,
+        steps.approval(reader, reader.changes(active.draft())),
+        new Interference(Optional.of(write), place -> overlays(place, active, ending)));
+  }
+
+  /** Compares the effect of a draft on instances that are also in other rollouts. */
+  Verdict besideOthers(Rollout draft, Approval approval) {
+    return withApproved(
+        draft,
+        approval,
+        new Interference(Optional.empty(), place -> overlays(place, draft, Set.of())));
+  }
+
+  /**
+   * Throws ROLLOUT_STATE if the stages of a draft would alter the effect of an approved rollout.
+   *
+   * @return the layers on which that depends
+   */
+  Set<KeyRange> requireNoneAltered(Rollout draft, List<Change> changes, Permissions permissions) {
+    Set<KeyRange> layers = new HashSet<>();
+    for (Stored other : approvedUnder(activeKeysNear(draft))) {
+      Rollout active = other.rollout();
+      Interference stages =
+          new Interference(
+              Optional.empty(),
+              place ->
+                  Stream.concat(overlays(place, active, Set.of()).stream(), Stream.of(changes))
+                      .toList());
+      Verdict verdict =
+          withApproved(active, steps.approval(reader, reader.changes(active.draft())), stages);
+      if (!verdict.same()) {
+        throw new StoreException(
+            EtcdError.ROLLOUT_STATE,
+            draft.title()
+                + " would alter the effect of "
+                + describe(active, permissions)
+                + ", which is in progress; start it when that has ended");
+      }
+      layers.addAll(verdict.layers());
+    }
+    return layers;
+  }
+
+  static String describe(Rollout approved, Permissions permissions) {
+    return permissions.maySee(approved)
+        ? "the approved rollout " + approved.title() + "@" + Texts.shortened(approved.environment())
+        : "an approved rollout";
+  }
+
+  /** A start that was decided on these layers must find them, and the same other rollouts. */
+  Precondition unchanged(Rollout draft, Set<KeyRange> layers) {
+    return unchanged(activeKeysNear(draft), layers, draft.place().root());
+  }
+
+  Precondition unchanged(Collection<KeyRange> activeKeys, Set<KeyRange> layers, String root) {
+    List<KeyRange> ranges = new ArrayList<>(activeKeys);
+    ranges.addAll(layers.size() > LAYERS_MAX ? Set.of(KeyRange.prefix(root)) : layers);
+    return Precondition.unchanged(ranges, reader.revision());
+  }
+
+  private Set<KeyRange> activeKeysNear(Rollout draft) {
+    return steps
+        .gate()
+        .rules()
+        .activeKeysNear(draft.draft().layers().stream().map(KeyRange::prefix));
+  }
+
+  /** The approved rollouts of the targets that have a key in these ranges. */
+  List<Stored> approvedUnder(Collection<KeyRange> activeKeys) {
+    return reader.activeTargets(activeKeys).stream()
+        .flatMap(target -> steps.active(reader, target))
+        .filter(one -> isApproved(one.rollout()))
+        .toList();
+  }
+
+  /** The changes of the other rollouts that an application's instances can be in. */
+  private List<List<Change>> overlays(ApplicationKeys place, Rollout own, Set<String> ending) {
+    return place.owners().stream()
+        .flatMap(owner -> steps.active(reader, owner.target()))
+        .map(Stored::rollout)
+        .filter(one -> !one.name().equals(own.name()) && !ending.contains(one.name()))
+        .map(one -> reader.changes(one.draft()))
+        .toList();
+  }
+
+  private record SomeKeys(StoreView all, Predicate<KeyValue> kept) implements StoreView {
+    @Override
+    public long revision() {
+      return all.revision();
+    }
+
+    @Override
+    public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {
+      all.forEach(
+          range,
+          withValues,
+          pair -> {
+            if (kept.test(pair)) {
+              visitor.accept(pair);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,260 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.lease.Lessor;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.approval.ApprovalRules;
+import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
+import io.holdfast.server.rollout.approval.WrittenKeys;
+import io.holdfast.server.rollout.machine.Step;
+import io.holdfast.server.service.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Rolls an approved rollout back before a write that would alter its effect. It refuses no write.
+ * The decision is a precondition of the write, so it holds against other members. Thread-safe.
+ */
+final class EffectGuard implements WriteCheck {
+  private static final System.Logger LOGGER = System.getLogger(EffectGuard.class.getName());
+  private static final KeyRange RECORDS = KeyRange.prefix(RolloutKeys.RECORDS);
+
+  private static final int ATTEMPTS_MAX = 100;
+  private static final int ATTEMPTS_WITHOUT_PRIORITY = 5;
+
+  /**
+   * A library of an earlier release would combine the draft with the write until it has followed
+   * the rollback.
+   */
+  private static final long WITHDRAWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private record Pause(long endNanos, CompletableFuture<Void> ended) {}
+
+  /** The rollout that must end first, or else what the write depends on. */
+  private record Decision(
+      Optional<Rollout> altered, StepRunner.Attempt<Rollout> rollBack, Precondition read) {}
+
+  private final StepRunner steps;
+  private final Lessor lessor;
+  private final Turns turns = new Turns();
+  private final Queue<Pause> pauses = new ConcurrentLinkedQueue<>();
+
+  EffectGuard(StepRunner steps, Lessor lessor) {
+    this.steps = steps;
+    this.lessor = lessor;
+  }
+
+  @Override
+  public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
+    ApprovalRules rules = steps.gate().rules();
+    if (rules.all().isEmpty()) {
+      return next.proceed(request);
+    }
+    Optional<Operation> write = writeOf(request.command());
+    Set<KeyRange> activeKeys = rules.activeKeysNear(write.stream().flatMap(WrittenKeys::of));
+    return activeKeys.isEmpty()
+        ? next.proceed(request)
+        : new Passage(request, write.orElseThrow(), activeKeys, next).pass();
+  }
+
+  /** A lease that is revoked or has expired deletes its keys. */
+  private Optional<Operation> writeOf(Command command) {
+    if (command instanceof Command.LeaseRevoke revoke) {
+      List<Operation> deletes = new ArrayList<>();
+      for (Key key : lessor.unsortedKeys(revoke.leaseId())) {
+        deletes.add(new Command.DeleteRange(KeyRange.single(key), false));
+      }
+      return Optional.of(new Command.Txn(List.of(), deletes, List.of()));
+    }
+    return command instanceof Operation write ? Optional.of(write) : Optional.empty();
+  }
+
+  /** Lasts at least until the next tick. */
+  private CompletionStage<Void> pause(long nanos) {
+    Pause pause = new Pause(steps.member().nanoTime() + nanos, new CompletableFuture<>());
+    pauses.add(pause);
+    return pause.ended;
+  }
+
+  /** Continues the writes whose pause has ended. */
+  void tick(long nowNanos) {
+    for (int count = pauses.size(); count > 0; count--) {
+      Pause pause = pauses.remove();
+      if (nowNanos - pause.endNanos >= 0) {
+        pause.ended.complete(null);
+      } else {
+        pauses.add(pause);
+      }
+    }
+  }
+
+  /** One write on its way. */
+  private final class Passage {
+    private final WriteRequest request;
+    private final Operation write;
+    private final Set<KeyRange> activeKeys;
+    private final Next next;
+    private final WritePriority priority = new WritePriority(steps);
+    private final AtomicInteger overtaken = new AtomicInteger();
+
+    Passage(WriteRequest request, Operation write, Set<KeyRange> activeKeys, Next next) {
+      this.request = request;
+      this.write = write;
+      this.activeKeys = activeKeys;
+      this.next = next;
+    }
+
+    CompletionStage<Response<CommandResult>> pass() {
+      return attempt(1).whenComplete((response, failure) -> priority.release());
+    }
+
+    /** The member's own state is enough: if that is outdated, the precondition fails. */
+    private CompletionStage<Response<CommandResult>> attempt(int number) {
+      if (number > ATTEMPTS_MAX) {
+        return CompletableFuture.failedStage(EtcdError.TOO_MANY_REQUESTS.asException());
+      }
+      long revision = steps.member().store().currentRevision();
+      List<String> active = activeTargets();
+      if (mustWait(active)) {
+        return pause(0).thenCompose(paused -> attempt(number + 1));
+      }
+      CompletionStage<Optional<Response<CommandResult>>> done =
+          active.isEmpty()
+              ? propose(Precondition.unchanged(activeKeys, revision))
+              : turns.take(active.get(0), this::inTurn);
+      return done.thenCompose(
+          response ->
+              response.map(CompletableFuture::completedStage).orElseGet(() -> attempt(number + 1)));
+    }
+
+    /** Includes the claims of priority. */
+    private List<String> activeTargets() {
+      return PinnedView.retrying(
+          () -> new RolloutReader(PinnedView.of(steps.member().store())).activeTargets(activeKeys));
+    }
+
+    /** A start has a precondition of its own, and may be the one that has priority. */
+    private boolean mustWait(List<String> active) {
+      return !priority.isClaimed()
+          && request.precondition().isEmpty()
+          && active.stream().anyMatch(WritePriority::isClaim);
+    }
+
+    private CompletionStage<Optional<Response<CommandResult>>> inTurn() {
+      List<String> active = activeTargets();
+      if (active.isEmpty() || mustWait(active)) {
+        return CompletableFuture.completedStage(Optional.empty());
+      }
+      return overtaken.get() >= ATTEMPTS_WITHOUT_PRIORITY
+          ? priority.claim(active.get(0)).thenCompose(claimed -> decideAndPropose())
+          : decideAndPropose();
+    }
+
+    /** Empty if it must be decided again. A caller with a precondition does that itself. */
+    private CompletionStage<Optional<Response<CommandResult>>> propose(Precondition read) {
+      return next.proceed(request.onlyIf(read))
+          .thenApply(Optional::of)
+          .exceptionallyCompose(
+              failure -> {
+                if (!StepRunner.isOvertaken(failure) || !request.precondition().isEmpty()) {
+                  return CompletableFuture.failedStage(failure);
+                }
+                overtaken.incrementAndGet();
+                return CompletableFuture.completedStage(Optional.empty());
+              });
+    }
+
+    private CompletionStage<Optional<Response<CommandResult>>> decideAndPropose() {
+      return steps
+          .clientWork()
+          .run(request.caller(), request::isGone, view -> decide(new RolloutReader(view)))
+          .thenCompose(
+              decision ->
+                  decision.altered.isEmpty()
+                      ? propose(decision.read)
+                      : decision
+                          .rollBack
+                          .run()
+                          .thenCompose(
+                              done ->
+                                  done.isPresent()
+                                      ? rolledBack(decision.altered.get())
+                                      : CompletableFuture.completedStage(null))
+                          .thenApply(paused -> Optional.empty()));
+    }
+
+    private Decision decide(RolloutReader reader) {
+      ApprovedEffects effects = new ApprovedEffects(steps, reader);
+      Set<String> ending = recordsWritten();
+      Precondition read = Precondition.unchanged(activeKeys, reader.revision());
+      for (Stored stored : effects.approvedUnder(activeKeys)) {
+        Rollout rollout = stored.rollout();
+        if (ending.contains(rollout.name())) {
+          continue;
+        }
+        Verdict verdict = effects.after(write, rollout, ending);
+        if (!verdict.same()) {
+          return new Decision(
+              Optional.of(rollout),
+              steps
+                  .urgent()
+                  .rollBack(
+                      reader,
+                      steps.starter(rollout, "RollBack"),
+                      stored,
+                      new Step.RollBack(ApprovedEffects.ALTERED)),
+              read);
+        }
+        read = read.and(effects.unchanged(Set.of(), verdict.layers(), rollout.place().root()));
+      }
+      return new Decision(Optional.empty(), steps.nothing(reader, null), read);
+    }
+
+    /** The write that completes a rollout also replaces its record. */
+    private Set<String> recordsWritten() {
+      return WrittenKeys.of(write)
+          .filter(keys -> keys.isSingle() && RECORDS.containsAll(keys))
+          .map(keys -> Key.of(keys.start()).toString().substring(RolloutKeys.RECORDS.length()))
+          .collect(Collectors.toSet());
+    }
+
+    /** An expired lease does not wait, because its ID could be granted again meanwhile. */
+    private CompletionStage<Void> rolledBack(Rollout rollout) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "rollout " + rollout.name() + " was rolled back before a write that alters its effect");
+      Permissions writer = steps.permissions(request.requester().viewer());
+      request
+          .requester()
+          .notes()
+          .accept(
+              "rolled back "
+                  + ApprovedEffects.describe(rollout, writer)
+                  + ", because this write alters its effect");
+      return request.command() instanceof Command.LeaseRevoke
+          ? CompletableFuture.completedStage(null)
+          : pause(WITHDRAWAL_NANOS);
+    }
+  }
+}

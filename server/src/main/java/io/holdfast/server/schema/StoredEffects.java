@@ -1,0 +1,80 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.DifferenceDigest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Gives other features the model behind plans. Thread-safe. */
+record StoredEffects(MemberContext member, SchemaCache cache) implements EffectModel {
+  /** One request computes up to three effects. */
+  private static final long STEPS_MAX = 500_000_000;
+
+  @Override
+  public <T> Optional<T> withinLimits(Supplier<T> work) {
+    List<T> result = new ArrayList<>(1);
+    try {
+      Limit.attempt(STEPS_MAX, () -> result.add(work.get()));
+    } catch (StoreException refusal) {
+      if (refusal.error() != EtcdError.TOO_MANY_BRANCHES_FOR_SCHEMA_CHECK) {
+        throw refusal;
+      }
+    }
+    return result.stream().findFirst();
+  }
+
+  @Override
+  public List<Application> read(
+      StoreView view,
+      ApplicationKeys place,
+      Collection<KeyRange> layers,
+      Optional<Operation> write) {
+    KeyState keys = KeyState.read(view, layers);
+    Application stored = new Application(place, keys.values());
+    List<Write> outcomes =
+        write
+            .map(one -> Write.outcomesOf(one, range -> layers.stream().anyMatch(range::overlaps)))
+            .orElse(List.of());
+    return outcomes.isEmpty()
+        ? List.of(stored)
+        : outcomes.stream().map(one -> stored.withValues(keys.after(one).values())).toList();
+  }
+
+  @Override
+  public Set<List<String>> profilesInUse(StoreView view, ApplicationKeys place) {
+    Set<List<String>> lists = new LinkedHashSet<>(known(view).reportedProfiles(place));
+    cache.catalog(view, place.target()).versions().forEach(one -> lists.addAll(one.profileLists()));
+    return lists;
+  }
+
+  @Override
+  public Set<ApplicationKeys> applications(StoreView view, String root) {
+    return known(view).layers(root).stream()
+        .map(layer -> ApplicationKeys.of(layer).withoutProfile())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  private KnownApplications known(StoreView view) {
+    return new KnownApplications(view, new Viewer(member.applier().auth(), Caller.CLUSTER));
+  }
+
+  @Override
+  public String difference(Application before, Application after, List<String> profiles) {
+    return DifferenceDigest.of(before, after, profiles);
+  }
+}
