@@ -122,6 +122,30 @@ await play({
     assert.deepEqual(await stored(PROD), {'db/password': 'hunter2', 'pool/size': '40'});
   },
 
+  async 'an approval is for the effect that the page showed'() {
+    await post('rollouts', {name: 'inherit', target: 'config/invoices/', changes: [{key: `${PROD}pool/size`, delete: true}]});
+    await become('approver');
+    await open('rollout/inherit');
+    await see('10', main.locator('.plan'));
+    await button('Approve').click();
+    await write({'config/invoices/pool/size': '999999'});
+    await button('Approve', dialog).click();
+    await see('review it again', dialog);
+    await button('Cancel', dialog).click();
+    await see('Review its properties again', main);
+    await see('999999', main.locator('.plan'));
+    await lookAtBothSizes('roles-effect-changed');
+    await button('Approve').click();
+    await confirm('Approve');
+    await see('Approved by', main);
+
+    await write({'config/invoices/pool/size': '10'});
+    await see('the approval by approver has ended', findings);
+    assert.doesNotMatch(await main.innerText(), /Approved by/);
+    await lookAtBothSizes('roles-approval-ended');
+    await send('DELETE', '/api/v1/rollouts/inherit');
+  },
+
   async 'a write check that the console does not know shows with its key'() {
     await become('root');
     await open('import/');

@@ -79,7 +79,8 @@ public record Rollout(
   /**
    * The draft.
    *
-   * @param id changes when the draft is replaced
+   * @param id changes when the draft is replaced. For a user who may approve it, {@code get} adds a
+   *     suffix while other changes have altered its effect
    * @param author empty without authentication
    * @param needsApproval whether it cannot start yet for that reason; false in a listing
    * @param rejection present from a rejection until the next approval

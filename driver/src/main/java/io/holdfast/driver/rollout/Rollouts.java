@@ -82,7 +82,10 @@ public interface Rollouts {
     throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
   }
 
-  /** Approves someone else's draft, unless it was replaced since it had the reviewed ID. */
+  /**
+   * Approves what someone else's draft changes, unless that has changed since it had the reviewed
+   * ID.
+   */
   Rollout approve(String name, String draftId);
 
   /**

@@ -48,6 +48,8 @@ public final class DraftCommand extends Group {
       "The draft's name; if several have it, NAME@APPLICATION[,PROFILE].";
   private static final String ID =
       "The ID that draft diff printed; fails if it was replaced since.";
+  private static final String REVIEWED_ID =
+      "The ID that draft diff printed; fails if the draft or its effect has changed since.";
 
   @Command(
       name = "create",
@@ -197,7 +199,8 @@ public final class DraftCommand extends Group {
   int approve(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--id", paramLabel = "id", defaultValue = "", description = ID) String id) {
+      @Option(names = "--id", paramLabel = "id", defaultValue = "", description = REVIEWED_ID)
+          String id) {
     return review(store, "approve", name, all -> all.approve(name, id), false);
   }
 

@@ -179,8 +179,9 @@ public final class RolloutCommand extends Group {
   }
 
   private static int result(StoreOptions store, Rollout first, Rollout rollout) {
+    // An approver gets the ID with a suffix if the effect has changed.
     if (rollout.state() == Rollout.State.DRAFT
-        || !rollout.draft().id().equals(first.draft().id())) {
+        || !rollout.draft().id().startsWith(first.draft().id())) {
       throw new CommandFailure(
           ExitCodes.FAILED,
           first.name() + " has not been started, or was replaced",

@@ -14,7 +14,10 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 /** A draft or a rollout in a response. Null fields are left out. */
 public record Rollout(
     String name,
-    @Schema(description = "Changes when the draft is replaced.") String draftId,
+    @Schema(
+            description =
+                "Changes when the draft is replaced, and for an approver when its effect changes.")
+        String draftId,
     String target,
     @Schema(enumeration = {"draft", "running", "paused", "completed", "rolled-back"}) String state,
     String message,

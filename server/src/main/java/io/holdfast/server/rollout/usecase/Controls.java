@@ -65,32 +65,23 @@ record Controls(StepRunner steps) {
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
-    Set<KeyRange> decidedOn = new HashSet<>();
-    boolean emergency = !isApproved(who, draft, approval, decidedOn);
-    if (!stages.isEmpty()) {
-      decidedOn.addAll(approval.effects().requireNoneAltered(draft, changes, permissions));
-    }
+    Verdict verdict = verdictOn(who, draft, approval, stages);
+    boolean emergency = !verdict.same();
     if (emergency) {
       permissions = withoutApproval(who, draft, approval);
       draft = draft.with(draft.draft().withoutApproval());
     }
-    Requester elevated =
-        permissions.elevated(
-            who,
-            who.has(Exemption.SCHEMA_OVERRIDE) && permissions.mayOverrideSchemas(draft.place()));
+    boolean override =
+        who.has(Exemption.SCHEMA_OVERRIDE) && permissions.mayOverrideSchemas(draft.place());
+    Requester elevated = permissions.elevated(who, override);
     long now = steps.nowMillis();
+    Signature signature = Signature.of(permissions.auth(), who.caller());
     Rollout started =
         draft.started(
-            new Rollout.Start(
-                permissions.user(),
-                now,
-                elevated.has(Exemption.SCHEMA_OVERRIDE),
-                emergency,
-                Signature.of(permissions.auth(), who.caller())),
-            run);
+            new Rollout.Start(permissions.user(), now, override, emergency, signature), run);
     Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
     transaction.underRulesOf(approval.rulesRevision());
-    transaction.onlyIf(approval.effects().unchanged(draft, decidedOn));
+    transaction.onlyIf(approval.effects().unchanged(draft, verdict.layers()));
     if (stages.isEmpty()) {
       started = started.ended(Rollout.State.COMPLETED, "", now);
       transaction.markCompleted(draft.draft());
@@ -107,21 +98,34 @@ record Controls(StepRunner steps) {
     StepRunner.Attempt<Rollout> write =
         writer.write(StepRunner.publishing(elevated, started), transaction, started);
     return steps.ifValid(
-        who, checked, decidedOn.isEmpty() ? write : priority.forNextAttempt(write, draft.target()));
+        who,
+        checked,
+        verdict.layers().isEmpty() ? write : priority.forNextAttempt(write, draft.target()));
   }
 
-  /** Adds the layers on which a positive answer depends. */
-  private boolean isApproved(Requester who, Rollout draft, Approval approval, Set<KeyRange> read) {
-    if (approval.lacksApprover(steps.member().applier().auth(), draft)) {
-      return false;
+  /**
+   * Whether the draft has its approved effect, with the layers on which the start depends. Throws
+   * ROLLOUT_STATE if it and a rollout in progress would alter each other's approved effect.
+   */
+  private Verdict verdictOn(Requester who, Rollout draft, Approval approval, List<Stage> stages) {
+    Permissions permissions = steps.permissions(who.caller());
+    ApprovedEffects effects = approval.effects();
+    Set<KeyRange> layers = new HashSet<>();
+    boolean approved = !approval.lacksApprover(permissions.auth(), draft);
+    if (approved) {
+      Verdict own = effects.besideOthers(draft, approval);
+      approved = own.same();
+      if (approved) {
+        layers.addAll(own.layers());
+      } else if (!who.has(Exemption.EMERGENCY) && !approval.isOutdated(draft)) {
+        throw new StoreException(
+            EtcdError.ROLLOUT_STATE, draft.title() + ": " + Approval.DISTURBED);
+      }
     }
-    Verdict verdict = approval.effects().besideOthers(draft, approval);
-    if (verdict.same()) {
-      read.addAll(verdict.layers());
-    } else if (!who.has(Exemption.EMERGENCY) && !approval.isOutdated(draft)) {
-      throw new StoreException(EtcdError.ROLLOUT_STATE, draft.title() + ": " + Approval.DISTURBED);
+    if (!stages.isEmpty() && (approved || who.has(Exemption.EMERGENCY))) {
+      layers.addAll(effects.requireNoneAltered(draft, approval.changes(), permissions));
     }
-    return verdict.same();
+    return new Verdict(approved, layers);
   }
 
   private static void requireNotRejected(Rollout draft) {

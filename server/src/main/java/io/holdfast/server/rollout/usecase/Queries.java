@@ -69,7 +69,10 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, approval);
     return new Status(
         review.rollout(),
-        approval.effects().reviewId(rollout, approval, permissions),
+        // Whoever waits for the end of a rollout compares its ID with that at the start.
+        review.mayApprove() && (review.needsApproval() || !rollout.hasEnded())
+            ? approval.effects().reviewId(rollout, approval, permissions)
+            : review.draftId(),
         review.needsApproval(),
         review.mayApprove(),
         instances,
@@ -121,7 +124,11 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         outdated
             || rollout.draft().isRejected()
             || approval.lacksApprover(permissions.auth(), rollout),
-        isReviewer(approval.changes()) && approval.objection(permissions, rollout).isEmpty());
+        mayApprove(rollout, approval));
+  }
+
+  private boolean mayApprove(Rollout rollout, Approval approval) {
+    return isReviewer(approval.changes()) && approval.objection(permissions, rollout).isEmpty();
   }
 
   private boolean mayReadReport(Instance instance) {
@@ -176,6 +183,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
       return plan;
     }
     Approval approval = approvalOf(reader.changes(rollout.draft()));
+    if (!review(rollout, approval).needsApproval() || !mayApprove(rollout, approval)) {
+      return plan;
+    }
     String current = approval.effects().reviewId(rollout, approval, permissions);
     return current.equals(given.get())
         ? plan

@@ -41,6 +41,7 @@ const INSTANCE_STATES = {
 export async function rolloutPage(name, signal) {
   let rollout = await api.get(`rollouts/${encodeURIComponent(name)}`);
   const path = `rollouts/${encodeURIComponent(referenceOf(rollout))}`;
+  const openedId = rollout.draftId;
   let trouble;
   const poll = throttled(async () => {
     const before = rollout;
@@ -51,14 +52,14 @@ export async function rolloutPage(name, signal) {
       trouble = failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`;
     }
     [...head, instances].forEach(one => one.refresh());
-    if (['state', 'conflicts', 'rejection'].some(fact => JSON.stringify(rollout[fact]) !== JSON.stringify(before[fact]))) {
+    if (['state', 'conflicts', 'rejection', 'draftId', 'needsApproval'].some(fact => JSON.stringify(rollout[fact]) !== JSON.stringify(before[fact]))) {
       changes.reload();
       plan.refresh();
       arrange();
     }
   });
   const part = render => livePart(signal, () => false, async () => render());
-  const head = [part(() => summary(rollout, trouble, poll)), part(() => stages(rollout)), part(() => evidenceTable(rollout))];
+  const head = [part(() => summary(rollout, trouble, poll, openedId)), part(() => stages(rollout)), part(() => evidenceTable(rollout))];
   const alerts = alertsPart(signal, rollout.layers, () => rollout.state !== 'completed');
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
@@ -69,7 +70,7 @@ export async function rolloutPage(name, signal) {
   arrange();
   let ticks = 0;
   every(POLL_MILLIS, () => (isActive(rollout) || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
-  onChange(key => (key === undefined || key.startsWith(RECORDS + rollout.name) || rollout.layers.some(layer => key.startsWith(layer))) && poll(), signal);
+  onChange(key => (key === undefined || key.startsWith(RECORDS + rollout.name) || concerns(placeOf(rollout.target))(key)) && poll(), signal);
   const place = placeOf(rollout.target);
   return [
     element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: address('rollouts')}, 'All rollouts'),
@@ -94,7 +95,7 @@ async function whyGone({name, target, layers}) {
 
 const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`];
 
-function summary(rollout, trouble, poll) {
+function summary(rollout, trouble, poll, openedId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
     element('div', {class: 'bar title'}, element('h1', {}, shownName(name)), element('span', {role: 'status'}, stateBadge(rollout)),
@@ -107,6 +108,8 @@ function summary(rollout, trouble, poll) {
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
     remarks(rollout),
     needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
+    needsApproval && rollout.draftId !== openedId
+      && problem(element('strong', {}, 'Changed: '), 'other changes have altered what this draft does since you opened it. Review its properties again.'),
     facts([['Layers', element('span', {class: 'key'}, rollout.layers.map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
       ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)],
       ['Options', [rollout.restart && 'starting instances only', rollout.requireTried && 'every property must be tried'].filter(Boolean).join(', ') || undefined]]),

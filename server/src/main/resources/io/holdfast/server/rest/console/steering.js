@@ -50,6 +50,7 @@ function ownActions(rollout, action, canStart) {
 
 const approve = rollout => ask(`Approve ${rollout.name}`, 'Approve', () => postReviewed(rollout, 'approve'),
   note(`You approve the changes to ${count(rollout.keys, 'key')}. Anyone who may write them can then start the rollout.`),
+  note('The approval ends if other changes alter what they do to the protected properties.'),
   !rollout.layers.every(prefix => mayRead({prefix})) && note('Its changes to keys that you may not read need no approval.'));
 
 const reject = rollout => ask(`Reject ${rollout.name}`, 'Reject', data => postReviewed(rollout, 'reject', {message: data.get('message').trim()}),
