@@ -123,7 +123,7 @@ await play({
   },
 
   async 'an approval is for the effect that the page showed'() {
-    await post('rollouts', {name: 'inherit', target: 'config/invoices/', changes: [{key: `${PROD}pool/size`, delete: true}]});
+    await post('rollouts', {name: 'inherit', target: 'config/invoices/', changes: [{key: `${PROD}pool/size`, deleted: true}]});
     await become('approver');
     await open('rollout/inherit');
     await see('10', main.locator('.plan'));

@@ -119,17 +119,16 @@ class SecuredApplicationsIT {
       Connection root, Connection ann, ShopProcess orders) {
     Rollouts rollouts = Administration.of(ann).rollouts();
     String base = "config/orders/mode";
-    Lease lease = root.leases().grant(Duration.ofHours(1));
-    root.put(PutRequest.of(base, "approved").lease(lease.id()));
+    Lease lease = root.lease(Duration.ofHours(1), (lost, cause) -> {});
+    root.put(PutRequest.of(base, "approved").withLease(lease.id()));
     rollouts.create(
         Draft.of("inherit", "config/orders/", "", KeyChange.delete("config/orders,prod/mode")));
     try (Connection bob = Drivers.connect(url("bob"))) {
       Administration.of(bob).rollouts().approve("inherit", "");
     }
-    List<Runnable> changes =
-        List.of(() -> root.put(base, "unseen"), () -> root.leases().revoke(lease.id()));
+    List<Runnable> changes = List.of(() -> root.put(base, "unseen"), lease::close);
     for (Runnable change : changes) {
-      root.put(PutRequest.of(base, "approved").lease(lease.id()));
+      root.put(PutRequest.of(base, "approved").withLease(lease.id()));
       rollouts.start("inherit", new Plan("1", Duration.ofHours(1), PATIENCE));
       Await.until(() -> orders.has("approved"), PATIENCE, orders::log);
       change.run();
