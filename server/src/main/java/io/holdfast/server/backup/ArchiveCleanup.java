@@ -1,5 +1,6 @@
 package io.holdfast.server.backup;
 
+import io.holdfast.server.backupfile.DeletedBackup;
 import io.holdfast.server.backupfile.archive.ArchiveStore;
 import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.backupfile.archive.ChainRetention;
@@ -9,6 +10,9 @@ import io.holdfast.server.member.replica.MemberContext;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** Deletes chains while writes to the archive fail; see ADR 95. One thread. */
@@ -21,10 +25,25 @@ final class ArchiveCleanup {
   private final ArchiveOptions options;
   private final ArchiveStore store;
 
+  private final Map<Write, EarlyDeletion> early =
+      Map.of(Write.ENTRIES, new EarlyDeletion(), Write.BASE, new EarlyDeletion());
+  private Write lastFailed = Write.ENTRIES;
+
   /** Grows with each attempt, because deleting may free no space, or free it late. */
   private long pauseNanos;
 
   private long attemptNanos;
+
+  /** What is written. Entries may still fit when a base does not. */
+  enum Write {
+    ENTRIES,
+    BASE
+  }
+
+  /** Finds out how much space the failed write needs, which may read the whole state. */
+  interface Need {
+    Shortage get() throws IOException;
+  }
 
   ArchiveCleanup(MemberContext member, ArchiveOptions options, ArchiveStore store) {
     this.member = member;
@@ -32,13 +51,23 @@ final class ArchiveCleanup {
     this.store = store;
   }
 
-  /** Writes succeed again. */
-  void reset() {
-    pauseNanos = 0;
+  void succeeded(Write write) {
+    early.get(write).reset();
+    if (write == lastFailed) {
+      pauseNanos = 0;
+    }
   }
 
-  /** Expired chains go after any failure, because not every server reports that it is full. */
-  void afterFailure(boolean isFull, Interlude between) throws IOException {
+  /**
+   * Expired chains go after any failure, because not every server reports that it is full.
+   *
+   * @param need present if the archive is full
+   */
+  void afterFailure(Write write, Optional<Need> need, Interlude between) throws IOException {
+    if (write != lastFailed) {
+      lastFailed = write;
+      pauseNanos = 0;
+    }
     if (pauseNanos > 0 && member.nanoTime() - attemptNanos < pauseNanos) {
       return;
     }
@@ -51,19 +80,36 @@ final class ArchiveCleanup {
     List<ChainName> expired =
         ChainRetention.applyAfterFailure(store, cluster, now.minus(options.retention()), between);
     expired.forEach(ArchiveCleanup::logExpired);
-    if (isFull && expired.isEmpty()) {
-      List<ChainName> deleted = ChainRetention.deleteOldest(store, cluster, now, between);
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "the archive "
-              + store
-              + (deleted.isEmpty()
-                  ? " is full, and no chain of this cluster can be spared: add space, or delete the"
-                      + " chains of earlier clusters"
-                  : " is full, so "
-                      + deleted.get(0)
-                      + " was deleted before it expired: add space, or lower --archive-retention"));
+    if (need.isEmpty() || !expired.isEmpty()) {
+      return;
     }
+    List<ChainName> abandoned = ChainRetention.deleteAbandoned(store, cluster, now, between);
+    for (ChainName name : abandoned) {
+      LOGGER.log(System.Logger.Level.INFO, "deleted " + name + ": its base is incomplete");
+    }
+    if (abandoned.isEmpty()) {
+      deleteEarly(cluster, early.get(write), need.get().get(), between);
+    }
+  }
+
+  private void deleteEarly(String cluster, EarlyDeletion rule, Shortage shortage, Interlude between)
+      throws IOException {
+    OptionalLong missing = rule.missingBytes(shortage);
+    Optional<DeletedBackup> deleted =
+        missing.isPresent()
+            ? ChainRetention.deleteOneFor(store, cluster, missing.getAsLong(), between)
+            : Optional.empty();
+    deleted.ifPresent(chain -> rule.deleted(shortage, chain.sizeBytes()));
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "the archive "
+            + store
+            + (deleted.isEmpty()
+                ? " is full. Its chains are kept, because deleting them would not make room: add"
+                    + " space, or delete the chains of earlier clusters"
+                : " is full, so "
+                    + deleted.get().name()
+                    + " was deleted before it expired: add space, or lower --archive-retention"));
   }
 
   static void logExpired(ChainName name) {

@@ -45,7 +45,8 @@ public final class BackupFeature implements ServerFeature {
     context.member().applier().addListener(archiver);
     context.add(Duty.class, archiver);
     RestoreVerification verification =
-        new RestoreVerification(context.replica(), archiver, options.rehearsalInterval(), verifier);
+        new RestoreVerification(
+            context.replica(), archiver, reserve(context), options.rehearsalInterval(), verifier);
     if (!options.rehearsalInterval().isZero()) {
       context.add(Duty.class, verification);
     }

@@ -1,12 +1,15 @@
 package io.holdfast.server.backup;
 
+import com.google.common.base.Throwables;
 import io.holdfast.server.apply.StateSnapshot;
 import io.holdfast.server.backend.RevisionMap;
+import io.holdfast.server.backupfile.archive.ArchivePlace;
 import io.holdfast.server.backupfile.archive.Chain;
 import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.backupfile.archive.ChainReplay;
 import io.holdfast.server.backupfile.archive.ChainWriter;
 import io.holdfast.server.backupfile.archive.Position;
+import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.MemberContext;
@@ -18,17 +21,19 @@ import io.holdfast.server.mvcc.HashKv;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.node.port.SnapshotContent;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 
 /**
  * Restores the present state from the archive into a scratch store, on a worker, and compares it
- * with the member's own. When that fails, a new chain begins.
+ * with the member's own. When that fails for another reason than space, a new chain begins.
  */
 final class RestoreVerification implements Duty {
   private static final System.Logger LOGGER = System.getLogger(RestoreVerification.class.getName());
@@ -50,7 +55,7 @@ final class RestoreVerification implements Duty {
   private final MemberContext member;
   private final MemoryBudget budget;
   private final WalArchiver archiver;
-  private final LongSupplier watermarkBytes;
+  private final DiskReserve reserve;
   private final Duration period;
   private final Executor worker;
   private final ChainReplay replay;
@@ -66,9 +71,14 @@ final class RestoreVerification implements Duty {
   private record Hashes(
       long revision, long compactRevision, int history, Map<String, Long> others) {}
 
-  RestoreVerification(Replica replica, WalArchiver archiver, Duration period, Executor worker) {
+  RestoreVerification(
+      Replica replica,
+      WalArchiver archiver,
+      DiskReserve reserve,
+      Duration period,
+      Executor worker) {
+    this.reserve = reserve;
     this.member = replica.context();
-    this.watermarkBytes = replica.commands().space()::diskWatermarkBytes;
     this.budget = replica.heap().budget();
     this.archiver = archiver;
     this.period = period;
@@ -162,10 +172,17 @@ final class RestoreVerification implements Duty {
       secondStore.add(secondStoreBytes());
       compare(chain.name(), position, expected);
     } catch (IOException e) {
-      archiver.renew();
+      // Without space, the chain is not at fault, and a new one might displace an old one.
+      if (Throwables.getCausalChain(e).stream().noneMatch(RestoreVerification::isNoSpace)) {
+        archiver.renew();
+      }
       throw new IOException(chain.name() + ": " + e.getMessage(), e);
     }
     return Optional.of(position);
+  }
+
+  private static boolean isNoSpace(Throwable failure) {
+    return failure instanceof IOException io && NoSpaceException.of(io) instanceof NoSpaceException;
   }
 
   private void compare(ChainName name, Position position, Hashes expected) throws IOException {
@@ -233,12 +250,29 @@ final class RestoreVerification implements Duty {
   private void requireRoomToGoOn() throws IOException {
     archiver.requireOpen();
     requireDisk(1);
+    for (Path directory : backupDirectories()) {
+      // The scratch store must not make a backup delete older ones.
+      if (reserve.sharesDataDisk(directory) && reserve.forNextBackup(directory).isPresent()) {
+        throw new NoSpaceException(
+            "it would leave no room for a backup in " + directory + ": free some space", null);
+      }
+    }
+  }
+
+  private List<Path> backupDirectories() {
+    List<Path> directories = new ArrayList<>();
+    member.config().backupSchedule().ifPresent(schedule -> directories.add(schedule.directory()));
+    if (member.config().archive().orElseThrow().place() instanceof ArchivePlace.Folder folder) {
+      directories.add(folder.path());
+    }
+    return directories;
   }
 
   private void requireDisk(int stores) throws IOException {
-    long bytes = stores * member.applier().backend().sizeBytes() + watermarkBytes.getAsLong();
+    long bytes =
+        stores * member.applier().backend().sizeBytes() + reserve.watermarkBytes().getAsLong();
     if (member.environment().disk().usableBytes(member.config().dataDirectory()) < bytes) {
-      throw new IOException("it needs " + bytes + " free bytes in the data directory");
+      throw new NoSpaceException("it needs " + bytes + " free bytes in the data directory", null);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.server.backupfile.BackupDirectory;
+import io.holdfast.server.backupfile.DeletedBackup;
 import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.member.config.BackupSchedule;
@@ -12,6 +13,8 @@ import io.holdfast.server.service.BackupForm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,15 +29,13 @@ public final class ScheduledBackups implements Duty {
   /** What a member has after its start to catch up before a backup that is overdue. */
   private static final long CATCH_UP_MILLIS = 60_000;
 
-  /** Bounded, because deleting may free no space, as on a volume with snapshots. */
-  private static final int EARLY_DELETIONS_MAX = 2;
-
   private final MemberContext member;
   private final DiskReserve reserve;
   private final BackupSchedule schedule;
   private final Backups backups;
   private final Executor workers;
   private final BackupDirectory directory;
+  private final EarlyDeletion early = new EarlyDeletion();
   private volatile BackupCounters counters = new BackupCounters(0, 0, 0, 0, 0, 0);
   private volatile List<BackupsResource.BackupFile> files = List.of();
   private volatile boolean running;
@@ -84,6 +85,10 @@ public final class ScheduledBackups implements Duty {
 
   public BackupCounters counters() {
     return counters;
+  }
+
+  boolean isRunning() {
+    return running;
   }
 
   BackupsResource.BackupPlan describe() {
@@ -173,32 +178,50 @@ public final class ScheduledBackups implements Duty {
     }
   }
 
-  /** On a full disk, the oldest backups give way to the new one. */
+  /** On a full disk, the oldest backups give way if the new one then fits. */
   private BackupDirectory.Saved save(Backup backup, long nowMillis) throws IOException {
-    for (int deletions = 0; ; deletions++) {
+    directory.removeParts();
+    long sizeBytes = backup.sizeBytes();
+    while (true) {
+      Optional<Shortage> measured = reserve.forBackup(schedule.directory(), sizeBytes);
+      if (measured.isPresent()) {
+        makeRoom(measured.get(), measured.get().asException());
+        continue;
+      }
       try {
-        return directory.save(
-            backup.header().revision(),
-            nowMillis,
-            out -> {
-              reserve.requireRoomForBackup(schedule.directory());
-              backup.writeTo(out);
-            });
+        BackupDirectory.Saved saved =
+            directory.save(backup.header().revision(), nowMillis, backup::writeTo);
+        early.reset();
+        return saved;
       } catch (IOException e) {
-        if (deletions == EARLY_DELETIONS_MAX
-            || !(NoSpaceException.of(e) instanceof NoSpaceException)) {
+        if (!(NoSpaceException.of(e) instanceof NoSpaceException)) {
           throw e;
         }
-        String deleted = directory.deleteOldest().orElseThrow(() -> e);
-        files = files.stream().filter(file -> !file.name().equals(deleted)).toList();
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            schedule.directory()
-                + " is full, so "
-                + deleted
-                + " was deleted early: add space, or lower --backup-keep");
+        makeRoom(new Shortage(sizeBytes, directory.failedBytes(), false), e);
       }
     }
+  }
+
+  private void makeRoom(Shortage shortage, IOException failure) throws IOException {
+    OptionalLong missing = early.missingBytes(shortage);
+    Optional<DeletedBackup> deleted =
+        missing.isPresent() ? directory.deleteOneFor(missing.getAsLong()) : Optional.empty();
+    if (deleted.isEmpty()) {
+      throw new NoSpaceException(
+          failure.getMessage()
+              + ". The older backups are kept, because deleting them would not make room: free"
+              + " some space, or use a larger disk",
+          failure);
+    }
+    String name = deleted.get().name();
+    early.deleted(shortage, deleted.get().sizeBytes());
+    files = files.stream().filter(file -> !file.name().equals(name)).toList();
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        schedule.directory()
+            + " is full, so "
+            + name
+            + " was deleted early: add space, or lower --backup-keep");
   }
 
   private void report(

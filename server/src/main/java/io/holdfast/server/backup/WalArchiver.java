@@ -1,6 +1,7 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.server.apply.AppliedListener;
+import io.holdfast.server.backup.ArchiveCleanup.Write;
 import io.holdfast.server.backupfile.BackupAbout;
 import io.holdfast.server.backupfile.BackupWriter;
 import io.holdfast.server.backupfile.archive.ArchivePlace;
@@ -60,6 +61,9 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
 
   /** A chain whose base failed; deleted before the next try. The worker's alone. */
   private Optional<ChainName> unfinished = Optional.empty();
+
+  /** What the worker is writing. */
+  private Write writing = Write.ENTRIES;
 
   WalArchiver(MemberContext member, ArchiveOptions options, DiskReserve reserve, Executor worker) {
     this.reserve = reserve;
@@ -123,13 +127,15 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
 
   private void turn() {
     try {
+      writing = Write.ENTRIES;
       flush();
+      cleanup.succeeded(Write.ENTRIES);
       if (!closed && isBaseDue() && contact.isRecent()) {
+        writing = Write.BASE;
         beginChain();
         expire();
       }
       if (lastFailure.isPresent()) {
-        cleanup.reset();
         lastFailure = Optional.empty();
         LOGGER.log(System.Logger.Level.INFO, "archiving to " + store + " has recovered");
       }
@@ -146,15 +152,50 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
       return;
     }
     try {
+      long writtenBytes =
+          isFull && unfinished.isPresent() ? store.sizeBytes(unfinished.get().text()) : 0;
       // Half a base must not keep the current chain from its space.
       deleteUnfinished();
-      cleanup.afterFailure(isFull, this::requireOpen);
+      cleanup.afterFailure(
+          writing,
+          isFull ? Optional.of(() -> shortage(writtenBytes)) : Optional.empty(),
+          this::requireOpen);
     } catch (IOException | RuntimeException e) {
       // As a rule, the cause is that of the failed write, which is already logged.
       LOGGER.log(
           isFull ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
           "cannot free space in " + store + ": " + e);
     }
+  }
+
+  private Shortage shortage(long writtenBytes) throws IOException {
+    boolean isBase = writing == Write.BASE;
+    long sizeBytes = isBase ? baseBytes() : Math.max(1, current.orElseThrow().unconfirmedBytes());
+    Optional<Shortage> measured = Optional.empty();
+    if (options.place() instanceof ArchivePlace.Folder folder) {
+      measured =
+          isBase
+              ? reserve.forBackup(folder.path(), sizeBytes)
+              : reserve.forBytes(folder.path(), sizeBytes);
+    }
+    return measured.orElse(new Shortage(sizeBytes, writtenBytes, false));
+  }
+
+  /** At least the estimate with which a base is admitted. */
+  private long baseBytes() throws IOException {
+    try (PinnedState state = PinnedState.take(member, start -> {})) {
+      return Math.max(
+          member.applier().backend().logicalBytes(),
+          BackupWriter.sizeBytes(state.content(), about(state)));
+    }
+  }
+
+  private BackupAbout about(PinnedState state) {
+    return new BackupAbout(
+        member.config().product(),
+        member.identity().clusterId(),
+        member.identity().memberId(),
+        state.position().millis());
   }
 
   private boolean isBaseDue() {
@@ -196,8 +237,9 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
 
   private void beginChain() throws IOException {
     deleteUnfinished();
-    if (options.place() instanceof ArchivePlace.Folder folder) {
-      reserve.requireRoomForBackup(folder.path());
+    if (options.place() instanceof ArchivePlace.Folder folder
+        && reserve.forNextBackup(folder.path()).isPresent()) {
+      throw new NoSpaceException("too little free space for a base snapshot", null);
     }
     CompletableFuture<PendingEntries> queue = new CompletableFuture<>();
     try (PinnedState state = PinnedState.take(member, start -> follow(start, queue))) {
@@ -208,21 +250,17 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
               member.config().name(),
               state.position().time(),
               member.environment().random().nextInt());
-      BackupAbout about =
-          new BackupAbout(
-              member.config().product(),
-              clusterId,
-              member.identity().memberId(),
-              state.position().millis());
       ChainWriter chain = new ChainWriter(store, name, queue.join());
       unfinished = Optional.of(name);
       chain.writeBase(
-          BackupWriter.file(state.content(), about),
+          BackupWriter.file(state.content(), about(state)),
           () -> {
             chain.flush();
             keepUp();
           });
       unfinished = Optional.empty();
+      cleanup.succeeded(Write.BASE);
+      writing = Write.ENTRIES;
       changeTo(chain);
     } finally {
       queue.cancel(false);

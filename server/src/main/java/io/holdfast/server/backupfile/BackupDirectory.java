@@ -40,6 +40,8 @@ public final class BackupDirectory {
   /** Names of files that this process has read without a fault. */
   private final Set<String> checked = new HashSet<>();
 
+  private long failedBytes;
+
   /** Writes the bytes of a backup. */
   @FunctionalInterface
   public interface Source {
@@ -79,6 +81,7 @@ public final class BackupDirectory {
    * @throws IOException it could not be written, or does not check out: nothing is left of it
    */
   public Saved save(long revision, long nowMillis, Source source) throws IOException {
+    failedBytes = 0;
     create(directory);
     removeParts();
     long atMillis = Math.max(nowMillis, newestMillis().map(newest -> newest + 1).orElse(nowMillis));
@@ -93,7 +96,7 @@ public final class BackupDirectory {
       return new Saved(file, size);
     } catch (IOException | RuntimeException e) {
       try {
-        removeParts();
+        failedBytes = removeParts();
       } catch (IOException left) {
         e.addSuppressed(left);
       }
@@ -123,20 +126,44 @@ public final class BackupDirectory {
     return new Retention(kept, deleted, damaged);
   }
 
-  /** Deletes the oldest backup and returns its name, if a newer one passes verification now. */
-  public Optional<String> deleteOldest() throws IOException {
-    List<String> files = newestFirst();
-    for (int place = 0; place < files.size() - 1; place++) {
-      checked.remove(files.get(place));
-      if (isGood(files.get(place))) {
-        String oldest = files.get(files.size() - 1);
-        disk.delete(directory.resolve(oldest));
-        disk.syncDirectory(directory);
-        checked.remove(oldest);
-        return Optional.of(oldest);
-      }
+  /**
+   * Deletes one backup, if those that can be spared have at least {@code missingBytes} together.
+   * They are the ones before the newest that passes verification now. A corrupt one goes first, and
+   * otherwise the oldest.
+   */
+  public Optional<DeletedBackup> deleteOneFor(long missingBytes) throws IOException {
+    List<String> spare = newestFirst();
+    boolean foundGood = false;
+    while (!foundGood && spare.size() > 1) {
+      String newest = spare.remove(0);
+      checked.remove(newest);
+      foundGood = isGood(newest);
     }
-    return Optional.empty();
+    long spareBytes = 0;
+    for (String file : spare) {
+      spareBytes += sizeOf(directory.resolve(file));
+    }
+    if (!foundGood || spareBytes < missingBytes) {
+      return Optional.empty();
+    }
+    Collections.reverse(spare);
+    String file = spare.stream().filter(one -> !isGood(one)).findFirst().orElse(spare.get(0));
+    long sizeBytes = sizeOf(directory.resolve(file));
+    disk.delete(directory.resolve(file));
+    disk.syncDirectory(directory);
+    checked.remove(file);
+    return Optional.of(new DeletedBackup(file, sizeBytes));
+  }
+
+  /** How much of the last backup was written before it failed. */
+  public long failedBytes() {
+    return failedBytes;
+  }
+
+  private long sizeOf(Path path) throws IOException {
+    try (DiskFile file = disk.open(path, Disk.Mode.READ)) {
+      return file.size();
+    }
   }
 
   /** Like {@link #newestMillis()}, for a member whose cluster ID is not known. */
@@ -200,7 +227,7 @@ public final class BackupDirectory {
 
   private List<String> newestFirst() throws IOException {
     if (!disk.exists(directory)) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> files = new ArrayList<>();
     for (String file : disk.list(directory)) {
@@ -221,12 +248,16 @@ public final class BackupDirectory {
     }
   }
 
-  private void removeParts() throws IOException {
-    for (String file : disk.list(directory)) {
+  /** Deletes unfinished backups, and returns their size. */
+  public long removeParts() throws IOException {
+    long bytes = 0;
+    for (String file : disk.exists(directory) ? disk.list(directory) : List.<String>of()) {
       if (file.startsWith(prefix) && file.endsWith(PART_SUFFIX)) {
+        bytes += sizeOf(directory.resolve(file));
         disk.delete(directory.resolve(file));
       }
     }
+    return bytes;
   }
 
   private void create(Path wanted) throws IOException {

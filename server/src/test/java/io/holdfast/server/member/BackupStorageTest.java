@@ -115,23 +115,21 @@ class BackupStorageTest {
       awaitMetric(member, "backup_success_total", 6);
     }
     List<Path> before = stored();
-    corrupt(before.get(before.size() - 1));
+    for (Path file : before.subList(2, before.size())) {
+      corrupt(file);
+    }
     full = () -> true;
     try (Member member = start(scheduled())) {
-      awaitTrue("the deletions", () -> Files.notExists(before.get(before.size() - 3)));
-      awaitMetric(
-          member,
-          "backup_failures_total",
-          (long) ArchiveMetrics.value(member, "holdfast_backup_failures_total") + 2);
+      awaitMetric(member, "backup_failures_total", 3);
     }
-    assertEquals(before.subList(before.size() - 2, before.size()), stored());
+    assertEquals(before.subList(1, before.size()), stored());
   }
 
   @Test
   void backupsLeaveTheSpaceThatWritesNeed() throws Exception {
     try (Member member = start(scheduled())) {
       awaitMetric(member, "backup_success_total", 2);
-      usableBytes = member.counters().diskWatermarkBytes() * 3 / 2;
+      usableBytes = member.counters().diskWatermarkBytes() + (16 << 10);
       awaitMetric(member, "backup_failures_total", 2);
       put(member);
     }

@@ -27,6 +27,9 @@ public interface ArchiveStore {
   /** The objects of a folder, sorted; none when it does not exist. */
   List<String> list(String folder) throws IOException;
 
+  /** The size of a folder's objects; 0 when it does not exist. */
+  long sizeBytes(String folder) throws IOException;
+
   /** Does nothing when there is no such object. */
   void delete(String folder, String name) throws IOException;
 

@@ -1,6 +1,7 @@
 package io.holdfast.server.backupfile.archive;
 
 import com.google.common.collect.Lists;
+import io.holdfast.server.backupfile.DeletedBackup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,49 +55,72 @@ public final class ChainRetention {
   /** Like {@link #apply}, when no new base could be written that replaces the expired chains. */
   public static List<ChainName> applyAfterFailure(
       ArchiveStore store, String cluster, Instant keptFrom, Interlude between) throws IOException {
-    return deleteSuperseded(
-        store, cluster, expired(store, cluster, keptFrom), Integer.MAX_VALUE, between);
+    List<ChainName> expired =
+        superseded(store, cluster, expired(store, cluster, keptFrom), between);
+    for (ChainName name : expired) {
+      delete(store, name, between);
+    }
+    return expired;
   }
 
-  /** Deletes the oldest chain of a cluster that can be spared, although it has not expired. */
-  public static List<ChainName> deleteOldest(
+  /** Deletes the incomplete bases that nobody is writing any more, and returns their names. */
+  public static List<ChainName> deleteAbandoned(
       ArchiveStore store, String cluster, Instant now, Interlude between) throws IOException {
-    List<ChainName> candidates = new ArrayList<>();
+    List<ChainName> abandoned = new ArrayList<>();
     for (ChainName name : chainsOf(store, cluster)) {
-      if (Chain.find(store, name).isPresent()) {
-        candidates.add(name);
-      } else if (name.begun().plus(BASE_TIME_MAX).isBefore(now)) {
+      if (name.begun().plus(BASE_TIME_MAX).isBefore(now) && Chain.find(store, name).isEmpty()) {
         delete(store, name, between);
-        return List.of(name);
+        abandoned.add(name);
       }
     }
-    return candidates.size() < 2
-        ? List.of()
-        : deleteSuperseded(store, cluster, candidates, 1, between);
+    return abandoned;
   }
 
   /**
-   * Deletes only chains that began before the newest intact one, and reach no further. That order
-   * never changes, so members that do this at the same time all keep that chain.
+   * Deletes the oldest chain of a cluster although it has not expired, if the chains that can be
+   * spared have at least {@code missingBytes} together.
    */
-  private static List<ChainName> deleteSuperseded(
-      ArchiveStore store, String cluster, List<ChainName> candidates, int limit, Interlude between)
+  public static Optional<DeletedBackup> deleteOneFor(
+      ArchiveStore store, String cluster, long missingBytes, Interlude between) throws IOException {
+    List<ChainName> complete = new ArrayList<>();
+    for (ChainName name : chainsOf(store, cluster)) {
+      Chain.find(store, name).ifPresent(chain -> complete.add(name));
+    }
+    List<ChainName> spare =
+        complete.size() < 2 ? List.of() : superseded(store, cluster, complete, between);
+    long oldestBytes = spare.isEmpty() ? 0 : store.sizeBytes(spare.get(0).text());
+    long spareBytes = oldestBytes;
+    for (int place = 1; place < spare.size() && spareBytes < missingBytes; place++) {
+      spareBytes += store.sizeBytes(spare.get(place).text());
+      between.run();
+    }
+    if (spareBytes < missingBytes) {
+      return Optional.empty();
+    }
+    delete(store, spare.get(0), between);
+    return Optional.of(new DeletedBackup(spare.get(0).text(), oldestBytes));
+  }
+
+  /**
+   * Selects the chains that began before the newest intact one, and reach no further. That order
+   * never changes, so members that delete them at the same time all keep that chain.
+   */
+  private static List<ChainName> superseded(
+      ArchiveStore store, String cluster, List<ChainName> candidates, Interlude between)
       throws IOException {
     Optional<Chain> kept =
         candidates.isEmpty() ? Optional.empty() : newestIntact(store, cluster, between);
     if (kept.isEmpty()) {
       return List.of();
     }
-    List<ChainName> deleted = new ArrayList<>();
+    List<ChainName> superseded = new ArrayList<>();
     for (ChainName name : candidates) {
-      if (deleted.size() < limit
-          && name.begun().isBefore(kept.get().name().begun())
+      if (name.begun().isBefore(kept.get().name().begun())
           && Chain.find(store, name).filter(chain -> reachesFurther(chain, kept.get())).isEmpty()) {
-        delete(store, name, between);
-        deleted.add(name);
+        superseded.add(name);
       }
     }
-    return deleted;
+    return superseded;
   }
 
   /** Within one history the log's order counts, because a clock may be wrong. */

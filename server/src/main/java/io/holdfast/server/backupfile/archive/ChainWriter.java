@@ -73,6 +73,15 @@ public final class ChainWriter {
     return written.number() > before;
   }
 
+  /** The size of the piece whose write has failed; 0 if there is none. */
+  public synchronized long unconfirmedBytes() throws IOException {
+    if (unconfirmed.isEmpty()) {
+      return 0;
+    }
+    Piece next = new Piece(written.number() + 1, unconfirmed.get().end());
+    return PieceFormat.encode(name.text(), next, unconfirmed.get().entries()).length;
+  }
+
   private void put(Piece piece, List<ArchivedEntry> entries) throws IOException {
     store.put(name.text(), piece.name(), PieceFormat.encode(name.text(), piece, entries));
   }

@@ -56,6 +56,24 @@ record FolderStore(Disk disk, Path root) implements ArchiveStore {
   }
 
   @Override
+  public long sizeBytes(String folder) throws IOException {
+    long bytes = 0;
+    for (String name : list(folder)) {
+      bytes += sizeOf(root.resolve(folder).resolve(name));
+    }
+    return bytes;
+  }
+
+  /** Another member may be renaming or deleting the file. */
+  private long sizeOf(Path path) throws IOException {
+    try (DiskFile file = disk.open(path, Disk.Mode.READ)) {
+      return file.size();
+    } catch (NoSuchFileException absent) {
+      return 0;
+    }
+  }
+
+  @Override
   public void delete(String folder, String name) throws IOException {
     remove(root.resolve(folder).resolve(name));
   }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,13 @@ final class S3Store implements ArchiveStore {
   }
 
   @Override
+  public long sizeBytes(String folder) throws IOException {
+    return listed(bucket.prefix() + folder + "/", "Contents").stream()
+        .mapToLong(object -> Long.parseLong(object.content("Size")))
+        .sum();
+  }
+
+  @Override
   public void delete(String folder, String name) throws IOException {
     send(object(folder, name).method(HttpMethod.DELETE));
   }
@@ -90,16 +98,22 @@ final class S3Store implements ArchiveStore {
 
   private List<String> names(String prefix, String element, String field) throws IOException {
     SortedSet<String> names = new TreeSet<>();
+    for (XmlElement found : listed(prefix, element)) {
+      names.add(found.content(field).substring(prefix.length()).replace("/", ""));
+    }
+    return List.copyOf(names);
+  }
+
+  private List<XmlElement> listed(String prefix, String element) throws IOException {
+    List<XmlElement> found = new ArrayList<>();
     String next = "";
     do {
       XmlElement page = page(prefix, next);
-      for (XmlElement found : page.childrenWithName(element)) {
-        names.add(found.content(field).substring(prefix.length()).replace("/", ""));
-      }
+      found.addAll(page.childrenWithName(element));
       List<XmlElement> token = page.childrenWithName("NextContinuationToken");
       next = token.isEmpty() ? "" : token.get(0).content();
     } while (!next.isEmpty());
-    return List.copyOf(names);
+    return found;
   }
 
   private XmlElement page(String prefix, String token) throws IOException {

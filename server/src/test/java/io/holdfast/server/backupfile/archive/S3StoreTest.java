@@ -87,6 +87,14 @@ class S3StoreTest {
     lastPut = call.getRequestHeaders();
     if (revoked.equals(lastPut.getFirst("x-amz-security-token"))) {
       respond(call, 400, "<Error><Code>ExpiredToken</Code></Error>");
+    } else if (call.getRequestMethod().equals("GET")) {
+      boolean isLast = call.getRequestURI().getQuery().contains("continuation-token");
+      respond(
+          call,
+          200,
+          "<ListBucketResult><Contents><Key>chain/a</Key><Size>3000000000</Size></Contents>"
+              + (isLast ? "" : "<NextContinuationToken>n</NextContinuationToken>")
+              + "</ListBucketResult>");
     } else if (!lastPut.containsKey("Content-MD5")) {
       respond(call, 400, "<Error><Code>InvalidRequest</Code></Error>");
     } else {
@@ -123,6 +131,11 @@ class S3StoreTest {
     now = now.plus(Duration.ofMinutes(minutes));
     store.put("chain", "piece", "abc".getBytes(UTF_8));
     return lastPut.getFirst("x-amz-security-token");
+  }
+
+  @Test
+  void theSizeOfAChainCoversAllPagesOfItsListing() throws IOException {
+    assertEquals(6_000_000_000L, withWebIdentity().sizeBytes("chain"));
   }
 
   @Test

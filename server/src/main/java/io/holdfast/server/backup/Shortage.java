@@ -1,0 +1,17 @@
+package io.holdfast.server.backup;
+
+import io.holdfast.server.disk.NoSpaceException;
+
+/**
+ * Why something new does not fit where the backups are.
+ *
+ * @param neededBytes its size, and what must stay free beside it
+ * @param freeBytes the free space if that is measured, and otherwise what could be written
+ * @param isMeasured false for a bucket or a quota, where only a failed write shows the limit
+ */
+record Shortage(long neededBytes, long freeBytes, boolean isMeasured) {
+  NoSpaceException asException() {
+    return new NoSpaceException(
+        "it needs " + neededBytes + " free bytes, including those reserved for writes", null);
+  }
+}
