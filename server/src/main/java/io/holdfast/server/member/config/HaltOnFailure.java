@@ -1,5 +1,6 @@
 package io.holdfast.server.member.config;
 
+import io.holdfast.server.error.StartupException;
 import io.holdfast.server.node.port.FatalHandler;
 
 /**
@@ -20,6 +21,10 @@ final class HaltOnFailure implements FatalHandler {
   }
 
   private static String describe(Throwable cause) {
+    if (cause instanceof StartupException && cause.getCause() == null) {
+      // It names the cause and the remedy, and is no bug.
+      return cause.getMessage();
+    }
     StringBuilder text = new StringBuilder(cause.toString());
     for (Throwable deeper = cause.getCause(); deeper != null; deeper = deeper.getCause()) {
       text.append("; caused by ").append(deeper);
