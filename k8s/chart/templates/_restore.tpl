@@ -52,6 +52,10 @@ template:
           {{- end }}
         env:
           - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
+          {{- if $restores }}
+          # A variable, because an earlier image would refuse the option.
+          - {name: HOLDFAST_BUMP_BY_CLOCK, value: "true"}
+          {{- end }}
           {{- with .Values.extraEnv }}
           {{- toYaml . | nindent 10 }}
           {{- end }}

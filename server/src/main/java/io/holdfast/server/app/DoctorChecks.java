@@ -6,8 +6,10 @@ import io.holdfast.server.app.diagnosis.ClassCache;
 import io.holdfast.server.app.diagnosis.DataDirectoryChecks;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.app.diagnosis.ProtectionChecks;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.member.duty.Protection;
 import io.holdfast.server.member.duty.StorageWarning;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
@@ -186,6 +188,7 @@ final class DoctorChecks {
           "member",
           "running; check its health with holdfast endpoint health. Its alarms and storage use are"
               + " checked only with an HTTP address in --listen-metrics-urls");
+      findings.addAll(ProtectionChecks.findings(options.bootstrap(), Optional.empty()));
       return;
     }
     MemberUrl url = page.get();
@@ -241,6 +244,9 @@ final class DoctorChecks {
               gauge(metrics, "holdfast_memory_index_limit_bytes"))
           .warning()
           .ifPresent(warning -> add(Weight.NOTE, "storage", warning));
+      findings.addAll(
+          ProtectionChecks.findings(
+              options.bootstrap(), Protection.fromMetrics(metrics, name -> gauge(metrics, name))));
     } catch (IOException silent) {
       add(Weight.NOTE, "storage", url + "/metrics does not respond: run holdfast endpoint status");
     }

@@ -3,6 +3,7 @@ package io.holdfast.server.app;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.diagnosis.LoggedWarnings;
+import io.holdfast.server.app.diagnosis.ProtectionChecks;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.backupfile.archive.ArchivePlace;
 import io.holdfast.server.disk.DryRunDisk;
@@ -12,6 +13,7 @@ import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.member.DryRun;
 import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.duty.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -87,8 +89,11 @@ final class StartupChecks {
       if (isRunning || (joinsByItself() && !dryRun.hasData())) {
         dryRun.checkSettings();
       } else {
-        dryRun.start(joinsByItself());
+        Optional<Protection> state = dryRun.start(joinsByItself());
         add(Weight.FINE, SUBJECT, "a dry run of recovery succeeds");
+        if (state.isPresent()) {
+          findings.addAll(ProtectionChecks.findings(options.bootstrap(), state));
+        }
       }
       log.messages().forEach(line -> add(Weight.NOTE, SUBJECT, "a start would log: " + line));
     } catch (RuntimeException | OutOfMemoryError | StorageFailure failure) {

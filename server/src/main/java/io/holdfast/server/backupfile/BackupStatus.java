@@ -1,5 +1,7 @@
 package io.holdfast.server.backupfile;
 
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.AuthStore;
 import io.holdfast.server.backend.RevisionMap;
 import io.holdfast.server.backend.StoredRecord;
 import io.holdfast.server.crypto.RequiredKeys;
@@ -10,6 +12,8 @@ import io.holdfast.server.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,7 +30,9 @@ public record BackupStatus(
     HashKv hashKv,
     long keyCount,
     long leaseCount,
-    RequiredKeys encryptionKeys) {
+    RequiredKeys encryptionKeys,
+    HistorySummary.Plaintext plaintext,
+    AuthState auth) {
   /** How often the file is read. */
   public static final int PASSES = 3;
 
@@ -42,6 +48,7 @@ public record BackupStatus(
     long size = SavedState.of(disk, file, false, bytes -> {}).sizeBytes();
     long[] seen = {-1, 0};
     RequiredKeys keys = new RequiredKeys();
+    List<StoredRecord> auth = new ArrayList<>();
     BackupReader.Contents contents =
         reader(disk, file, progress, 0)
             .read(
@@ -52,12 +59,21 @@ public record BackupStatus(
                         .ifPresent(revision -> seen[0] = revision);
                   } else if (record.bucket().equals(LEASES)) {
                     seen[1]++;
+                  } else if (record.bucket().equals(AuthStore.BUCKET)) {
+                    auth.add(record);
                   }
                 });
     HistorySummary summary = new HistorySummary(seen[0]);
     reader(disk, file, progress, size).read(record -> each(record, summary::learn));
     reader(disk, file, progress, 2 * size).read(record -> each(record, summary::hash));
-    return new BackupStatus(contents, summary.hash(), summary.keyCount(), seen[1], keys);
+    return new BackupStatus(
+        contents,
+        summary.hash(),
+        summary.keyCount(),
+        seen[1],
+        keys,
+        summary.plaintext(),
+        AuthStore.read(auth));
   }
 
   /** The hash is checked when the file is read for the first time. */

@@ -8,9 +8,13 @@ import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.config.BootstrapOptions;
+import io.holdfast.server.member.duty.Protection;
 import io.holdfast.server.member.duty.SecureBootstrap;
+import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.ops.MetricFamilies;
+import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.Requester;
 import java.util.List;
@@ -19,15 +23,44 @@ import java.util.concurrent.CompletionStage;
 
 /** Installs the API that chooses the encrypted prefixes and the key. */
 public final class EncryptionFeature implements GrpcFeature {
+  private static final System.Logger LOGGER = System.getLogger(EncryptionFeature.class.getName());
+
+  /** What {@code --initial-encryption} does. */
+  private record EncryptAll(MemberContext member, EncryptionUseCases encryption)
+      implements SecureBootstrap.Preparation {
+    @Override
+    public CompletionStage<?> run(Caller caller) {
+      boolean hasPlaintext = isMissing() && member.store().keyCount() > 0;
+      return encryption
+          .change(caller, List.of(Key.of("")), List.of())
+          .thenRun(
+              () -> {
+                if (hasPlaintext) {
+                  LOGGER.log(
+                      System.Logger.Level.WARNING,
+                      "new values are encrypted, but the values of the "
+                          + member.store().keyCount()
+                          + " existing keys are not: "
+                          + Protection.REWRITE);
+                }
+              });
+    }
+
+    /** A state that has used a key has an administrator's choice, which stays. */
+    @Override
+    public boolean isMissing() {
+      return Protection.of(member).keysUsed() == 0;
+    }
+  }
+
   @Override
   public void install(FeatureContext context) {
     EncryptionUseCases encryption = new EncryptionUseCases(context);
     context.add(EncryptionUseCases.class, encryption);
     context.add(BindableService.class, new EncryptionGrpcService(encryption));
+    context.add(MetricSource.class, families -> addTo(families, Protection.of(context.member())));
     if (BootstrapOptions.of(context.member().config()).encryption()) {
-      context.add(
-          SecureBootstrap.Preparation.class,
-          caller -> encryption.change(caller, List.of(Key.of("")), List.of()));
+      context.add(SecureBootstrap.Preparation.class, new EncryptAll(context.member(), encryption));
       context.add(SecureBootstrap.Preparation.class, caller -> unmaskIfNew(context, caller));
     }
   }
@@ -39,6 +72,19 @@ public final class EncryptionFeature implements GrpcFeature {
         Rpc.forUsers("encryption/ranges", EncryptionGrpc.getRangesMethod()),
         Rpc.forRoot("encryption/change", EncryptionGrpc.getChangeMethod()),
         Rpc.forRoot("encryption/rewrite-schemas", EncryptionGrpc.getRewriteSchemasMethod()));
+  }
+
+  private static void addTo(MetricFamilies families, Protection state) {
+    families.gauge(
+        Protection.AUTHENTICATION, "Whether authentication is enabled.", state.authentication());
+    families.gauge(
+        Protection.ENCRYPTS_ALL,
+        "Whether the new values of all keys are encrypted.",
+        state.encryptsAll());
+    families.gauge(
+        Protection.KEYS_USED,
+        "Number of encryption keys that the cluster has used.",
+        state.keysUsed());
   }
 
   /** A store that has been written to, such as a restored one, keeps its masking. */

@@ -10,6 +10,7 @@ import io.holdfast.server.member.config.ConfigRules;
 import io.holdfast.server.member.config.Heap;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.duty.Protection;
 import io.holdfast.server.member.opening.InitialRestore;
 import io.holdfast.server.member.opening.MemberIdentity;
 import io.holdfast.server.member.opening.MemberOrigin;
@@ -45,16 +46,18 @@ public final class DryRun {
    * Builds the member, replays its WAL, and closes it.
    *
    * @param isPod whether it runs with {@code --kubernetes-membership}
+   * @return what is in effect after the start; empty if the start has yet to secure the cluster
    * @throws StartupException as a real start would
    */
-  public void start(boolean isPod) {
+  public Optional<Protection> start(boolean isPod) {
     Optional<BootstrapOptions.Backup> backup = BootstrapOptions.of(config).backup();
     if (backup.isPresent() && InitialRestore.verify(backup.get(), config, environment)) {
       checkSettings();
-      return;
+      return Optional.empty();
     }
     try (Resources resources = new Resources()) {
-      Replica replica = Stages.build(config, environment, resources).replica();
+      Stages stages = Stages.build(config, environment, resources);
+      Replica replica = stages.replica();
       // An entry may need an encryption key that the store does not know of yet.
       replica.context().applier().apply(replica.storage().recovered().restored().entries());
       refuseIfRemoved(replica.context());
@@ -66,6 +69,9 @@ public final class DryRun {
             .forEach(url -> ask(url).ifPresent(answer -> others.put(url, answer)));
         SplitClusterGuard.require(replica.context().identity(), others);
       }
+      return Optional.of(Protection.of(replica.context()))
+          .filter(
+              state -> state.authentication() && !stages.duties().bootstrap().isSecuringRestore());
     }
   }
 

@@ -26,6 +26,7 @@ import io.holdfast.server.service.MaintenanceService;
 import io.holdfast.server.service.MemberCounters;
 import io.holdfast.server.service.WatchService;
 import io.holdfast.server.token.OpenIdTokens;
+import io.holdfast.server.transport.Availability;
 import io.holdfast.server.transport.PeerSecurity;
 import java.util.Optional;
 import java.util.Set;
@@ -102,9 +103,14 @@ public final class Member implements AutoCloseable {
     context = replica.context();
     enrolment = new Enrolment(context, replica.commands(), duties.comparison(), replica.timer());
     stop = new StopGuard(replica, this::health);
-    replica.start(new AnswersToPeers(replica, useCases, duties, stop::availability));
+    replica.start(new AnswersToPeers(replica, useCases, duties, this::availability));
     duties.start();
     enrolment.begin();
+  }
+
+  /** No pod joins a restored cluster before it is secured, because it would accept clients. */
+  private Availability availability() {
+    return duties.bootstrap().isSecuringRestore() ? Availability.UNREADY : stop.availability();
   }
 
   /** What requests, responses and events reserve their memory from. */

@@ -207,7 +207,8 @@ class ClusterFolderTest {
         new DoctorChecks(options("a")).findings().toString(), "a dry run of recovery succeeds");
     assertFalse(Files.exists(data));
     try (Member member = start("a")) {
-      assertEquals(revision, await(member.auth().status()).header().revision());
+      long restored = await(member.auth().status()).header().revision();
+      assertTrue(restored >= revision && restored < revision + 1_000_000_000, "at " + restored);
     }
     Files.move(data, directory.resolve("lost"));
     contains(assertThrows(StartupException.class, () -> start("a")).getMessage(), "has run before");

@@ -92,6 +92,9 @@ class MovingMetricsTest {
   private static final Shown ROLLOUT =
       new Shown(TESTS + "member/RolloutClusterTest.java", "everyMemberCountsThem");
 
+  private static final Shown PROTECTION =
+      new Shown(TESTS + "app/RestoredClusterTest.java", "holdfast_encryption_keys_used");
+
   private static final Shown FULL_INDEX =
       new Shown(
           TESTS + "member/replica/HeapUseTest.java",
@@ -107,6 +110,9 @@ class MovingMetricsTest {
           Map.entry("etcd_server_is_learner", SNAPSHOT),
           Map.entry("etcd_server_learner_promote_successes", PROMOTION),
           Map.entry("etcd_server_learner_promote_failures", PROMOTION),
+          Map.entry("holdfast_auth_enabled", PROTECTION),
+          Map.entry("holdfast_encryption_all_values", PROTECTION),
+          Map.entry("holdfast_encryption_keys_used", PROTECTION),
           Map.entry("holdfast_drafts", ROLLOUT),
           Map.entry(
               "holdfast_webhook_failing",

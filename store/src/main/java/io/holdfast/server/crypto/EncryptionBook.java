@@ -19,7 +19,7 @@ public final class EncryptionBook {
   public static final String BUCKET = "encryption";
 
   private static final int PREFIXES_MAX = 100;
-  private static final byte PREFIX = 'p';
+  static final byte PREFIX = 'p';
   static final byte KEY_ID = 'k';
   static final byte[] CURRENT = {'c'};
   private static final byte[] ALL_RECORDS = {'r'};

@@ -29,6 +29,11 @@ public record EncryptionRules(
         keyIds);
   }
 
+  /** Whether the empty prefix is selected. */
+  public boolean coverAllKeys() {
+    return ranges.contains(KeyRange.prefix(new byte[0]));
+  }
+
   /** Whether a new value of any of these keys is stored encrypted. */
   public boolean cover(KeyRange keys) {
     if (ranges.isEmpty()) {

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 public final class RequiredKeys {
   private final SortedSet<String> ids = new TreeSet<>();
   private String current = "";
+  private boolean coverAllKeys;
 
   /** Takes any record of the state. */
   public void learn(String bucket, byte[] key, byte[] value) {
@@ -20,7 +21,14 @@ public final class RequiredKeys {
       ids.add(new String(key, 1, key.length - 1, StandardCharsets.UTF_8));
     } else if (Arrays.equals(key, EncryptionBook.CURRENT)) {
       current = new String(value, StandardCharsets.UTF_8);
+    } else if (key.length == 1 && key[0] == EncryptionBook.PREFIX) {
+      coverAllKeys = true;
     }
+  }
+
+  /** Whether the new values of all keys are encrypted. */
+  public boolean coverAllKeys() {
+    return coverAllKeys;
   }
 
   public SortedSet<String> ids() {

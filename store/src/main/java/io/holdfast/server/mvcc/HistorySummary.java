@@ -2,6 +2,7 @@ package io.holdfast.server.mvcc;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -12,6 +13,7 @@ import java.util.zip.CRC32C;
  */
 public final class HistorySummary {
   private static final int HASH_FIELDS_BYTES = 64;
+  private static final int EXAMPLES_MAX = 3;
 
   private final long compactRevision;
   private final RecordCodec codec = new RecordCodec();
@@ -23,6 +25,7 @@ public final class HistorySummary {
   /** A key's newest version of all, and the newest one that the compaction has to keep. */
   private static final class Latest {
     private boolean alive;
+    private boolean plaintext;
     private long keptMain;
     private int keptSub;
   }
@@ -41,6 +44,7 @@ public final class HistorySummary {
     codec.read(main, record);
     Latest key = latest.computeIfAbsent(Key.of(codec.key()), name -> new Latest());
     key.alive = !codec.isTombstone();
+    key.plaintext = key.alive && codec.hasPlaintext();
     if (main <= compactRevision) {
       key.keptMain = codec.isTombstone() ? 0 : main;
       key.keptSub = sub;
@@ -69,6 +73,14 @@ public final class HistorySummary {
   /** Keys alive at the last revision. */
   public long keyCount() {
     return latest.values().stream().filter(key -> key.alive).count();
+  }
+
+  /** How many keys have a current value that is not encrypted, and the first few of them. */
+  public record Plaintext(long count, List<Key> examples) {}
+
+  public Plaintext plaintext() {
+    List<Key> keys = latest.keySet().stream().filter(key -> latest.get(key).plaintext).toList();
+    return new Plaintext(keys.size(), keys.stream().sorted().limit(EXAMPLES_MAX).toList());
   }
 
   /** The same hash that members tell of this history. */

@@ -5,20 +5,18 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.certificate.PlannedMember;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.input.NamedUrls;
+import io.holdfast.server.member.opening.PreparedRestore;
+import io.holdfast.server.member.opening.RestoredRevision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 /** Prepares the folders so that each member restores the same backup at its next start. */
 final class FolderRestore {
-  private static final long BUMP = 1_000_000_000;
-
   /** A second restore must go beyond the revisions that clients have seen since the first. */
   private static final Path LAST_REVISION = Path.of("admin", "restored-revision");
 
@@ -59,10 +57,12 @@ final class FolderRestore {
     folder.listMembers("new", Set.of());
     certificates.renewExpiring();
     long revision = status.hashKv().hashRevision();
-    long restored = Math.max(Math.max(revision, lastRevision()) + BUMP, revisionByClock());
-    String token = UUID.randomUUID().toString();
-    // With this name, no partial copy can pair the token with another backup.
-    String file = "restore-" + token + ".db";
+    Instant now = Instant.now();
+    long restored =
+        revision
+            + RestoredRevision.bump(revision, lastRevision(), RestoredRevision.USUAL_BUMP, now);
+    String token = PreparedRestore.newToken(now);
+    String file = PreparedRestore.fileName(token);
     for (MemberFolder member : folder.members()) {
       folder.plan(
           "Let "
@@ -71,7 +71,7 @@ final class FolderRestore {
               + member.clientUrl()
               + " restore it at its next start, as revision "
               + restored
-              + ".");
+              + " or higher.");
       if (!dryRun) {
         change.copy(backup, Path.of(member.name(), file));
       }
@@ -81,6 +81,8 @@ final class FolderRestore {
       member.set("initial-restore-bump-revision", Long.toString(restored - revision));
     }
     change.write(LAST_REVISION, restored + "\n");
+    new BackupProtection(folder, status).plan();
+    folder.plan("Let the restore expire in one hour, unless all members have started by then.");
   }
 
   private BackupStatus verify(Path backup) throws IOException {
@@ -108,7 +110,9 @@ final class FolderRestore {
             + status.keyCount()
             + " keys at revision "
             + status.hashKv().hashRevision()
-            + ". It is intact, and the folder has its encryption keys.");
+            + (status.encryptionKeys().ids().isEmpty()
+                ? ". It is intact, and not encrypted."
+                : ". It is intact, and the folder has its encryption keys."));
     return status;
   }
 
@@ -139,14 +143,6 @@ final class FolderRestore {
         folder.retire(member.name());
       }
     }
-  }
-
-  /**
-   * Grows faster than any cluster's revision, so that a folder without a record of the last restore
-   * also goes beyond it. JavaScript represents it exactly for 285 years.
-   */
-  private static long revisionByClock() {
-    return ChronoUnit.MICROS.between(Instant.parse("2026-01-01T00:00:00Z"), Instant.now());
   }
 
   private long lastRevision() throws IOException {

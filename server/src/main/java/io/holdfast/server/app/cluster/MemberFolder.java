@@ -68,6 +68,10 @@ final class MemberFolder {
     return values.text(Flags.find(flag).orElseThrow());
   }
 
+  boolean isEnabled(String flag) {
+    return values.bool(Flags.find(flag).orElseThrow());
+  }
+
   List<MemberUrl> urls(String flag) {
     return values.urls(Flags.find(flag).orElseThrow());
   }

@@ -29,8 +29,8 @@ public final class BootstrapFlags {
           new FlagType.Bool(),
           "false",
           Flag.Support.USED,
-          "With --initial-root-password-file, encrypt all values from the start. The bootstrap"
-              + " then waits for all members.");
+          "With --initial-root-password-file, encrypt all values from the start, or all new values after"
+              + " the restore of an unencrypted backup. The bootstrap then waits for all members.");
   private static final Flag MARKER =
       new Flag(
           "bootstrap-marker-file",

@@ -86,6 +86,14 @@ final class ArchiveLocation {
     return chains;
   }
 
+  /** Of all chains, whichever {@code --chain} selects. */
+  long highestRevision() throws IOException {
+    return Chain.allIn(place().open(new RealDisk()), "").stream()
+        .mapToLong(one -> one.end().revision())
+        .max()
+        .orElse(0);
+  }
+
   private ArchivePlace place() {
     if (!isGiven()) {
       throw new CommandFailure(

@@ -129,6 +129,11 @@ final class ArchivedState {
     }
   }
 
+  /** The highest revision of any cluster in the archive; 0 without an archive. */
+  long highestRevision() throws IOException {
+    return location.isGiven() ? location.highestRevision() : 0;
+  }
+
   KeyOptions keys() {
     return keyOptions;
   }

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -125,6 +126,16 @@ final class RestoreCommand implements Callable<Integer> {
               + " with --bump-revision.")
   private boolean markCompacted;
 
+  /** The chart sets the variable, because an earlier image would refuse the option. */
+  @Option(
+      names = "--bump-by-clock",
+      defaultValue = "${env:HOLDFAST_BUMP_BY_CLOCK:-false}",
+      description =
+          "With --bump-revision, count from the highest revision in the archive, and go at least"
+              + " to the microseconds since 2026, so that no two restores give the same revision."
+              + " Only for a single member (env: HOLDFAST_BUMP_BY_CLOCK).")
+  private boolean byClock;
+
   @Option(
       names = "--skip-hash-check",
       description = "Accept a file without a SHA-256 checksum. All other checks still run.")
@@ -139,6 +150,11 @@ final class RestoreCommand implements Callable<Integer> {
     }
     if (revisionBump > 0 != markCompacted) {
       throw usage("--bump-revision and --mark-compacted must be used together");
+    }
+    if (byClock && (revisionBump == 0 || member().initialCluster().size() > 1)) {
+      throw usage(
+          "--bump-by-clock requires --bump-revision and a single member, because several would get"
+              + " different revisions: restore those with `holdfast cluster restore`");
     }
     if (archived.isAskedFor() == (file != null)) {
       throw usage(
@@ -209,7 +225,12 @@ final class RestoreCommand implements Callable<Integer> {
       Path saved = SavedFile.meantBy(disk, backup);
       Restore.Plan plan =
           new Restore.Plan(
-              saved, member(), revisionBump, hashSkipped, Optional.ofNullable(etcdWalDirectory));
+              saved,
+              member(),
+              revisionBump,
+              hashSkipped,
+              Optional.ofNullable(etcdWalDirectory),
+              byClock ? OptionalLong.of(archived.highestRevision()) : OptionalLong.empty());
       if (file != null && archived.keys().areGiven()) {
         RequiredKeys required = new RequiredKeys();
         SavedState.of(disk, saved, hashSkipped, bytes -> {})

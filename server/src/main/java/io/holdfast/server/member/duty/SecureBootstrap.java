@@ -9,10 +9,12 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.WaitLog;
 import io.holdfast.server.member.config.BootstrapOptions;
+import io.holdfast.server.member.opening.RestoredMarker;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.service.AuthService;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -22,6 +24,9 @@ import java.util.function.Supplier;
  *
  * <p>The leader derives each step from the replicated state, so its successor continues after a
  * crash. The steps are anonymous: one that arrives after authentication is enabled has no effect.
+ *
+ * <p>A restored state may have authentication already. Its members also wait for the preparations
+ * that it has never had.
  */
 public final class SecureBootstrap implements Duty {
   private static final System.Logger LOGGER = System.getLogger(SecureBootstrap.class.getName());
@@ -31,10 +36,11 @@ public final class SecureBootstrap implements Duty {
   private final Replica replica;
   private final UseCases useCases;
   private final BootstrapOptions options;
+  private final RestoredMarker marker;
+  private final boolean isRestored;
   private final long startNanos;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
-  private final WaitLog waiting =
-      new WaitLog(LOGGER, "not accepting clients until authentication is enabled: ");
+  private final WaitLog waiting;
 
   private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
   private volatile long nextNanos;
@@ -43,6 +49,11 @@ public final class SecureBootstrap implements Duty {
   /** What a feature does before authentication is enabled. It must be safe to repeat. */
   public interface Preparation {
     CompletionStage<?> run(Caller caller);
+
+    /** Whether a restored state needs this although it has authentication. */
+    default boolean isMissing() {
+      return false;
+    }
   }
 
   SecureBootstrap(Replica replica, UseCases useCases) {
@@ -51,9 +62,39 @@ public final class SecureBootstrap implements Duty {
     this.options = BootstrapOptions.of(replica.context().config());
     this.startNanos = replica.context().nanoTime();
     this.nextNanos = startNanos;
-    if (!options.requiresAuthentication() || useCases.auth().isEnabled()) {
-      done.complete(null);
+    this.marker =
+        new RestoredMarker(replica.context().environment().disk(), replica.context().config());
+    this.isRestored = marker.exists();
+    this.waiting =
+        new WaitLog(
+            LOGGER,
+            "not accepting clients until "
+                + (useCases.auth().isEnabled() ? "encryption" : "authentication")
+                + " is enabled: ");
+    if (!options.requiresAuthentication() || isSecured()) {
+      finish();
     }
+  }
+
+  private boolean isSecured() {
+    return useCases.auth().isEnabled()
+        && !(isRestored && preparations().stream().anyMatch(Preparation::isMissing));
+  }
+
+  private List<Preparation> preparations() {
+    return useCases.extensions().all(Preparation.class);
+  }
+
+  private void finish() {
+    if (isRestored) {
+      marker.delete();
+    }
+    done.complete(null);
+  }
+
+  /** Whether this member has a restored state, which it has yet to secure. */
+  public boolean isSecuringRestore() {
+    return isRestored && !done.isDone();
   }
 
   /** Completes when this member may accept clients. */
@@ -73,8 +114,11 @@ public final class SecureBootstrap implements Duty {
 
   @Override
   public void run(long nowNanos) {
-    if (done.isDone() || useCases.auth().isEnabled()) {
-      done.complete(null);
+    if (done.isDone()) {
+      return;
+    }
+    if (isSecured()) {
+      finish();
       return;
     }
     boolean leads = replica.context().node().status().isLeader();
@@ -86,7 +130,8 @@ public final class SecureBootstrap implements Duty {
           nowNanos);
     }
     if (leads && attempt.isDone() && nowNanos - nextNanos >= 0) {
-      attempt = secure().exceptionally(this::retryLater).toCompletableFuture();
+      CompletionStage<Void> steps = useCases.auth().isEnabled() ? secureRestored() : secure();
+      attempt = steps.exceptionally(this::retryLater).toCompletableFuture();
     }
   }
 
@@ -100,13 +145,27 @@ public final class SecureBootstrap implements Duty {
     return null;
   }
 
+  private CompletionStage<Void> secureRestored() {
+    CompletionStage<?> steps = replica.commands().gate().confirm();
+    for (Preparation preparation : preparations()) {
+      steps =
+          then(
+              steps,
+              () ->
+                  preparation.isMissing()
+                      ? preparation.run(Caller.CLUSTER)
+                      : CompletableFuture.completedStage(null));
+    }
+    return steps.thenApply(result -> null);
+  }
+
   private CompletionStage<Void> secure() {
     Caller caller =
         Caller.ANONYMOUS.from(
             new Origin("", "Bootstrap", replica.context().environment().wallMillis()));
     AuthService auth = useCases.auth();
     CompletionStage<?> steps = replica.commands().gate().confirm();
-    for (Preparation preparation : useCases.extensions().all(Preparation.class)) {
+    for (Preparation preparation : preparations()) {
       steps = then(steps, () -> preparation.run(caller));
     }
     steps =

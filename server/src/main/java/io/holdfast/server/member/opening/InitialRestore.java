@@ -24,22 +24,23 @@ public final class InitialRestore {
     Path done = done(backup);
     try {
       if (!isDue(backup, config, disk)) {
+        refuseLostData(backup, config, environment);
         return;
       }
       InitialCluster founding = InitialCluster.of(config);
       Optional<WalIdentity> found = MemberOrigin.keptIdentity(config, environment);
+      Optional<PreparedRestore> prepared = PreparedRestore.of(backup, config, environment);
       if (found.isEmpty()) {
-        new ClusterCheck(config, environment).checkFounding(founding);
-        Restore.Result result =
-            new Restore(
-                    disk,
-                    new Restore.Plan(backup.file(), config, backup.revisionBump(), false),
-                    bytes -> {})
-                .run();
-        LOGGER.log(
-            System.Logger.Level.INFO,
-            "restored " + backup.file() + " at revision " + result.revision());
-      } else if (found.get().clusterId() != founding.identity().clusterId()) {
+        Restore.checkTarget(disk, config);
+        restore(
+            backup,
+            prepared.isPresent()
+                ? prepared.get().await()
+                : new PreparedRestore.Outcome(founding, backup.revisionBump()),
+            config,
+            environment);
+      } else if (found.get().clusterId() != founding.identity().clusterId()
+          && prepared.filter(one -> one.isOwnId(found.get().memberId())).isEmpty()) {
         throw new StartupException(
             "cannot restore "
                 + backup.file()
@@ -55,6 +56,43 @@ public final class InitialRestore {
     }
   }
 
+  private static void restore(
+      BootstrapOptions.Backup backup,
+      PreparedRestore.Outcome outcome,
+      MemberConfig config,
+      MemberEnvironment environment)
+      throws IOException {
+    new ClusterCheck(config, environment).checkFounding(outcome.cluster());
+    Restore.Plan plan = new Restore.Plan(backup.file(), config, outcome.revisionBump(), false);
+    Restore.Result result =
+        new Restore(environment.disk(), plan, bytes -> {}).run(outcome.cluster());
+    LOGGER.log(
+        System.Logger.Level.INFO,
+        "restored "
+            + backup.file()
+            + " at revision "
+            + result.revision()
+            + ", as the new cluster "
+            + Long.toHexString(result.clusterId()));
+  }
+
+  private static void refuseLostData(
+      BootstrapOptions.Backup backup, MemberConfig config, MemberEnvironment environment) {
+    if (config.foundsCluster()
+        && config.statefulSet().isEmpty()
+        && BootstrapMarker.find(config, environment.disk()).isPresent()
+        && !MemberOrigin.hasData(config, environment)) {
+      throw new StartupException(
+          config.dataDirectory()
+              + " has no data, but this member has run before, and does not restore "
+              + backup.file()
+              + " twice. Check that the disk is mounted. If other members have data, run `holdfast"
+              + " cluster replace "
+              + config.name()
+              + "`. Otherwise run `holdfast cluster restore` with the newest backup");
+    }
+  }
+
   /**
    * Checks the backup and its keys for a dry run, which has no room for the restored data.
    *
@@ -67,7 +105,12 @@ public final class InitialRestore {
         return false;
       }
       Restore.checkTarget(environment.disk(), config);
-      new ClusterCheck(config, environment).checkFounding(InitialCluster.of(config));
+      Optional<PreparedRestore> prepared = PreparedRestore.of(backup, config, environment);
+      if (prepared.isPresent()) {
+        prepared.get().check();
+      } else {
+        new ClusterCheck(config, environment).checkFounding(InitialCluster.of(config));
+      }
       BackupStatus status = BackupStatus.of(environment.disk(), backup.file(), bytes -> {});
       config.encryption().keys().require(status.encryptionKeys().ids());
       return true;

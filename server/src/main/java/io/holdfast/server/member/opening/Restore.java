@@ -30,8 +30,10 @@ import io.holdfast.server.wal.WalIdentity;
 import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
@@ -72,13 +74,25 @@ public final class Restore {
    *     the one it knew; 0 for not at all. The history below is then compacted
    * @param hashSkipped whether the SHA-256 at the file's end may be wrong or missing
    * @param etcdLog where the log of the etcd lies whose store it is, if not beside that
+   * @param byClockBeyond if present, {@link RestoredRevision} applies, with this as the highest
+   *     known revision
    */
   public record Plan(
       Path backup,
       MemberConfig member,
       long revisionBump,
       boolean hashSkipped,
-      Optional<Path> etcdLog) {
+      Optional<Path> etcdLog,
+      OptionalLong byClockBeyond) {
+    public Plan(
+        Path backup,
+        MemberConfig member,
+        long revisionBump,
+        boolean hashSkipped,
+        Optional<Path> etcdLog) {
+      this(backup, member, revisionBump, hashSkipped, etcdLog, OptionalLong.empty());
+    }
+
     public Plan(Path backup, MemberConfig member, long revisionBump, boolean hashSkipped) {
       this(backup, member, revisionBump, hashSkipped, Optional.empty());
     }
@@ -116,7 +130,11 @@ public final class Restore {
    *     cannot be written: nothing is left
    */
   public Result run() throws IOException {
-    InitialCluster founding = InitialCluster.of(plan.member());
+    return run(InitialCluster.of(plan.member()));
+  }
+
+  /** Like {@link #run()}, for members that have drawn their IDs. */
+  Result run(InitialCluster founding) throws IOException {
     Path target = plan.member().dataDirectory().toAbsolutePath().normalize();
     Optional<Path> walTarget =
         plan.member().walDirectory().map(path -> path.toAbsolutePath().normalize());
@@ -134,6 +152,7 @@ public final class Restore {
       }
       Result result = fill(founding, building.resolve("snap").resolve("db"));
       writeLog(founding, wal);
+      RestoredMarker.create(disk, building);
       disk.syncDirectory(building.resolve("snap"));
       disk.syncDirectory(wal);
       disk.syncDirectory(building);
@@ -264,7 +283,11 @@ public final class Restore {
               + revision
               + ": use a smaller number");
     }
-    return revision + plan.revisionBump();
+    return revision
+        + (plan.byClockBeyond().isPresent()
+            ? RestoredRevision.bump(
+                revision, plan.byClockBeyond().getAsLong(), plan.revisionBump(), Instant.now())
+            : plan.revisionBump());
   }
 
   private void writeLog(InitialCluster founding, Path directory) {
@@ -350,6 +373,7 @@ public final class Restore {
     if (!disk.exists(building)) {
       return;
     }
+    RestoredMarker.delete(disk, building);
     for (String name : disk.list(building)) {
       deleteFiles(building.resolve(name));
       disk.delete(building.resolve(name));

@@ -68,12 +68,26 @@ public final class PasswordHasher {
             bcrypt.hashed(password, cost, new byte[BCryptPassword.BCRYPT_SALT_SIZE]);
             return false;
           }
-          BCryptPassword expected = (BCryptPassword) ModularCrypt.decode(hash);
-          BCryptPassword given =
-              bcrypt.hashed(password, expected.getIterationCount(), expected.getSalt());
-          return MessageDigest.isEqual(expected.getHash(), given.getHash())
-              && AuthOptions.fitsBcrypt(password);
+          return verify(bcrypt, password, hash);
         });
+  }
+
+  /** Like {@link #matches}, on the caller's thread. False if the hash is empty or invalid. */
+  public static boolean isHashOf(String password, String hash) {
+    try {
+      return !hash.isEmpty() && verify(PasswordHasher::hashed, password, hash);
+    } catch (GeneralSecurityException | IllegalArgumentException invalid) {
+      return false;
+    }
+  }
+
+  private static boolean verify(Bcrypt bcrypt, String password, String hash)
+      throws GeneralSecurityException {
+    BCryptPassword expected = (BCryptPassword) ModularCrypt.decode(hash);
+    BCryptPassword given =
+        bcrypt.hashed(password, expected.getIterationCount(), expected.getSalt());
+    return MessageDigest.isEqual(expected.getHash(), given.getHash())
+        && AuthOptions.fitsBcrypt(password);
   }
 
   private String newHash(String password) throws GeneralSecurityException {

@@ -1,0 +1,38 @@
+package io.holdfast.server.member.duty;
+
+import io.holdfast.server.crypto.EncryptionRules;
+import io.holdfast.server.member.replica.MemberContext;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * What is in effect of the protection that the bootstrap flags ask for.
+ *
+ * @param keysUsed 0 if the cluster has never used encryption
+ */
+public record Protection(boolean authentication, boolean encryptsAll, long keysUsed) {
+  /** The commands that encrypt the values from before, and remove their plaintext. */
+  public static final String REWRITE =
+      "run `holdfast encryption rewrite \"\"`, and then `holdfast defrag --erase`";
+
+  public static final String AUTHENTICATION = "holdfast_auth_enabled";
+  public static final String ENCRYPTS_ALL = "holdfast_encryption_all_values";
+  public static final String KEYS_USED = "holdfast_encryption_keys_used";
+
+  public static Protection of(MemberContext member) {
+    EncryptionRules rules = member.config().encryption().rules();
+    return new Protection(
+        member.applier().auth().isEnabled(), rules.coverAllKeys(), rules.keyIds().size());
+  }
+
+  /** Empty for the metrics of an earlier release. */
+  public static Optional<Protection> fromMetrics(String text, ToLongFunction<String> gauge) {
+    return text.contains(KEYS_USED)
+        ? Optional.of(
+            new Protection(
+                gauge.applyAsLong(AUTHENTICATION) > 0,
+                gauge.applyAsLong(ENCRYPTS_ALL) > 0,
+                gauge.applyAsLong(KEYS_USED)))
+        : Optional.empty();
+  }
+}
