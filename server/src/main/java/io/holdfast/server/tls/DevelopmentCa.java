@@ -3,6 +3,7 @@ package io.holdfast.server.tls;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.platform.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ public final class DevelopmentCa {
   private static final String NAME = "ca";
   private static final String SUBJECT = "Holdfast CA ";
   private static final Duration VALIDITY = Duration.ofDays(3650);
+  private static final KeyPurposeId[] SERVER_AND_CLIENT = {
+    KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+  };
 
   private final Path directory;
   private final Identity identity;
@@ -53,6 +57,15 @@ public final class DevelopmentCa {
       make(directory, files);
     }
     return new DevelopmentCa(directory, Identity.read(files));
+  }
+
+  /** Makes Git ignore the keys in a directory that is new, or has only keys and certificates. */
+  public static void hideFromGit(Path directory) {
+    try {
+      GitIgnore.protect(directory, "*.key", ".pem", ".key");
+    } catch (IOException failed) {
+      throw unwritable(files(directory, NAME), failed);
+    }
   }
 
   private static void make(Path directory, KeyFiles files) {
@@ -94,8 +107,15 @@ public final class DevelopmentCa {
 
   /** Does the same, but writes to the given files. */
   public KeyFiles issueToMember(KeyFiles files, String name, List<String> hosts, int days) {
-    return issue(
-        files, name, hosts, days, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+    return issue(files, named(name), hosts, days, SERVER_AND_CLIENT);
+  }
+
+  /** Does the same, with a label as the subject's organizational unit. */
+  public KeyFiles issueToMember(
+      KeyFiles files, String name, String label, List<String> hosts, int days) {
+    X500Name subject =
+        new X500NameBuilder().addRDN(BCStyle.OU, label).addRDN(BCStyle.CN, name).build();
+    return issue(files, subject, hosts, days, SERVER_AND_CLIENT);
   }
 
   /** Whether a certificate names any CA that this class has created as its issuer. */
@@ -121,11 +141,12 @@ public final class DevelopmentCa {
    * @throws StartupException when the files cannot be made, or are there
    */
   public KeyFiles issueToClient(String name, int days) {
-    return issue(files(directory, name), name, List.of(), days, KeyPurposeId.id_kp_clientAuth);
+    return issue(
+        files(directory, name), named(name), List.of(), days, KeyPurposeId.id_kp_clientAuth);
   }
 
   private KeyFiles issue(
-      KeyFiles files, String name, List<String> hosts, int days, KeyPurposeId... purposes) {
+      KeyFiles files, X500Name subject, List<String> hosts, int days, KeyPurposeId... purposes) {
     for (Path file : List.of(files.certificate(), files.key())) {
       if (Files.exists(file)) {
         throw new StartupException(file + " already exists: remove it, or choose another name");
@@ -137,7 +158,7 @@ public final class DevelopmentCa {
       X509v3CertificateBuilder draft =
           NewCertificates.draft(
               new JcaX509CertificateHolder(issuer).getSubject(),
-              named(name),
+              subject,
               pair.getPublic(),
               Duration.ofDays(days));
       draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));

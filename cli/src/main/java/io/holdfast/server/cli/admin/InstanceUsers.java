@@ -11,6 +11,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.NewPassword;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.input.ApplicationGrant;
+import io.holdfast.server.platform.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ record InstanceUsers(NewApplication application, Users users, Connection store) 
 
   private static void writePassword(Path file) {
     try {
-      PlatformFiles.createPrivateDirectories(file.getParent());
+      GitIgnore.protect(file.getParent(), "*.password", ".password");
       Path partial = PlatformFiles.createPrivateTempFile(file.getParent(), "password", ".tmp");
       Files.writeString(partial, NewPassword.generate() + "\n", StandardOpenOption.SYNC);
       PlatformFiles.move(partial, file);

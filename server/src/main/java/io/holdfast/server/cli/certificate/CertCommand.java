@@ -90,6 +90,7 @@ public final class CertCommand implements Callable<Integer> {
     check(wantedMembers, "--member");
     check(wantedClients, "--client");
     checkDays(spec, days);
+    DevelopmentCa.hideFromGit(directory);
     boolean newCa = !Files.exists(directory.resolve(AUTHORITY + ".pem"));
     DevelopmentCa authority = DevelopmentCa.in(directory);
     List<String> served = List.copyOf(allHosts());

@@ -62,6 +62,7 @@ class ApplicationCommandTest {
     startSecured();
     String command = "shop --require-approval=prod --password-dir=SECRETS";
     Properties lines = succeed(command);
+    assertTrue(Files.readAllLines(secrets().resolve(".gitignore")).contains("*.password"));
     List<Object> complete = state();
     assertEquals(2, admin.encryption().status().keys().size());
     assertThrows(HoldfastException.class, () -> store.put("config/shop,prod/a", "1"));

@@ -78,7 +78,9 @@ class CertCommandTest {
 
   private Set<String> files() throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
-      return all.map(file -> file.getFileName().toString()).collect(Collectors.toSet());
+      return all.map(file -> file.getFileName().toString())
+          .filter(name -> !name.equals(".gitignore"))
+          .collect(Collectors.toSet());
     }
   }
 
