@@ -9,8 +9,6 @@ import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.duty.StorageWarning;
-import io.holdfast.server.pem.Identity;
-import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.LoadedCertificate;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
@@ -21,7 +19,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +55,9 @@ final class DoctorChecks {
       add(Weight.FINE, "member", "not running; start it with holdfast server");
       ports();
     }
-    findings.addAll(new PeerChecks(options).findings(isRunning));
+    PeerChecks peers = new PeerChecks(options);
+    findings.addAll(peers.findings(isRunning));
+    findings.addAll(new CertificateChecks(options, isRunning).findings(peers::members));
     return findings.stream().distinct().toList();
   }
 
@@ -91,31 +90,6 @@ final class DoctorChecks {
   private void certificates() {
     options.clientTls().ifPresent(tls -> certificates("clients", tls));
     options.peerTls().ifPresent(tls -> certificates("peers", tls));
-    options.peerTls().ifPresent(this::peerAuthority);
-  }
-
-  /** Only a note: the other members may trust a CA that this one does not. */
-  private void peerAuthority(TlsOptions tls) {
-    if (tls.trustedCa().isEmpty()) {
-      return;
-    }
-    Path trusted = tls.trustedCa().get();
-    for (KeyFiles files :
-        Stream.concat(tls.own().stream(), tls.asClient().stream()).distinct().toList()) {
-      try {
-        if (!Identity.read(files).isSignedByOneOf(trusted)) {
-          add(
-              Weight.NOTE,
-              "certificates",
-              files.certificate()
-                  + " is not signed by a CA in --peer-trusted-ca-file ("
-                  + trusted
-                  + "): members that use the same CA file will reject it");
-        }
-      } catch (StartupException reportedWhenLoaded) {
-        return;
-      }
-    }
   }
 
   private void certificates(String side, TlsOptions tls) {

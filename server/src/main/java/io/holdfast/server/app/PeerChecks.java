@@ -3,11 +3,7 @@ package io.holdfast.server.app;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.apply.MemberRecord;
-import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
-import io.holdfast.server.tls.SelfSigned;
-import io.holdfast.server.tls.TlsMaterial;
-import io.holdfast.server.tls.TlsOptions;
 import io.holdfast.server.transport.MemberInquiry;
 import io.holdfast.server.transport.PeerSecurity;
 import java.io.IOException;
@@ -32,18 +28,34 @@ final class PeerChecks {
 
   PeerChecks(ServerOptions options) {
     this.options = options;
-    // Loading would create a self-signed certificate.
-    this.tls = options.peerTls().filter(files -> files.own().isPresent()).flatMap(this::load);
+    this.tls =
+        options
+            .peerTls()
+            .flatMap(files -> TlsSetup.inspect(files, TlsSetup.peerAudience(options)))
+            .map(files -> new TlsSetup(Optional.empty(), Optional.of(files), true).peerSecurity());
   }
 
-  private Optional<PeerSecurity> load(TlsOptions files) {
+  /** Returns the member list of the first member that responds, or else an empty list. */
+  List<MemberRecord> members() {
+    return options.initialCluster().values().stream()
+        .flatMap(List::stream)
+        .map(this::membersAt)
+        .filter(members -> !members.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /** Returns an empty list if the member does not respond. */
+  private List<MemberRecord> membersAt(MemberUrl url) {
+    if (url.isSecure() && tls.isEmpty()) {
+      return List.of();
+    }
     try {
-      TlsMaterial material =
-          TlsMaterial.load(files, List.of("h2"), new SelfSigned(options.dataDir(), List.of()));
-      return Optional.of(
-          new TlsSetup(Optional.empty(), Optional.of(material), true).peerSecurity());
-    } catch (StartupException reportedWithTheCertificates) {
-      return Optional.empty();
+      return MemberInquiry.ask(
+              url.toString(), tls.orElseGet(PeerSecurity::plaintext), ASK_MILLIS_MAX)
+          .members();
+    } catch (IOException silent) {
+      return List.of();
     }
   }
 
@@ -62,24 +74,14 @@ final class PeerChecks {
 
   /** Asks this member, because {@code --initial-cluster} does not follow membership changes. */
   private Optional<Map<String, List<MemberUrl>>> currentMembers() {
-    MemberUrl own = options.initialAdvertisePeerUrls().get(0);
-    if (own.isSecure() && tls.isEmpty()) {
-      return Optional.empty();
+    Map<String, List<MemberUrl>> members = new TreeMap<>();
+    for (MemberRecord member : membersAt(options.initialAdvertisePeerUrls().get(0))) {
+      members.put(
+          member.name().isEmpty() ? Long.toHexString(member.memberId()) : member.name(),
+          member.peerUrls().stream().map(MemberUrl::parse).toList());
     }
-    try {
-      Map<String, List<MemberUrl>> members = new TreeMap<>();
-      for (MemberRecord member :
-          MemberInquiry.ask(own.toString(), tls.orElseGet(PeerSecurity::plaintext), ASK_MILLIS_MAX)
-              .members()) {
-        members.put(
-            member.name().isEmpty() ? Long.toHexString(member.memberId()) : member.name(),
-            member.peerUrls().stream().map(MemberUrl::parse).toList());
-      }
-      return members.containsKey(options.name()) ? Optional.of(members) : Optional.empty();
-    } catch (IOException silent) {
-      // Behind NAT, a member may not reach its own address. The flag is the next best list.
-      return Optional.empty();
-    }
+    // Behind NAT, a member may not reach its own address. The flag is the next best list.
+    return members.containsKey(options.name()) ? Optional.of(members) : Optional.empty();
   }
 
   private Finding check(String subject, MemberUrl url) {

@@ -1,7 +1,9 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Door;
+import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.Audience;
 import io.holdfast.server.tls.CertificateExpiry;
 import io.holdfast.server.tls.SelfSigned;
 import io.holdfast.server.tls.TlsMaterial;
@@ -57,14 +59,51 @@ record TlsSetup(
     SelfSigned peer =
         selfSigned(options, "peer", options.listenPeerUrls(), options.initialAdvertisePeerUrls());
     return new TlsSetup(
-        options.clientTls().map(tls -> material(tls, CLIENT_PROTOCOLS, client, relocate)),
-        options.peerTls().map(tls -> material(tls, PEER_PROTOCOLS, peer, relocate)),
+        options
+            .clientTls()
+            .map(tls -> material(tls, CLIENT_PROTOCOLS, client, relocate, clientAudience(options))),
+        options
+            .peerTls()
+            .map(tls -> material(tls, PEER_PROTOCOLS, peer, relocate, peerAudience(options))),
         options.listenPeerUrls().stream().anyMatch(MemberUrl::isSecure));
   }
 
   private static TlsMaterial material(
-      TlsOptions tls, List<String> protocols, SelfSigned own, UnaryOperator<SelfSigned> relocate) {
-    return TlsMaterial.load(tls, protocols, tls.own().isEmpty() ? relocate.apply(own) : own);
+      TlsOptions tls,
+      List<String> protocols,
+      SelfSigned own,
+      UnaryOperator<SelfSigned> relocate,
+      Audience audience) {
+    return TlsMaterial.load(
+        tls, protocols, tls.own().isEmpty() ? relocate.apply(own) : own, audience);
+  }
+
+  /**
+   * Loads one port's files for a check. Returns nothing if they are unusable, which {@link
+   * DoctorChecks} reports, or if loading would create a self-signed certificate.
+   */
+  static Optional<TlsMaterial> inspect(TlsOptions tls, Audience audience) {
+    try {
+      return tls.own().map(own -> TlsMaterial.load(tls, PEER_PROTOCOLS, null, audience));
+    } catch (StartupException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  static Audience clientAudience(ServerOptions options) {
+    return new Audience(false, secureHosts(options.advertiseClientUrls()));
+  }
+
+  static Audience peerAudience(ServerOptions options) {
+    return new Audience(true, secureHosts(options.initialAdvertisePeerUrls()));
+  }
+
+  private static List<String> secureHosts(List<MemberUrl> urls) {
+    return urls.stream()
+        .filter(url -> url.isSecure() && !url.isUnixSocket())
+        .map(MemberUrl::host)
+        .distinct()
+        .toList();
   }
 
   /** When the certificates expire that this member shows, by the kind of port. */

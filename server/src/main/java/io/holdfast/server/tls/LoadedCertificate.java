@@ -2,7 +2,6 @@ package io.holdfast.server.tls;
 
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
-import io.holdfast.server.pem.PemFile;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -27,12 +26,13 @@ public record LoadedCertificate(Kind kind, Path file, Instant end) {
     }
   }
 
-  static List<LoadedCertificate> of(
-      TlsOptions options, KeyFiles own, Identity identity, Identity asClient) {
+  static List<LoadedCertificate> of(TlsOptions options, KeyFiles own, TlsFiles contents) {
     List<LoadedCertificate> all = new ArrayList<>();
-    all.add(presented(Kind.OWN, own, identity));
-    options.asClient().ifPresent(files -> all.add(presented(Kind.OUTGOING, files, asClient)));
-    options.trustedCa().ifPresent(file -> all.add(trusted(file, identity.chain())));
+    all.add(presented(Kind.OWN, own, contents.own()));
+    options
+        .asClient()
+        .ifPresent(files -> all.add(presented(Kind.OUTGOING, files, contents.asClient())));
+    options.trustedCa().ifPresent(file -> all.add(trusted(file, contents)));
     return List.copyOf(all);
   }
 
@@ -42,11 +42,12 @@ public record LoadedCertificate(Kind kind, Path file, Instant end) {
   }
 
   /** Of several CAs, the member's own issuer counts, or else the one that lasts longest. */
-  private static LoadedCertificate trusted(Path file, List<X509Certificate> chain) {
+  private static LoadedCertificate trusted(Path file, TlsFiles contents) {
+    List<X509Certificate> chain = contents.own().chain();
     X500Principal issuer = chain.get(chain.size() - 1).getIssuerX500Principal();
     X509Certificate ca =
         Collections.max(
-            new PemFile("trusted CA", file).certificates(),
+            contents.trusted(),
             Comparator.comparing(
                     (X509Certificate one) -> one.getSubjectX500Principal().equals(issuer))
                 .thenComparing(X509Certificate::getNotAfter));

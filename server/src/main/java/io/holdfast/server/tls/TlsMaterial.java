@@ -3,7 +3,6 @@ package io.holdfast.server.tls;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
-import io.holdfast.server.pem.PemFile;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -15,9 +14,6 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,19 +24,21 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * What protects one kind of connections, made of files. When a file changes, connections that are
  * opened from then on are protected with what it says now; a session of before is not resumed.
- * While the files cannot be used, what they said before stays, and the log says so once.
- * Thread-safe.
+ * While the files cannot be used, or the other side would reject them, what they said before stays,
+ * and the log says so. Thread-safe.
  */
 public final class TlsMaterial {
+  /** Beside a client port's certificate, this optional file lists the CAs that clients trust. */
+  public static final String CLIENT_PORT_CA = "client-port-ca.pem";
+
   private static final Logger LOG = System.getLogger(TlsMaterial.class.getName());
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long WARN_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -53,21 +51,35 @@ public final class TlsMaterial {
   private final TlsOptions options;
   private final List<String> protocols;
   private final KeyFiles own;
+  private final Audience audience;
+  private final CertificateReview review;
   private final LongSupplier nanoTime;
 
   private volatile Loaded loaded;
   private long lookedAtNanos;
   private long warnedAtNanos;
-  private List<Object> refused = List.of();
+
+  /** The state of the files when they were last read. */
+  private List<Object> seen;
+
+  /** When to read refused files again, even if they have not changed. */
+  private Instant retryAt = Instant.MAX;
 
   private TlsMaterial(
-      TlsOptions options, List<String> protocols, KeyFiles own, LongSupplier nanoTime) {
+      TlsOptions options,
+      List<String> protocols,
+      KeyFiles own,
+      Audience audience,
+      LongSupplier nanoTime) {
     this.options = options;
     this.protocols = protocols;
     this.own = own;
+    this.audience = audience;
+    this.review = new CertificateReview(options, audience, own.certificate());
     this.nanoTime = nanoTime;
     lookedAtNanos = nanoTime.getAsLong();
-    loaded = read(stateOfFiles());
+    seen = stateOfFiles();
+    loaded = prepare(TlsFiles.read(options, own, audience));
     warnOfExpiry();
   }
 
@@ -82,17 +94,24 @@ public final class TlsMaterial {
    */
   public static TlsMaterial load(
       TlsOptions options, List<String> protocols, SelfSigned selfSigned) {
+    return load(options, protocols, selfSigned, Audience.ANY_CLIENT);
+  }
+
+  /** Does the same for a known audience, whose needs a reload then considers. */
+  public static TlsMaterial load(
+      TlsOptions options, List<String> protocols, SelfSigned selfSigned, Audience audience) {
     KeyFiles own = options.own().orElseGet(() -> selfSigned.ensure(options.selfSignedYears()));
-    return new TlsMaterial(options, protocols, own, System::nanoTime);
+    return new TlsMaterial(options, protocols, own, audience, System::nanoTime);
   }
 
   static TlsMaterial load(TlsOptions options, List<String> protocols, LongSupplier nanoTime) {
-    return new TlsMaterial(options, protocols, options.own().orElseThrow(), nanoTime);
+    return new TlsMaterial(
+        options, protocols, options.own().orElseThrow(), Audience.ANY_CLIENT, nanoTime);
   }
 
   /** One version of the files. */
   private record Loaded(
-      List<Object> state,
+      TlsFiles files,
       TlsContexts contexts,
       Validity validity,
       List<LoadedCertificate> certificates) {}
@@ -105,6 +124,11 @@ public final class TlsMaterial {
   /** The certificates that this member presents, and the CA that it trusts. */
   public List<LoadedCertificate> certificates() {
     return newest().certificates();
+  }
+
+  /** Returns the reasons for which the other side may reject the certificates in use. */
+  public List<CertificateProblem> problems() {
+    return review.problems(newest().files(), Instant.now());
   }
 
   /** The threads that compute handshakes. */
@@ -179,21 +203,46 @@ public final class TlsMaterial {
       warnOfExpiry();
     }
     List<Object> state = stateOfFiles();
-    if (state.equals(loaded.state()) || state.equals(refused)) {
+    if (state.equals(seen) && Instant.now().isBefore(retryAt)) {
       return;
     }
+    seen = state;
+    retryAt = Instant.MAX;
     try {
-      loaded = read(state);
-      refused = List.of();
+      reload(TlsFiles.read(options, own, audience), Instant.now());
+    } catch (StartupException unusable) {
+      warnOfRefusal(unusable.getMessage());
+    }
+  }
+
+  private void reload(TlsFiles changed, Instant now) {
+    CertificateReview.Choice choice = review.choose(loaded.files(), changed, now);
+    if (choice.refused().isEmpty()) {
+      loaded = prepare(changed);
       LOG.log(Level.INFO, "reloaded the TLS files after a change");
       warnOfExpiry();
-    } catch (StartupException unusable) {
-      refused = state;
-      LOG.log(
-          Level.WARNING,
-          "cannot reload the changed TLS files; the previous ones stay in use: "
-              + unusable.getMessage());
+      return;
     }
+    if (!choice.files().equals(loaded.files())) {
+      loaded = prepare(choice.files());
+    }
+    // The verdict changes when a new certificate becomes valid, or a current one expires.
+    retryAt =
+        Stream.of(
+                changed.own(), changed.asClient(), loaded.files().own(), loaded.files().asClient())
+            .flatMap(identity -> identity.chain().stream())
+            .flatMap(
+                one -> Stream.of(one.getNotBefore().toInstant(), one.getNotAfter().toInstant()))
+            .filter(now::isBefore)
+            .reduce(now.plusNanos(WARN_NANOS), (one, other) -> one.isBefore(other) ? one : other);
+    warnOfRefusal(
+        choice.refused().stream().map(CertificateProblem::text).collect(Collectors.joining("; ")));
+  }
+
+  private static void warnOfRefusal(String reason) {
+    LOG.log(
+        Level.WARNING,
+        "cannot reload the changed TLS files; the previous ones stay in use: " + reason);
   }
 
   private void warnOfExpiry() {
@@ -208,57 +257,24 @@ public final class TlsMaterial {
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
   }
 
-  private Loaded read(List<Object> state) {
-    try {
-      Identity identity = Identity.read(own);
-      Identity asClient = options.asClient().map(Identity::read).orElse(identity);
-      TlsContexts contexts = new TlsContexts(options, protocols, identity, asClient, trust());
-      if (options.asClient().isPresent()) {
-        // Fails now rather than at the first connection.
-        contexts.client();
-      }
-      return new Loaded(
-          state,
-          contexts,
-          validity(identity, asClient),
-          LoadedCertificate.of(options, own, identity, asClient));
-    } catch (GeneralSecurityException | IOException impossible) {
-      throw new StartupException("TLS cannot be set up: " + impossible.getMessage(), impossible);
+  private Loaded prepare(TlsFiles files) {
+    TlsContexts contexts =
+        new TlsContexts(options, protocols, files.own(), files.asClient(), files.trust(options));
+    if (options.asClient().isPresent()) {
+      // Fails now rather than at the first connection.
+      contexts.client();
     }
+    return new Loaded(
+        files,
+        contexts,
+        validity(files.own(), files.asClient()),
+        LoadedCertificate.of(options, own, files));
   }
 
   private Validity validity(Identity identity, Identity asClient) {
     Path asClientFile = options.asClient().orElse(own).certificate();
     return Validity.of(own.certificate(), identity.chain())
         .orShorter(Validity.of(asClientFile, asClient.chain()));
-  }
-
-  private CallerTrust trust() throws GeneralSecurityException, IOException {
-    KeyStore authorities = null;
-    if (options.trustedCa().isPresent()) {
-      authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-      authorities.load(null, null);
-      int number = 0;
-      for (X509Certificate one :
-          new PemFile("trusted CA", options.trustedCa().get()).certificates()) {
-        authorities.setCertificateEntry(String.valueOf(number++), one);
-      }
-    }
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    // Without a store of its own it takes the system's.
-    factory.init(authorities);
-    List<X509CRL> revoked =
-        options
-            .revoked()
-            .map(file -> new PemFile("revocation list", file).revocations())
-            .orElse(List.of());
-    for (TrustManager one : factory.getTrustManagers()) {
-      if (one instanceof X509ExtendedTrustManager extended) {
-        return new CallerTrust(extended, revoked, options);
-      }
-    }
-    throw new IllegalStateException("every JDK verifies X.509");
   }
 
   /** Changes whenever a file does: when it was written, how long it is, and which one it is. */
@@ -272,6 +288,9 @@ public final class TlsMaterial {
             });
     options.trustedCa().ifPresent(files::add);
     options.revoked().ifPresent(files::add);
+    if (!audience.peers()) {
+      files.add(own.certificate().resolveSibling(CLIENT_PORT_CA));
+    }
     return files.stream().map(TlsMaterial::stateOf).toList();
   }
 

@@ -51,7 +51,7 @@ public final class TestAuthority {
   public TestAuthority(Path directory, String name) {
     this.directory = directory;
     pair = newPair("EC");
-    certificate = sign(name, pair, true, List.of(), Instant.now().plus(DAY));
+    certificate = sign(name, pair, true, List.of(), longAgo(), Instant.now().plus(DAY));
     write(authorityFile(), certificate);
   }
 
@@ -79,11 +79,25 @@ public final class TestAuthority {
 
   public KeyFiles issue(
       String file, String commonName, String algorithm, Instant until, String... hosts) {
+    return issue(file, commonName, algorithm, longAgo(), until, hosts);
+  }
+
+  private static Instant longAgo() {
+    return Instant.now().minus(DAY.multipliedBy(2));
+  }
+
+  public KeyFiles issue(
+      String file,
+      String commonName,
+      String algorithm,
+      Instant from,
+      Instant until,
+      String... hosts) {
     KeyPair own = newPair(algorithm);
     KeyFiles files =
         new KeyFiles(directory.resolve(file + ".pem"), directory.resolve(file + ".key"));
     write(files.key(), new PemObject("PRIVATE KEY", own.getPrivate().getEncoded()));
-    write(files.certificate(), sign(commonName, own, false, Arrays.asList(hosts), until));
+    write(files.certificate(), sign(commonName, own, false, Arrays.asList(hosts), from, until));
     return files;
   }
 
@@ -106,14 +120,19 @@ public final class TestAuthority {
   }
 
   private X509Certificate sign(
-      String commonName, KeyPair of, boolean authority, List<String> hosts, Instant until) {
+      String commonName,
+      KeyPair of,
+      boolean authority,
+      List<String> hosts,
+      Instant from,
+      Instant until) {
     try {
       X500Name issuer = authority ? named(commonName) : new X500Name("CN=" + commonName());
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
               issuer,
               BigInteger.valueOf(SERIALS.incrementAndGet()),
-              Date.from(Instant.now().minus(DAY.multipliedBy(2))),
+              Date.from(from),
               Date.from(until),
               named(commonName),
               of.getPublic());

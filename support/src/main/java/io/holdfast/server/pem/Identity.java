@@ -40,9 +40,13 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
    * @throws StartupException when the file is unusable
    */
   public boolean isSignedByOneOf(Path authorities) {
-    return new PemFile("trusted CA", authorities)
-        .certificates().stream()
-            .anyMatch(ca -> chain.stream().anyMatch(one -> one.equals(ca) || isSigned(one, ca)));
+    return isSignedByOneOf(new PemFile("trusted CA", authorities).certificates());
+  }
+
+  /** Whether a certificate of the chain is one of these CAs, or is signed by one. */
+  public boolean isSignedByOneOf(List<X509Certificate> authorities) {
+    return authorities.stream()
+        .anyMatch(ca -> chain.stream().anyMatch(one -> one.equals(ca) || isSigned(one, ca)));
   }
 
   private static boolean isSigned(X509Certificate certificate, X509Certificate authority) {

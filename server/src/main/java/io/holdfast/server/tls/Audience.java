@@ -1,0 +1,18 @@
+package io.holdfast.server.tls;
+
+import java.util.List;
+
+/**
+ * Who verifies the certificate of a port.
+ *
+ * @param peers whether they are other members, which are assumed to have this member's settings
+ * @param hosts the host names and addresses that the member advertises to them
+ */
+public record Audience(boolean peers, List<String> hosts) {
+  /** Clients that may use any address. */
+  static final Audience ANY_CLIENT = new Audience(false, List.of());
+
+  public Audience {
+    hosts = List.copyOf(hosts);
+  }
+}

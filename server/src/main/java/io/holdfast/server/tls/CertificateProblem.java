@@ -1,0 +1,41 @@
+package io.holdfast.server.tls;
+
+import java.nio.file.Path;
+
+/**
+ * A reason for which clients or peers may reject a certificate.
+ *
+ * @param detail the cause and the remedy, as the rest of a sentence that begins with the file
+ */
+public record CertificateProblem(Kind kind, Path file, String detail) {
+  /** The kinds of problems. */
+  public enum Kind {
+    EXPIRED,
+    NOT_YET_VALID,
+    /** The intermediate CA in the file has expired, or is not valid yet. */
+    INTERMEDIATE,
+    /** The extended key usage excludes what the member uses it for. */
+    USAGE,
+    /** It is valid for none of the advertised hosts. */
+    HOST,
+    /** No CA that this member trusts for peers has signed it. */
+    PEER_CA,
+    /** This member would reject it from a peer, for a reason that has no kind of its own. */
+    PEER_SETTINGS,
+    /** It is from a CA that Holdfast generated, but not from the cluster's. */
+    CLIENT_CA,
+    /** It is from a third-party CA that the cluster's folder does not list. */
+    UNLISTED_CLIENT_CA
+  }
+
+  /** Returns the file, the cause and the remedy. */
+  public String text() {
+    return file + " " + detail;
+  }
+
+  /** Whether that problem is of the same kind, or may have hidden this one. */
+  boolean isCoveredBy(CertificateProblem other) {
+    return file.equals(other.file)
+        && (kind == other.kind || (kind == Kind.PEER_SETTINGS && other.kind != Kind.HOST));
+  }
+}
