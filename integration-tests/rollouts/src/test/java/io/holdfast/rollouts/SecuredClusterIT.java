@@ -145,8 +145,8 @@ class SecuredClusterIT {
             .formatted(ports.get(3)));
     // n1 still has its first --initial-cluster.
     assertTrue(run("holdfast doctor --config-file n1/holdfast.yaml").contains("member n4"));
-    run("copy n1 n2; holdfast audit; holdfast cluster renew --directory unaware");
-    assertEquals("n1 n2 n4\n", run("cd unaware; echo n?"));
+    run("copy n1 n2; holdfast audit");
+    run("refused 'out of date' holdfast cluster renew --directory unaware");
   }
 
   private void allMembersAreRestored() throws IOException {

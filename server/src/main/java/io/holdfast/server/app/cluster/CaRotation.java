@@ -8,13 +8,13 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * Replaces both CAs in three steps, so that all sides trust each other at every moment. The first
- * two steps renew the server certificates, by which the next one sees that every host has its copy.
+ * Replaces both CAs in three steps, so that all sides trust each other at every moment. Each step
+ * renews the server certificates, by which the next one sees that every host has its copy.
  */
 final class CaRotation {
   private static final Path CURRENT = FolderCertificates.CAS;
-  private static final Path NEXT = CURRENT.resolve("next");
-  private static final Path PREVIOUS = CURRENT.resolve("previous");
+  static final Path NEXT = CURRENT.resolve("next");
+  static final Path PREVIOUS = CURRENT.resolve("previous");
   private static final String CERTIFICATE = "ca.pem";
 
   /** The constants are named as on the command line. */
@@ -37,15 +37,13 @@ final class CaRotation {
   /** Returns what to do after the copy. */
   String run(Step step, int days) throws IOException {
     for (MemberFolder member : folder.members()) {
-      if (certificates.managedSides(member).size() < Side.values().length
-          || member.file("peer-trusted-ca-file").isEmpty()) {
+      if (!certificates.isManaged(member)) {
         throw ClusterFolder.failure(
             member.name() + " has TLS files that are not from this folder",
             "Rotate the CAs as docs/security/tls.md describes.");
       }
     }
-    Step due =
-        change.exists(NEXT) ? Step.issue : change.exists(PREVIOUS) ? Step.finish : Step.trust;
+    Step due = due();
     if (due == after(step)) {
       folder.plan("Keep the CAs, because the next step is \"" + due + "\".");
     } else if (due != step) {
@@ -56,7 +54,7 @@ final class CaRotation {
       switch (step) {
         case trust -> trust(days);
         case issue -> issue(days);
-        case finish -> finish();
+        case finish -> finish(days);
       }
     }
     String distribute =
@@ -70,6 +68,33 @@ final class CaRotation {
       case issue -> "Then run: holdfast cluster rotate-ca finish";
       case finish -> distribute + ", so that they stop trusting the old CA.";
     };
+  }
+
+  static Path currentCa(Side side) {
+    return side.caIn(CURRENT, CERTIFICATE);
+  }
+
+  /** The file of the CAs that the last step stops trusting. */
+  static Path previousCas(Side side) {
+    return side.caIn(PREVIOUS, CERTIFICATE);
+  }
+
+  static String pem(List<X509Certificate> all) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (X509Certificate certificate : all) {
+      text.append(DevelopmentCa.pem(certificate));
+    }
+    return text.toString();
+  }
+
+  /** After a rebuild the new CAs are already current, but the peers have yet to use theirs. */
+  private Step due() {
+    if (change.exists(NEXT)) {
+      return Step.issue;
+    } else if (change.exists(PREVIOUS)) {
+      return certificates.areFromCurrentCa(Side.PEER) ? Step.finish : Step.issue;
+    }
+    return Step.trust;
   }
 
   private static Step after(Step step) {
@@ -95,33 +120,32 @@ final class CaRotation {
 
   private void issue(int days) throws IOException {
     requireInstalled();
-    folder.plan("Switch to the new CAs, and delete the private keys of the old ones.");
-    for (Side side : Side.values()) {
-      change.write(side.caIn(PREVIOUS, CERTIFICATE), change.read(side.caIn(CURRENT, CERTIFICATE)));
-      for (String file : List.of(CERTIFICATE, "ca.key")) {
-        change.write(side.caIn(CURRENT, file), change.read(side.caIn(NEXT, file)));
+    if (change.exists(NEXT)) {
+      folder.plan("Switch to the new CAs, and delete the private keys of the old ones.");
+      for (Side side : Side.values()) {
+        change.write(previousCas(side), change.read(currentCa(side)));
+        for (String file : List.of(CERTIFICATE, "ca.key")) {
+          change.write(side.caIn(CURRENT, file), change.read(side.caIn(NEXT, file)));
+        }
       }
+      change.delete(NEXT);
     }
-    change.delete(NEXT);
     certificates.renew(days);
   }
 
-  private void finish() throws IOException {
+  private void finish(int days) throws IOException {
     requireInstalled();
     folder.plan("Stop trusting the old CAs.");
     for (Side side : Side.values()) {
-      List<X509Certificate> old = certificates.read(side.caIn(PREVIOUS, CERTIFICATE));
+      List<X509Certificate> old = certificates.read(previousCas(side));
       for (Path file : certificates.trustFiles(side)) {
-        StringBuilder kept = new StringBuilder();
-        for (X509Certificate ca : certificates.read(file)) {
-          if (!old.contains(ca)) {
-            kept.append(DevelopmentCa.pem(ca));
-          }
-        }
-        change.write(file, kept.toString());
+        change.write(
+            file, pem(certificates.read(file).stream().filter(ca -> !old.contains(ca)).toList()));
       }
     }
     change.delete(PREVIOUS);
+    // By these, the commands recognize a copy of the folder that still trusts the old CAs.
+    certificates.renewClientPorts(days);
   }
 
   private void requireInstalled() {

@@ -133,18 +133,7 @@ public final class ClusterCommand extends Group {
     int days = validity.checked();
     return options.run(
         folder -> {
-          try {
-            options.withCluster(folder, connection, Set.of(), RunningCluster::updateFolder);
-          } catch (CommandFailure failure) {
-            if (failure.exitCode() != ExitCodes.UNREACHED
-                && failure.exitCode() != ExitCodes.REFUSED) {
-              throw failure;
-            }
-            new FolderCertificates(folder).requireKnownCa();
-            folder.warn(
-                "the folder's members and keys were not compared with the cluster: "
-                    + failure.getMessage());
-          }
+          options.withClusterIfPossible(folder, connection, RunningCluster::updateFolder);
           new FolderCertificates(folder).renew(days);
           return "The members need no restart.";
         });
@@ -232,6 +221,44 @@ public final class ClusterCommand extends Group {
                   backup, parse(folder, members == null ? List.of() : members), options.isDryRun());
           return "Where a host still has a data directory, rename it before the copy.\nStart all members together; the deb's install-member starts them.\n"
               + options.reloadEndpoints();
+        });
+  }
+
+  @Command(
+      name = "rebuild",
+      description = {
+        "Rebuild a lost or outdated folder from the members' hosts.",
+        "",
+        "First export each member's files into its folder. If the CAs' keys are lost, new CAs"
+            + " replace them without downtime, and `rotate-ca` continues with the step \"issue\"."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  mkdir -p -m 700 cluster cluster/n1    # this and the next line for each member",
+        "  ssh root@n1 /usr/share/holdfast/install-member --export | tar -C cluster/n1 -xf -",
+        "  holdfast cluster rebuild"
+      })
+  int rebuild(
+      @Mixin FolderOptions options, @Mixin ConnectionOptions connection, @Mixin Days validity) {
+    int days = validity.checked();
+    return options.runOnIncomplete(
+        folder -> {
+          FolderRebuild rebuild = new FolderRebuild(folder);
+          rebuild.prepare();
+          boolean guessed = !options.hasLogin() && rebuild.guessPassword();
+          int outcome =
+              options.withClusterIfPossible(
+                  folder,
+                  connection,
+                  cluster -> {
+                    rebuild.requireAllRunningMembers();
+                    cluster.updateFolder();
+                  });
+          if (guessed && outcome == ExitCodes.REFUSED) {
+            folder.change().discard(ClusterFolder.PASSWORD);
+          }
+          return rebuild.finish(days);
         });
   }
 

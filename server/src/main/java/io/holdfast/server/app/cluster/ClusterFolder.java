@@ -5,6 +5,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.certificate.PlannedMember;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.platform.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,11 +30,14 @@ final class ClusterFolder {
   private final FolderChange change;
   private final CommandLine command;
   private final SortedMap<String, MemberFolder> members = new TreeMap<>();
+  private final FolderHistory history;
+  private String beforeCopy = "";
 
   ClusterFolder(Path root, FolderChange change, CommandLine command) throws IOException {
     this.root = root;
     this.change = change;
     this.command = command;
+    this.history = new FolderHistory(change);
     try (Stream<Path> entries = Files.list(root)) {
       for (Path entry :
           entries.filter(one -> Files.exists(one.resolve(MemberFolder.CONFIGURATION))).toList()) {
@@ -51,7 +55,7 @@ final class ClusterFolder {
     if (members.isEmpty()) {
       throw failure(
           root + " has no member's folder",
-          "Copy the files of a member back from its host, without its data, backups and logs.");
+          "Export the members' files from their hosts: see `holdfast cluster rebuild --help`.");
     }
   }
 
@@ -65,6 +69,35 @@ final class ClusterFolder {
 
   FolderChange change() {
     return change;
+  }
+
+  FolderHistory history() {
+    return history;
+  }
+
+  /** Sets what the operator must do before the copy. */
+  void beforeCopy(String sentence) {
+    beforeCopy = sentence + "\n";
+  }
+
+  String beforeCopy() {
+    return beforeCopy;
+  }
+
+  /** Stages the files that every change maintains, which a folder of an earlier release lacks. */
+  void seal() throws IOException {
+    if (change.exists(CLIENT_TRUST)) {
+      for (Path file : members().stream().flatMap(one -> one.clientPortCa().stream()).toList()) {
+        change.write(file, change.read(CLIENT_TRUST));
+      }
+    }
+    if (!change.isEmpty()) {
+      history.raise(members());
+    }
+    if (GitIgnore.isMissing(root)) {
+      plan("Make Git ignore the folder.");
+      change.write(Path.of(GitIgnore.FILE), GitIgnore.text("*"));
+    }
   }
 
   /** Prints a step of the plan, before it takes effect. */

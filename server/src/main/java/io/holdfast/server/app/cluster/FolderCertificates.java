@@ -2,11 +2,13 @@ package io.holdfast.server.app.cluster;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.holdfast.server.cli.certificate.Generation;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.pem.PemFile;
 import io.holdfast.server.tls.DevelopmentCa;
+import io.holdfast.server.tls.PresentedCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
+import javax.security.auth.x500.X500Principal;
 
 /** The members' certificates. Those from a CA of the operator's own are left alone. */
 final class FolderCertificates {
@@ -80,6 +83,28 @@ final class FolderCertificates {
         .toList();
   }
 
+  boolean isManaged(MemberFolder member) {
+    return managedSides(member).size() == Side.values().length
+        && member.file("peer-trusted-ca-file").isPresent();
+  }
+
+  Optional<Identity> identity(MemberFolder member, Side side) {
+    Optional<Path> key = member.file(side.prefix + "key-file").map(change::current);
+    return member
+        .file(side.prefix + "cert-file")
+        .map(change::current)
+        .flatMap(certificate -> key.map(file -> Identity.read(new KeyFiles(certificate, file))));
+  }
+
+  /** Whether the folder's CA has issued all certificates of one side that it manages. */
+  boolean areFromCurrentCa(Side side) {
+    X500Principal ca = read(CaRotation.currentCa(side)).get(0).getSubjectX500Principal();
+    return folder.members().stream()
+        .filter(member -> managedSides(member).contains(side))
+        .flatMap(member -> certificate(member, side).stream())
+        .allMatch(certificate -> certificate.getIssuerX500Principal().equals(ca));
+  }
+
   /** Returns the files with the CAs that the other end trusts. */
   List<Path> trustFiles(Side side) {
     return side == Side.SERVER
@@ -99,6 +124,15 @@ final class FolderCertificates {
       if (change.exists(ca) && expiresWithin(read(ca).get(0), Duration.ofDays(days))) {
         folder.warn(
             ca + " expires before these certificates: see `holdfast cluster rotate-ca --help`");
+      }
+    }
+  }
+
+  void renewClientPorts(int days) throws IOException {
+    folder.plan("Issue new certificates for the client ports, valid for " + days + " days.");
+    for (MemberFolder member : folder.members()) {
+      if (managedSides(member).contains(Side.SERVER)) {
+        issue(member, Side.SERVER, days);
       }
     }
   }
@@ -132,6 +166,16 @@ final class FolderCertificates {
     for (Side side : Side.values()) {
       if (sides.contains(side)) {
         issue(member, side, days);
+      } else if (member
+          .file(side.prefix + "cert-file")
+          .filter(file -> !change.exists(file))
+          .isPresent()) {
+        folder.warn(
+            "the "
+                + side.prefix
+                + "cert-file of "
+                + member.name()
+                + " is missing from its folder: provide it, or see `holdfast cluster rebuild --help`");
       } else {
         folder.warn(
             "the "
@@ -145,6 +189,13 @@ final class FolderCertificates {
 
   private void issue(MemberFolder member, Side side, int days) throws IOException {
     Path certificate = change.current(side.caIn(CAS, "ca.pem"));
+    for (Path file : List.of(side.caIn(CAS, "ca.pem"), side.caIn(CAS, "ca.key"))) {
+      if (!change.exists(file)) {
+        throw ClusterFolder.failure(
+            file + " is missing",
+            "Take it from a backup of the folder, or see `holdfast cluster rebuild --help`.");
+      }
+    }
     Identity ca =
         Identity.read(new KeyFiles(certificate, change.current(side.caIn(CAS, "ca.key"))));
     for (Path trusted : trustFiles(side)) {
@@ -166,8 +217,13 @@ final class FolderCertificates {
         new KeyFiles(
             change.stage(member.file(side.prefix + "cert-file").orElseThrow()),
             change.stage(member.file(side.prefix + "key-file").orElseThrow()));
-    DevelopmentCa.in(certificate.getParent())
-        .issueToMember(files, member.name(), List.copyOf(hosts), days);
+    DevelopmentCa issuer = DevelopmentCa.in(certificate.getParent());
+    if (side == Side.SERVER) {
+      String generation = folder.history().next().toString();
+      issuer.issueToMember(files, member.name(), generation, List.copyOf(hosts), days);
+    } else {
+      issuer.issueToMember(files, member.name(), List.copyOf(hosts), days);
+    }
   }
 
   /** Whether the member's client port presents the certificate that is in its folder. */
@@ -192,6 +248,52 @@ final class FolderCertificates {
     }
   }
 
+  /** Whether any server accepts TLS connections at the member's address, trusted or not. */
+  boolean isListening(MemberFolder member) {
+    return unverified(member).isPresent();
+  }
+
+  private static Optional<X509Certificate> unverified(MemberFolder member) {
+    try {
+      return Optional.of(
+          PresentedCertificate.at(member.clientUrl().host(), member.clientUrl().port()));
+    } catch (IOException unreachable) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Refuses a folder that lacks a change which a host has. The certificate of a client port names
+   * the generation that issued it. {@code install-member} checks the hosts that do not respond.
+   *
+   * @param leaving members that are not asked
+   */
+  void requireLatest(Set<String> leaving) {
+    for (MemberFolder member : folder.members()) {
+      Optional<Generation> unknown =
+          Optional.of(member)
+              .filter(one -> !leaving.contains(one.name()))
+              .flatMap(FolderCertificates::unverified)
+              .filter(this::hasTrustedIssuer)
+              .flatMap(one -> Generation.find(one.getSubjectX500Principal().getName()))
+              .filter(generation -> !folder.history().contains(generation));
+      if (unknown.isPresent()) {
+        throw ClusterFolder.failure(
+            "this copy of the folder is out of date: "
+                + member.name()
+                + " has a certificate from generation "
+                + unknown.get().number()
+                + " of another copy",
+            "Use the latest copy. If it is lost, see `holdfast cluster rebuild --help`.");
+      }
+    }
+  }
+
+  private boolean hasTrustedIssuer(X509Certificate certificate) {
+    return read(ClusterFolder.CLIENT_TRUST).stream()
+        .anyMatch(ca -> ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
+  }
+
   /** A copy of the folder from before a CA rotation must not bring the old CAs back. */
   void requireKnownCa() {
     boolean unknown = false;
@@ -206,7 +308,7 @@ final class FolderCertificates {
     if (unknown) {
       throw ClusterFolder.failure(
           "the members present certificates from a CA that this folder does not know",
-          "If the CAs were rotated, use the latest copy of the folder. If the members got"
+          "If the CAs were rotated, use the latest copy of the folder, or see `holdfast cluster rebuild --help`. If the members got"
               + " certificates from another CA by mistake, pass that CA as --cacert, or stop them.");
     }
   }

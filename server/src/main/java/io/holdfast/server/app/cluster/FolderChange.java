@@ -102,6 +102,11 @@ final class FolderChange implements AutoCloseable {
     }
   }
 
+  /** Takes back a staged file. */
+  void discard(Path file) throws IOException {
+    Files.deleteIfExists(staging.resolve(FILES).resolve(file));
+  }
+
   void delete(Path path) {
     removals.setProperty(path.toString(), "");
   }
@@ -119,6 +124,12 @@ final class FolderChange implements AutoCloseable {
 
   boolean wasRetired(Path folder) {
     return Files.exists(root.resolve(RETIRED).resolve(folder));
+  }
+
+  /** Whether nothing is staged, and nothing that exists is to be removed. */
+  boolean isEmpty() throws IOException {
+    return childrenFirst(staging).stream().noneMatch(Files::isRegularFile)
+        && removals.stringPropertyNames().stream().map(root::resolve).noneMatch(Files::exists);
   }
 
   void commit() throws IOException {

@@ -4,6 +4,7 @@ import io.holdfast.api.internal.Platform;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -49,11 +51,34 @@ final class FolderOptions {
     if (!Files.isDirectory(root.resolve("admin"))) {
       throw CommandFailure.usage(
           root + " is not a folder from `holdfast init`",
-          "Run the command beside that folder, or name it with --directory.");
+          "Run the command beside that folder, or name it with --directory. If it is lost, see"
+              + " `holdfast cluster rebuild --help`.");
     }
+    return run(root, task);
+  }
+
+  /** Does the same for a folder that may have nothing but the members' files. */
+  int runOnIncomplete(Task task) {
+    Path root = directory.toAbsolutePath().normalize();
+    if (!Files.isDirectory(root)) {
+      throw CommandFailure.usage(
+          root + " is not a directory",
+          "Export the members' files into it first: see `holdfast cluster rebuild --help`.");
+    }
+    return run(root, task);
+  }
+
+  /** Whether the command line says how to sign in. */
+  boolean hasLogin() {
+    return Stream.of("--user", "--password", "--password-file")
+        .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+  }
+
+  private int run(Path root, Task task) {
     try (FolderChange change = new FolderChange(root)) {
       ClusterFolder folder = new ClusterFolder(root, change, spec.commandLine());
       String next = task.run(folder);
+      folder.seal();
       if (!dryRun) {
         change.commit();
       }
@@ -75,7 +100,10 @@ final class FolderOptions {
   private String copyStep(ClusterFolder folder) {
     StringBuilder text =
         new StringBuilder(
-            "Done. Back up " + directory + ", and copy each member's folder to its host:\n");
+            folder.beforeCopy()
+                + "Done. Back up "
+                + directory
+                + ", and copy each member's folder to its host:\n");
     for (MemberFolder member : folder.members()) {
       text.append("  ")
           .append(directory.resolve(member.name()))
@@ -104,8 +132,8 @@ final class FolderOptions {
     }
     connection.preferToVariables(
         folder.endpoints(leaving),
-        folder.root().resolve(ClusterFolder.CLIENT_TRUST),
-        Optional.of(folder.root().resolve(ClusterFolder.PASSWORD)).filter(Files::exists));
+        folder.change().current(ClusterFolder.CLIENT_TRUST),
+        Optional.of(folder.change().current(ClusterFolder.PASSWORD)).filter(Files::exists));
     connection
         .access()
         .use(
@@ -113,6 +141,7 @@ final class FolderOptions {
             store -> {
               try {
                 RunningCluster cluster = new RunningCluster(folder, store);
+                new FolderCertificates(folder).requireLatest(leaving);
                 task.run(cluster);
                 if (!dryRun) {
                   cluster.apply();
@@ -122,6 +151,29 @@ final class FolderOptions {
                 throw new UncheckedIOException(e);
               }
             });
+  }
+
+  /**
+   * Runs the task if the cluster responds and accepts the login, and otherwise warns.
+   *
+   * @return the exit code of the failure, or 0
+   */
+  int withClusterIfPossible(ClusterFolder folder, ConnectionOptions connection, ClusterTask task) {
+    try {
+      withCluster(folder, connection, Set.of(), task);
+      return 0;
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() != ExitCodes.UNREACHED && failure.exitCode() != ExitCodes.REFUSED) {
+        throw failure;
+      }
+      FolderCertificates certificates = new FolderCertificates(folder);
+      certificates.requireKnownCa();
+      certificates.requireLatest(Set.of());
+      folder.warn(
+          "the folder's members and keys were not compared with the cluster: "
+              + failure.getMessage());
+      return failure.exitCode();
+    }
   }
 
   String reloadEndpoints() {

@@ -6,6 +6,7 @@ import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.certificate.PlannedMember;
 import io.holdfast.server.input.MemberUrl;
+import io.holdfast.server.tls.TlsMaterial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +103,11 @@ final class MemberFolder {
         .filter(path::startsWith)
         .findFirst()
         .map(base -> Path.of(name).resolve(base.relativize(path)));
+  }
+
+  /** Returns where the member looks for the CAs that clients trust. */
+  Optional<Path> clientPortCa() {
+    return file("cert-file").map(one -> one.resolveSibling(TlsMaterial.CLIENT_PORT_CA));
   }
 
   /** Returns the configuration and the shareable files that it names, by path in this folder. */

@@ -4,11 +4,12 @@ import io.holdfast.api.internal.PlatformFiles;
 import io.holdfast.server.cli.access.NewPassword;
 import io.holdfast.server.cli.admin.EncryptionCommand;
 import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.platform.GitIgnore;
 import io.holdfast.server.tls.DevelopmentCa;
+import io.holdfast.server.tls.TlsMaterial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -76,6 +77,8 @@ final class ClusterFolders {
   void write() throws IOException {
     PlatformFiles.createPrivateDirectories(directory.getParent());
     PlatformFiles.createPrivateDirectory(directory);
+    GitIgnore.protect(directory, "*");
+    String generation = Generation.list(List.of(Generation.after(List.of())));
     DevelopmentCa servers = DevelopmentCa.in(directory.resolve("ca/server"));
     DevelopmentCa peers = DevelopmentCa.in(directory.resolve("ca/peer"));
     for (PlannedMember member : members) {
@@ -84,6 +87,8 @@ final class ClusterFolders {
       issue(servers, member, "server");
       issue(peers, member, "peer");
       create(folder.resolve("peer-ca.pem"), Files.readString(peers.certificate()));
+      create(folder.resolve(TlsMaterial.CLIENT_PORT_CA), Files.readString(servers.certificate()));
+      create(folder.resolve(Generation.FILE), generation);
       create(folder.resolve("initial-root-password"), password + "\n");
       create(folder.resolve("encryption-keys"), encryptionKey + "\n");
       create(folder.resolve("holdfast.yaml"), configuration(member));
@@ -93,9 +98,11 @@ final class ClusterFolders {
     create(admin.resolve("ca.pem"), Files.readString(servers.certificate()));
     create(admin.resolve("root-password"), password + "\n");
     create(admin.resolve("encryption-keys"), encryptionKey + "\n");
-    create(admin.resolve("env.sh"), environment(admin, "export ", "'\\''"));
-    // Windows PowerShell reads UTF-8 only after a byte order mark.
-    create(admin.resolve("env.ps1"), "\uFEFF" + environment(admin, "$env:", "''"));
+    create(admin.resolve(Generation.FILE), generation);
+    for (Map.Entry<String, String> script :
+        AdminScripts.of(admin, list(member -> member.clientUrl().toString())).entrySet()) {
+      create(admin.resolve(script.getKey()), script.getValue());
+    }
   }
 
   /** Moves the files out of the CA's directory, so that {@code holdfast cert} can renew them. */
@@ -116,19 +123,6 @@ final class ClusterFolders {
         member.metricsUrl(),
         list(one -> one.name() + "=" + one.peerUrl()),
         token);
-  }
-
-  private String environment(Path admin, String prefix, String escapedQuote) {
-    Map<String, String> variables = new LinkedHashMap<>();
-    variables.put("HOLDFAST_ENDPOINTS", list(member -> member.clientUrl().toString()));
-    variables.put("HOLDFAST_CACERT", admin.resolve("ca.pem").toString());
-    variables.put("HOLDFAST_USER", "root");
-    variables.put("HOLDFAST_PASSWORD_FILE", admin.resolve("root-password").toString());
-    StringBuilder script = new StringBuilder("# If you move this folder, correct the paths.\n");
-    variables.forEach(
-        (name, value) ->
-            script.append(prefix + name + "='" + value.replace("'", escapedQuote) + "'\n"));
-    return script.toString();
   }
 
   private String list(Function<PlannedMember, String> item) {

@@ -1,0 +1,197 @@
+package io.holdfast.server.app.cluster;
+
+import io.holdfast.server.app.cluster.FolderCertificates.Side;
+import io.holdfast.server.cli.certificate.AdminScripts;
+import io.holdfast.server.pem.Identity;
+import io.holdfast.server.tls.DevelopmentCa;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Completes a folder from the files of the members' hosts, which have everything except the CAs'
+ * keys. Without those keys it starts a {@link CaRotation}: the peers keep their certificates until
+ * all of them trust the new CA.
+ */
+final class FolderRebuild {
+  private final ClusterFolder folder;
+  private final FolderChange change;
+  private final FolderCertificates certificates;
+  private final List<MemberFolder> fetched;
+  private boolean createdCas;
+
+  FolderRebuild(ClusterFolder folder) {
+    this.folder = folder;
+    this.change = folder.change();
+    this.certificates = new FolderCertificates(folder);
+    this.fetched = folder.members();
+  }
+
+  /** Stages all that needs no connection. */
+  void prepare() throws IOException {
+    folder.history().includeHosts(fetched);
+    for (MemberFolder member : fetched) {
+      for (String flag : List.of("cert-file", "peer-cert-file", "encryption-key-file")) {
+        Optional<Path> missing = member.file(flag).filter(file -> !change.exists(file));
+        if (missing.isPresent()) {
+          throw ClusterFolder.failure(
+              missing.get() + " is missing", "Export the files of " + member.name() + " again.");
+        }
+      }
+    }
+    createdCas = !hasCurrentCas();
+    if (createdCas) {
+      createCas();
+    } else {
+      folder.plan("Keep the CAs, which are the ones that the members use.");
+      if (!change.exists(ClusterFolder.CLIENT_TRUST)) {
+        change.write(ClusterFolder.CLIENT_TRUST, change.read(CaRotation.currentCa(Side.SERVER)));
+      }
+    }
+    folder.plan("Collect the members' encryption keys.");
+    new FolderKeys(folder).require("the folder", Set.of(), "");
+    for (Map.Entry<String, String> script :
+        AdminScripts.of(folder.root().resolve("admin"), folder.endpoints(Set.of())).entrySet()) {
+      Path file = Path.of("admin", script.getKey());
+      if (!change.exists(file)) {
+        change.write(file, script.getValue());
+      }
+    }
+  }
+
+  /** A rotation puts the newest CA first, so an earlier one is never brought back. */
+  private boolean hasCurrentCas() {
+    for (Side side : Side.values()) {
+      Path ca = CaRotation.currentCa(side);
+      if (!change.exists(ca) || !change.exists(ca.resolveSibling("ca.key"))) {
+        return false;
+      }
+    }
+    X509Certificate peerCa = certificates.read(CaRotation.currentCa(Side.PEER)).get(0);
+    return !change.exists(CaRotation.NEXT)
+        && certificates.areFromCurrentCa(Side.SERVER)
+        && certificates.trustFiles(Side.PEER).stream()
+            .allMatch(file -> generated(certificates.read(file)).indexOf(peerCa) == 0);
+  }
+
+  private static List<X509Certificate> generated(List<X509Certificate> all) {
+    return all.stream().filter(DevelopmentCa::hasGeneratedIssuer).toList();
+  }
+
+  private void createCas() throws IOException {
+    if (change.exists(FolderCertificates.CAS)) {
+      folder.plan("Move the outdated CAs to " + change.retire(FolderCertificates.CAS) + ".");
+    }
+    folder.plan("Create two new CAs, and trust them beside the old ones.");
+    change.write(ClusterFolder.CLIENT_TRUST, CaRotation.pem(List.copyOf(clientTrust())));
+    for (Side side : Side.values()) {
+      Path ca = CaRotation.currentCa(side);
+      DevelopmentCa.in(change.stage(ca).getParent());
+      Set<X509Certificate> old = new LinkedHashSet<>();
+      for (Path file : certificates.trustFiles(side)) {
+        old.addAll(generated(certificates.read(file)));
+        change.write(file, change.read(ca) + change.read(file));
+      }
+      if (!old.isEmpty()) {
+        change.write(CaRotation.previousCas(side), CaRotation.pem(List.copyOf(old)));
+      }
+    }
+  }
+
+  /** Returns what verifies the members now. An outdated folder's retired CAs are left out. */
+  private Set<X509Certificate> clientTrust() {
+    Set<X509Certificate> candidates = new LinkedHashSet<>();
+    if (change.exists(ClusterFolder.CLIENT_TRUST)) {
+      candidates.addAll(certificates.read(ClusterFolder.CLIENT_TRUST));
+    }
+    for (MemberFolder member : fetched) {
+      member
+          .clientPortCa()
+          .filter(change::exists)
+          .map(certificates::read)
+          .ifPresent(candidates::addAll);
+    }
+    Set<X509Certificate> trusted = new LinkedHashSet<>(candidates);
+    trusted.removeIf(DevelopmentCa::hasGeneratedIssuer);
+    for (MemberFolder member : fetched) {
+      certificates
+          .identity(member, Side.SERVER)
+          .ifPresent(identity -> trusted.add(anchor(member, identity, candidates)));
+    }
+    if (trusted.isEmpty()) {
+      throw ClusterFolder.failure(
+          "the members' certificates are not in their folders",
+          "Put the CA that clients trust into "
+              + folder.root().resolve(ClusterFolder.CLIENT_TRUST)
+              + ".");
+    }
+    return trusted;
+  }
+
+  private X509Certificate anchor(
+      MemberFolder member, Identity identity, Set<X509Certificate> candidates) {
+    Optional<X509Certificate> ca =
+        candidates.stream().filter(one -> identity.isSignedByOneOf(List.of(one))).findFirst();
+    if (ca.isEmpty()) {
+      folder.warn(
+          "the hosts lack the CA of "
+              + member.name()
+              + ", so admin/ca.pem lists its certificate instead. Not every client accepts that:"
+              + " append that file to the clients' CA files, and do not replace them yet");
+    }
+    return ca.orElse(identity.chain().get(0));
+  }
+
+  /** Stages the password that the cluster was created with, unless the folder has one. */
+  boolean guessPassword() throws IOException {
+    Optional<Path> initial =
+        fetched.stream()
+            .flatMap(member -> member.file("initial-root-password-file").stream())
+            .filter(change::exists)
+            .findFirst();
+    if (change.exists(ClusterFolder.PASSWORD) || initial.isEmpty()) {
+      return false;
+    }
+    change.write(ClusterFolder.PASSWORD, change.read(initial.get()));
+    return true;
+  }
+
+  /** A running member's host may have settings, keys and a generation that no other one has. */
+  void requireAllRunningMembers() {
+    for (MemberFolder member : folder.members()) {
+      if (!fetched.contains(member) && certificates.isListening(member)) {
+        throw ClusterFolder.failure(
+            member.name() + " is a running member, but its files are missing",
+            "Export them from " + member.clientUrl().host() + " too, and run the command again.");
+      }
+    }
+  }
+
+  /** Issues the certificates, and returns what to do after the copy. */
+  String finish(int days) throws IOException {
+    if (!change.exists(ClusterFolder.PASSWORD)) {
+      folder.warn(
+          "root's password is unknown: write it into "
+              + folder.root().resolve(ClusterFolder.PASSWORD)
+              + ", or reset it as docs/security/authentication.md describes");
+    }
+    if (!createdCas && certificates.areFromCurrentCa(Side.PEER)) {
+      certificates.renew(days);
+      return change.exists(CaRotation.PREVIOUS)
+          ? "Then run: holdfast cluster rotate-ca finish"
+          : "The members need no restart.";
+    }
+    certificates.renewClientPorts(days);
+    folder.beforeCopy(
+        "First give "
+            + folder.root().resolve(ClusterFolder.CLIENT_TRUST)
+            + " to all applications, browsers and scrapers, or the copy locks them out.");
+    return "Then run: holdfast cluster "
+        + (fetched.stream().allMatch(certificates::isManaged) ? "rotate-ca issue" : "renew");
+  }
+}
