@@ -35,6 +35,8 @@ ssh() (
   host=${1#root@} command=${*:2}
   if [ "$command" = /usr/share/holdfast/install-member ]; then
     "$INSTALL_MEMBER" "$WORK/$host" && { running "$host" || systemctl start; } || echo "copy to $host" >>"$WORK/failures"
+  elif [ "$command" = '/usr/share/holdfast/install-member --export' ]; then
+    "$INSTALL_MEMBER" --export "$WORK/$host"
   else
     eval "${command//\/var\/lib\/holdfast/$WORK/$host}"
   fi

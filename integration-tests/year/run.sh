@@ -5,11 +5,13 @@
 #
 # With a tarball, the libraries must already be packaged. FIRST_PORT (24600) is the first of 70 loopback ports.
 # INIT_WITH names the launcher of an earlier release, which then writes the folder. A failed run keeps its files.
+# ONLY=folder runs just the steps with a stale and a lost folder, without the application.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+case ${ONLY:=} in '' | folder) ;; *) echo "ONLY must be empty or folder" >&2; exit 2 ;; esac
 if [ $# = 0 ]; then
-  (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl config-source,spring-boot-starter -am package)
+  [ -n "$ONLY" ] || (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl config-source,spring-boot-starter -am package)
   set -- "$("$root/packaging/build" archive)"
 fi
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-year.XXXXXX")
@@ -52,9 +54,11 @@ walk() { # walk PAGE HEADING [SED-SCRIPT]
 
 # Each acknowledged key is listed in the file "written".
 write() {
-  local number=0 url
+  local number=0 url urls current
   while sleep 0.5; do
-    for url in $(sed -n "/ENDPOINTS/{s/.*='//;s/[,']/ /g;p}" cluster/admin/env.sh); do
+    # While the folder is lost, the last endpoints remain.
+    if current=$(sed -n "/ENDPOINTS/{s/.*='//;s/[,']/ /g;p}" cluster/admin/env.sh); then urls=$current; fi
+    for url in $urls; do
       number=$((number + 1))
       if curl -fsS -m 20 --cacert "$WORK/ca.pem" -u "writer:$(<"$WORK/password")" -X PUT -H 'Content-Type: text/plain' \
         -d "$1-$number" "$url/api/v1/keys/year/$1-$number"; then
@@ -77,7 +81,7 @@ check() {
   local name findings
   step=$((step + 1))
   holdfast put config/shop/greeting "step$step" >/dev/null
-  await greets "step$step"
+  [ -n "$ONLY" ] || await greets "step$step"
   await has_written "$(wc -l <"$WORK/written")"
   sort "$WORK/written" >"$WORK/expected"
   holdfast get --prefix year/ --print-value-only | sort | comm -13 - "$WORK/expected" | sed 's/^/lost write /' >>"$WORK/failures"
@@ -90,6 +94,52 @@ check() {
   echo "ok: $1 ($(members); $(wc -l <"$WORK/expected") writes; $SECONDS s)"
 }
 
+install_from() { tar -C "$1/$2" -cf - . | "$INSTALL_MEMBER" "$WORK/$2"; } # install_from FOLDER HOST
+
+# A second administrator has the folder "stale", from before the last change of the certificates.
+stale_copy() {
+  refused 'older than the installed' install_from stale n1
+  refused 'out of date' holdfast cluster add "n4=$(address n4)" --directory stale
+  cmp cluster/n1/peer-ca.pem "$WORK/n1/peer-ca.pem"
+
+  # A copy by hand gets past install-member, but not past the member.
+  openssl req -new -key "$WORK/n1/server.key" -subj /CN=n1 |
+    openssl x509 -req -CA cluster/ca/server/ca.pem -CAkey cluster/ca/server/ca.key -set_serial 1 -days 0 \
+      -extfile <(echo subjectAltName=DNS:localhost) -out "$WORK/expired.pem"
+  sleep 1
+  mv "$WORK/expired.pem" "$WORK/n1/server.pem"
+  await keeps_certificate n1
+  refused 'WRONG certificates: .*server.pem .*has expired' doctor n1
+  copy n1
+  check 'a stale copy'
+}
+
+keeps_certificate() {
+  curl -fsS --cacert "$WORK/ca.pem" "https://$(address "$1")/health" && grep 'previous ones stay in use.*expired' "$WORK/$1.log"
+}
+
+# Counts the writer's connections that were refused, or failed in TLS.
+failed_connections() { grep -cE '^curl: \((7|35|60)\)' "$WORK/writer.log" || true; }
+
+lost_folder() {
+  local before processes
+  before=$(failed_connections) processes=$(cat "$WORK"/n?.pid)
+  mv cluster lost
+  walk $guide 'Fetch the files from the hosts'
+  distribute_ca
+  refused 'previous step' holdfast cluster rotate-ca issue
+  walk $guide 'Replace the lost CAs'
+  distribute_ca
+  cmp cluster/ca/server/ca.pem "$WORK/ca.pem"
+  cmp cluster/ca/peer/ca.pem "$WORK/n1/peer-ca.pem"
+  cmp lost/admin/encryption-keys cluster/admin/encryption-keys
+  refused 'older than the installed' install_from lost n1
+  walk $guide 'Renew the certificates'
+  check 'a lost folder'
+  expect "^$before\$" "$(failed_connections)"
+  [ "$processes" = "$(cat "$WORK"/n?.pid)" ]
+}
+
 guide=security/securing-a-cluster
 walk $guide 'Set up three members' "s|^holdfast init|${INIT_WITH:-holdfast} init|"
 walk $guide 'Copy the folders'
@@ -98,12 +148,21 @@ openssl rand -hex 16 >"$WORK/password"
 holdfast user add writer --new-password-file "$WORK/password"
 holdfast user grant-role writer root
 holdfast put config/shop/greeting step0
+: >"$WORK/written"
+if [ -n "$ONLY" ]; then
+  background writer write before
+  cp -Rp cluster stale
+  walk $guide 'Renew the certificates'
+  stale_copy
+  lost_folder
+  echo PASSED
+  exit
+fi
 sed -i "s|rootcert=[^&]*|rootcert=$WORK/ca.pem|" application.properties
 "$root/integration-tests/build-example.sh" quarkus "$WORK/shop" application.properties -q -Dmaven.test.skip package
 background shop java -Xmx128m -XX:TieredStopAtLevel=1 "-Duser.home=$WORK/shop" -Dquarkus.http.host=127.0.0.1 "-Dquarkus.http.port=$first_port" \
   -Dholdfast.config.startup-timeout=2m -jar "$WORK/shop/target/quarkus-app/quarkus-run.jar"
 await greets step0
-: >"$WORK/written"
 background prober probe
 background writer write before
 walk operations/monitoring 'Changing the log level at runtime'
@@ -121,11 +180,15 @@ holdfast cluster rotate-ca trust
 refused 'previous step' holdfast cluster rotate-ca issue
 walk $guide 'Trust the new CAs'
 distribute_ca
+cp -Rp cluster stale
 walk $guide 'Switch to the new CAs'
 distribute_ca
 refused 'certificate' curl -sS --cacert outdated/admin/ca.pem "https://$(address n1)/health"
 [ "$(cat "$WORK/ca.pem" "$WORK/n1/peer-ca.pem" | grep -c BEGIN)" = 2 ]
 check 'new CAs'
+
+stale_copy
+lost_folder
 
 stop n3 KILL
 rm -r "$WORK/n3"
