@@ -120,7 +120,8 @@ final class CertificateChecks {
           certificates(peerCas.get()).size() == 1 ? Weight.WRONG : Weight.NOTE,
           file
               + " is from another CA than the other members' certificates, so clients may reject"
-              + " it: run holdfast cluster renew, and copy the folders");
+              + " it: run holdfast cluster renew, and copy the folders. If clients do trust its"
+              + " CA, first append that to admin/ca.pem");
     }
   }
 

@@ -1,9 +1,9 @@
 package io.holdfast.server.tls;
 
 import io.holdfast.server.error.StartupException;
+import io.holdfast.server.pem.GitIgnore;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
-import io.holdfast.server.platform.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -94,6 +95,16 @@ class CertificateReloadTest {
       ca.issue("server", "m", "EC", inDays(1), inDays(2), HOST);
     }
 
+    void appendToChain(KeyFiles issuer) throws IOException {
+      byte[] certificate = Files.readAllBytes(issuer.certificate());
+      Files.write(home.resolve("server.pem"), certificate, StandardOpenOption.APPEND);
+    }
+
+    void expiredCrossCertificate() throws IOException {
+      appendToChain(otherCa().issue("intermediate", "ca"));
+      appendToChain(new TestAuthority(home, "retired").issueExpired("cross", "other"));
+    }
+
     void clientOnlyServer() throws IOException {
       KeyFiles pair = DevelopmentCa.in(home.resolve("own")).issueToClient("m", 90);
       Files.copy(
@@ -131,6 +142,8 @@ class CertificateReloadTest {
     expect(false, "expired", m -> m.ca.issueExpired("server", "m", HOST));
     expect(false, "expired peer", m -> m.ca.issueExpired("peer", "m", HOST));
     expect(false, "not yet valid", Host::serverFromTomorrow);
+    expect(
+        false, "expired intermediate", m -> m.appendToChain(m.otherCa().issueExpired("x", "ca")));
     expect(false, "for clients only", Host::clientOnlyServer);
     expect(false, "another host", m -> m.ca.issue("server", "m", "192.0.2.1"));
     expect(false, "another peer host", m -> m.ca.issue("peer", "m", "192.0.2.1"));
@@ -146,6 +159,7 @@ class CertificateReloadTest {
     expect(true, "renewed", m -> m.ca.issue("peer", "m", HOST));
     expect(
         true, "shorter", m -> m.ca.issue("peer", "m", "EC", Instant.now().plusSeconds(3600), HOST));
+    expect(true, "expired cross-certificate", Host::expiredCrossCertificate);
     expect(true, "one host less", m -> m.ca.issue("server", "m", HOST));
     expect(true, "another client CA", m -> m.otherCa().issue("server", "n", HOST));
     expect(true, "a second CA", m -> m.trust(m.otherCa(), m.ca));
@@ -195,6 +209,27 @@ class CertificateReloadTest {
     letItLook();
     assertNotSame(before, peers.server());
     assertEquals(end, peers.expiry());
+  }
+
+  @Test
+  void anExpiredCertificateIsNotKept() throws Exception {
+    Host member = new Host("m");
+    member.ca.issueExpired("server", "m", HOST);
+    TlsMaterial clients =
+        TlsSetup.load(new FolderFixture(directory).options("m")).clients().orElseThrow();
+    Instant end = inDays(5);
+    member.ca.issue("server", "m", "EC", end, "192.0.2.1");
+    awaitTrue("the reload", () -> clients.expiry().equals(end));
+  }
+
+  @Test
+  void aReleasedFolderWithItsOwnCaStaysHealthy() throws Exception {
+    FolderFixture folders = new FolderFixture(directory);
+    folders.holdfast(0, "cluster", "init a=127.0.0.1:25484");
+    Files.delete(directory.resolve("cluster/a/client-port-ca.pem"));
+    new TestAuthority(directory.resolve("cluster/a"), "ours").issue("server", "a", HOST);
+    folders.holdfast(0, "cluster", "cluster renew --command-timeout=100ms");
+    assertEquals("[]", folders.doctor("cluster/a", Weight.WRONG));
   }
 
   @Test

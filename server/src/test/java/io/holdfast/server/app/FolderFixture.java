@@ -32,7 +32,7 @@ final class FolderFixture {
   String holdfast(int exitCode, String folder, String command) {
     String[] words =
         Stream.concat(
-                Stream.of(command.split(" ")),
+                Stream.of(command.split(" ", -1)),
                 Stream.of("--directory=" + directory.resolve(folder)))
             .toArray(String[]::new);
     StringWriter text = new StringWriter();

@@ -11,7 +11,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.NewPassword;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.input.ApplicationGrant;
-import io.holdfast.server.platform.GitIgnore;
+import io.holdfast.server.pem.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.certificate.PlannedMember;
 import io.holdfast.server.input.MemberUrl;
-import io.holdfast.server.platform.GitIgnore;
+import io.holdfast.server.pem.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,11 +86,7 @@ final class ClusterFolder {
 
   /** Stages the files that every change maintains, which a folder of an earlier release lacks. */
   void seal() throws IOException {
-    if (change.exists(CLIENT_TRUST)) {
-      for (Path file : members().stream().flatMap(one -> one.clientPortCa().stream()).toList()) {
-        change.write(file, change.read(CLIENT_TRUST));
-      }
-    }
+    new FolderCertificates(this).shareClientTrust();
     if (!change.isEmpty()) {
       history.raise(members());
     }

@@ -114,6 +114,31 @@ final class FolderCertificates {
             .toList();
   }
 
+  /**
+   * Tells the members which CAs clients trust. A member of an earlier release's folder is left out
+   * if its certificate is from a CA that the operator has distributed in another way.
+   */
+  void shareClientTrust() throws IOException {
+    for (MemberFolder member : folder.members()) {
+      Optional<Path> file = member.clientPortCa();
+      if (file.isPresent()
+          && change.exists(ClusterFolder.CLIENT_TRUST)
+          && (change.exists(file.get()) || hasKnownIssuer(member))) {
+        change.write(file.get(), change.read(ClusterFolder.CLIENT_TRUST));
+      }
+    }
+  }
+
+  private boolean hasKnownIssuer(MemberFolder member) {
+    return member
+        .file("cert-file")
+        .filter(change::exists)
+        .map(this::read)
+        .orElse(List.of())
+        .stream()
+        .anyMatch(one -> DevelopmentCa.hasGeneratedIssuer(one) || hasTrustedIssuer(one));
+  }
+
   void renew(int days) throws IOException {
     folder.plan("Issue new certificates to the members, valid for " + days + " days.");
     for (MemberFolder member : folder.members()) {
@@ -290,8 +315,10 @@ final class FolderCertificates {
   }
 
   private boolean hasTrustedIssuer(X509Certificate certificate) {
-    return read(ClusterFolder.CLIENT_TRUST).stream()
-        .anyMatch(ca -> ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
+    return change.exists(ClusterFolder.CLIENT_TRUST)
+        && read(ClusterFolder.CLIENT_TRUST).stream()
+            .anyMatch(
+                ca -> ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
   }
 
   /** A copy of the folder from before a CA rotation must not bring the old CAs back. */

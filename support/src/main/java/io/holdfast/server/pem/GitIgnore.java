@@ -1,4 +1,4 @@
-package io.holdfast.server.platform;
+package io.holdfast.server.pem;
 
 import io.holdfast.api.internal.PlatformFiles;
 import java.io.IOException;
