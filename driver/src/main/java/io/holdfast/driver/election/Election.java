@@ -29,8 +29,9 @@ import java.util.concurrent.TimeoutException;
  * thread-safe; it holds no resources.
  *
  * <p>Each candidate has a key {@code name/<lease id in hex>}, and the oldest key wins. etcd uses
- * the same keys, so {@code etcdctl elect} and clients in other languages can take part. Other keys
- * below the name are ignored here, but etcd's clients take them for candidates.
+ * the same keys, so {@code etcdctl elect} and clients in other languages can take part. Any key
+ * with a lease below the name is a candidate, except those of a nested election. Keys without a
+ * lease are ignored here, but etcd's clients take them for candidates.
  *
  * <p>Each candidate watches only its predecessor's key. It keeps its position across connection
  * failures; if it loses its lease while waiting, it rejoins at the end of the queue.

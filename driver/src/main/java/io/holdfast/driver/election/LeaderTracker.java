@@ -70,7 +70,7 @@ final class LeaderTracker implements WatchListener {
   private Optional<Leader> leader() {
     Optional<Leader> elected = oldest(found -> Contenders.isOfElection(name, found));
     return elected.isEmpty() && listener instanceof ManualLeaderListener
-        ? oldest(found -> Contenders.hasCandidateName(name, found))
+        ? oldest(Contenders::isData)
         : elected;
   }
 

@@ -21,9 +21,11 @@ import io.holdfast.driver.discovery.ServiceList;
 import io.holdfast.driver.discovery.Services;
 import io.holdfast.driver.election.Election;
 import io.holdfast.driver.election.Leader;
+import io.holdfast.driver.election.LeaderListener;
 import io.holdfast.driver.election.Term;
 import io.holdfast.driver.lock.Hold;
 import io.holdfast.driver.lock.Locks;
+import io.holdfast.driver.shared.internal.ManualLeaderListener;
 import io.holdfast.driver.testing.StoreProcess;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,9 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -88,8 +92,7 @@ class RealRecipesTest {
     for (int run = 0; run < 10; run++) {
       connection.put("sender/" + run, "done");
     }
-    Lease lease = connection.lease(LONG, (reason, deadline) -> {});
-    connection.put(PutRequest.of("sender/last-run", "today").withLease(lease.id()));
+    connection.put("sender/last-run", "today");
     Election.of(connection, "sender/nested").campaign("nested");
     assertEquals(Optional.empty(), election.campaign("early", Duration.ZERO));
     first.close();
@@ -99,6 +102,37 @@ class RealRecipesTest {
     election.observe(observed::complete);
     assertEquals("second", observed.get().orElseThrow().proclamation());
     assertEquals(observed.get(), election.leader());
+  }
+
+  @Test
+  void aLeasedKeyWithAnyNameIsAContender() throws Exception {
+    Election election = Election.of(connection, "jobs");
+    Lease lease = connection.lease(LONG, (reason, deadline) -> {});
+    connection.put(PutRequest.of("jobs/host-7", "first").withLease(lease.id()));
+    connection.put(PutRequest.of("jobs/eu/host-8", "second").withLease(lease.id()));
+    assertEquals(Optional.empty(), election.campaign("me", Duration.ZERO));
+    assertEquals(Optional.empty(), Locks.of(connection).lock("jobs").tryAcquire(Duration.ZERO));
+    assertEquals("first", election.leader().orElseThrow().proclamation());
+    CompletableFuture<Term> won = election.campaignAsync("me");
+    connection.delete("jobs/host-7");
+    assertEquals("second", election.leader().orElseThrow().proclamation());
+    connection.delete("jobs/eu/host-8");
+    assertTrue(won.get().isLeading());
+  }
+
+  private interface Listening extends LeaderListener, ManualLeaderListener {}
+
+  @Test
+  void theCommandLineListensToDataOnlyWhileThereIsNoCandidate() throws Exception {
+    Election election = Election.of(connection, "office");
+    Election.of(connection, "office/nested").campaign("nested");
+    connection.put("office/current", "data");
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    Listening listener = leader -> seen.add(leader.map(Leader::proclamation).orElse("nobody"));
+    election.observe(listener);
+    assertEquals("data", seen.take());
+    election.campaign("me").close();
+    assertEquals(List.of("me", "data"), List.of(seen.take(), seen.take()));
   }
 
   @Test

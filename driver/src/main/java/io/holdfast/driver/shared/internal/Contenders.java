@@ -1,37 +1,43 @@
 package io.holdfast.driver.shared.internal;
 
 import io.holdfast.driver.KeyValue;
-import java.util.regex.Pattern;
+import java.util.List;
 
-/** Tells the keys in the queue of a lock or an election from other keys with the same prefix. */
+/**
+ * Tells the keys in the queue of a lock or an election from other keys with the same prefix. As in
+ * etcd, a contender's key can have any name. It needs a lease, or it would block the queue forever.
+ */
 public final class Contenders {
   /** The upper half of the IDs of the leases that Holdfast grants for a tenant's default TTL. */
   private static final long DEFAULT_TTL_LEASES = 0x7FFF_FFFEL;
 
-  /** Clients write the lease ID in hexadecimal or decimal digits, possibly with a sign. */
-  private static final Pattern LEASE_ID = Pattern.compile("[-\\p{XDigit}]+");
-
   private Contenders() {}
 
-  /**
-   * Other locks, and data, may have longer names. Data has no lease, or that of a default TTL,
-   * after which it is not named as a contender's key is.
-   */
-  public static boolean isOfLock(String prefix, KeyValue found) {
-    String rest = found.key().asUtf8().substring(prefix.length());
+  /** Whether a key was written without a lease. It may have that of a default TTL. */
+  public static boolean isData(KeyValue found) {
     long lease = found.leaseId();
-    boolean defaultTtl =
-        (lease >>> Integer.SIZE) == DEFAULT_TTL_LEASES && !rest.equals(Long.toHexString(lease));
-    return lease != 0 && !defaultTtl && rest.indexOf('/') < 0;
+    return lease == 0 || ((lease >>> Integer.SIZE) == DEFAULT_TTL_LEASES && !endsWithLease(found));
   }
 
-  /** A candidate's key also ends with a lease ID. */
+  /** A lock has no contenders in subfolders, where other kinds of locks keep their queues. */
+  public static boolean isOfLock(String prefix, KeyValue found) {
+    return !isData(found) && !isNested(prefix, found);
+  }
+
+  /** A key {@code NAME/OTHER/LEASE} belongs to the election or lock {@code NAME/OTHER}. */
   public static boolean isOfElection(String name, KeyValue found) {
-    return isOfLock(name + "/", found) && hasCandidateName(name, found);
+    return !isData(found) && !(isNested(name + "/", found) && endsWithLease(found));
   }
 
-  /** Whether the key has the form {@code NAME/LEASE}, with or without that lease. */
-  public static boolean hasCandidateName(String name, KeyValue found) {
-    return LEASE_ID.matcher(found.key().asUtf8().substring(name.length() + 1)).matches();
+  private static boolean isNested(String prefix, KeyValue found) {
+    return found.key().asUtf8().indexOf('/', prefix.length()) >= 0;
+  }
+
+  /** Clients write the lease ID in hexadecimal or decimal digits, possibly with a sign. */
+  private static boolean endsWithLease(KeyValue found) {
+    String key = found.key().asUtf8();
+    long lease = found.leaseId();
+    return List.of(Long.toHexString(lease), Long.toString(lease, 16), Long.toString(lease))
+        .contains(key.substring(key.lastIndexOf('/') + 1));
   }
 }
