@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.certificate;
 
 import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.net.InetAddress;
@@ -95,10 +96,12 @@ public final class CertCommand implements Callable<Integer> {
     List<String> served = List.copyOf(allHosts());
     StringBuilder told = new StringBuilder();
     if (newCa) {
-      told.append("Created a new CA in ").append(directory.toAbsolutePath().normalize());
-      told.append(". No existing member or client trusts it.\n");
-      told.append(
-          "To renew the certificates from `holdfast init`, run `holdfast cluster renew`.\n");
+      Notes.print(
+          spec,
+          "created a new CA in "
+              + directory.toAbsolutePath().normalize()
+              + "; no existing member or client trusts it");
+      Notes.print(spec, "to renew the certificates from holdfast init, run holdfast cluster renew");
     }
     told.append(authority.certificate()).append("  the CA certificate, which signed:\n");
     List<KeyFiles> serving = new ArrayList<>();

@@ -59,9 +59,13 @@ class CertCommandTest {
   void makesMoreOfTheSameAuthority() throws IOException {
     assertEquals(0, run("--member", "m1", "--host", "m1.example,10.0.0.1"), err::toString);
     String authority = Files.readString(directory.resolve("ca.pem"));
-    assertTrue(out.toString(StandardCharsets.UTF_8).startsWith("Created a new CA in " + directory));
+    assertEquals(
+        directory.resolve("ca.pem") + "  the CA certificate, which signed:",
+        out.toString(StandardCharsets.UTF_8).lines().findFirst().orElseThrow());
+    String notes = err.toString();
+    assertTrue(notes.contains("created a new CA in " + directory), notes);
     assertEquals(0, run("--client", "ann", "--client", "bob"), err::toString);
-    assertEquals(0, out.toString(StandardCharsets.UTF_8).lastIndexOf("Created a new CA"));
+    assertEquals(notes, err.toString());
     assertEquals(
         Set.of("ca.pem", "ca.key", "m1.pem", "m1.key", "ann.pem", "ann.key", "bob.pem", "bob.key"),
         files());
