@@ -4,6 +4,9 @@ import com.google.common.collect.Iterables;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.ServerFeature;
@@ -26,7 +29,7 @@ public final class WebhookFeature implements ServerFeature {
             return next.proceed(write);
           }
           // The steps of a draft run with the role root added, which the viewer lacks.
-          context.member().applier().auth().checkRoot(write.requester().viewer());
+          checkRoot(context, write.requester().viewer());
           return context
               .replica()
               .commands()
@@ -44,6 +47,18 @@ public final class WebhookFeature implements ServerFeature {
                     "holdfast_webhook_failing",
                     "Whether the leader's last attempt to deliver to a webhook failed (1) or not (0).",
                     one -> one.isFailing() ? 1 : 0));
+  }
+
+  private static void checkRoot(FeatureContext context, Caller caller) {
+    try {
+      context.member().applier().auth().checkRoot(caller);
+    } catch (StoreException refusal) {
+      throw refusal.error() == EtcdError.PERMISSION_DENIED
+          ? new StoreException(
+              EtcdError.RESERVED_KEY,
+              Webhook.PREFIX + " is reserved for webhooks, which only root may change")
+          : refusal;
+    }
   }
 
   /** Whoever may delete a wider range, such as all keys, can still do so. */

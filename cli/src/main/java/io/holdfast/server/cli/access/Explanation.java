@@ -7,15 +7,22 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.input.Webhook;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Says in a person's words why the store did not do what a command wanted. */
 record Explanation(Access access, Action action) {
+  /** The permissions that would not help, because the server guards these keys itself. */
+  private static final Pattern RESERVED_WRITE =
+      Pattern.compile("(?:--prefix )?(?:read)?write '?(holdfast/(?:webhooks|rollouts)/)");
+
   CommandFailure of(HoldfastException failure) {
     return switch (failure.errorState()) {
       case INVALID_AUTHORISATION -> notSignedIn();
@@ -102,6 +109,15 @@ record Explanation(Access access, Action action) {
           ExitCodes.REFUSED,
           who + " may not " + task() + ": the root role is required",
           "Use --user to authenticate as a user with that role.");
+    }
+    Matcher reserved = RESERVED_WRITE.matcher(action.permission());
+    if (reserved.lookingAt()) {
+      return new CommandFailure(
+          ExitCodes.REFUSED,
+          who + " may not " + task() + ": " + reserved.group(1) + " is reserved",
+          reserved.group(1).equals(Webhook.PREFIX)
+              ? "Use another prefix, or run holdfast webhook as root."
+              : "Use another prefix, or holdfast draft, rollout and approval.");
     }
     return new CommandFailure(
         ExitCodes.REFUSED,

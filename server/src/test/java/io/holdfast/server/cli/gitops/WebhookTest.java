@@ -12,6 +12,8 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.server.cli.DelCommand;
+import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.ops.MetricFamilies;
@@ -181,7 +183,11 @@ class WebhookTest extends GitOpsFixture {
     set("none", "changed").exits(0);
     set("none", "typo").exits(2);
     String other = user("wide", "none", "owner", "*");
+    assertReserved("holdfast/webhooks/", other);
+    assertReserved("holdfast/rollouts/", other);
     admin("role grant-permission wide readwrite holdfast/ --prefix").exits(0);
+    assertReserved("holdfast/webhooks/", other);
+    assertReserved("holdfast/rollouts/", other);
     admin("webhook delete chat " + other).exits(5);
     Properties login = new Properties();
     login.putAll(
@@ -195,6 +201,16 @@ class WebhookTest extends GitOpsFixture {
     }
     Files.writeString(work.resolve("url"), "not a hunter URL");
     set("none", "changed").exits(2);
+  }
+
+  private void assertReserved(String prefix, String user) {
+    for (Result refused :
+        List.of(
+            run(new PutCommand(), prefix + "own", "x", user),
+            run(new DelCommand(), "--prefix", prefix + "own", user))) {
+      String message = refused.exits(5).err();
+      assertTrue(message.contains("reserved") && !message.contains("grant-permission"), message);
+    }
   }
 
   private static double failing() {
