@@ -49,6 +49,7 @@ final class AuthOptionsReader {
 
   private final FlagValues values;
   private final BiFunction<Flag, String, Path> path;
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * @param path makes a path of a flag's value, or refuses it
@@ -56,6 +57,11 @@ final class AuthOptionsReader {
   AuthOptionsReader(FlagValues values, BiFunction<Flag, String, Path> path) {
     this.values = values;
     this.path = path;
+  }
+
+  /** One line for each option that was given and does nothing. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /**
@@ -173,14 +179,29 @@ final class AuthOptionsReader {
     for (String part : parts.subList(1, parts.size())) {
       int equals = part.indexOf('=');
       String name = (equals < 0 ? part : part.substring(0, equals)).strip();
-      if (!known.contains(name)) {
-        throw unusable("\"" + name + "\" is not an option of " + parts.get(0) + hint(name, known));
-      }
-      if (equals < 0 || equals == part.length() - 1) {
+      if (equals < 0) {
         throw unusable("expected " + name + "=VALUE");
       }
       if (options.put(name, part.substring(equals + 1).strip()) != null) {
         throw unusable(name + " is given twice");
+      }
+    }
+    for (String name : List.copyOf(options.keySet())) {
+      if (!known.contains(name) || options.get(name).isEmpty()) {
+        String problem =
+            known.contains(name)
+                ? "expected " + name + "=VALUE"
+                : "\"" + name + "\" is not an option of " + parts.get(0) + hint(name, known);
+        options.remove(name);
+        String meant = known.contains(name) ? name : FlagNames.nearest(name, known).orElse("");
+        // etcd ignores such an option. Without an audience, other services' tokens would be valid.
+        if (meant.equals(AUDIENCE)
+            || (meant.equals(PRIVATE_KEY)
+                && options.getOrDefault(PUBLIC_KEY, "").isEmpty()
+                && !options.containsKey(PRIVATE_KEY))) {
+          throw unusable(problem);
+        }
+        warnings.add(values.written(Flags.AUTH_TOKEN) + ": an option is ignored: " + problem);
       }
     }
     return options;

@@ -12,7 +12,9 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -30,6 +32,7 @@ final class LoggingOptionsReader {
 
   private final FlagValues values;
   private final BiFunction<Flag, String, Path> paths;
+  private final List<String> warnings = new ArrayList<>();
 
   /**
    * @param paths makes a path of what a flag says
@@ -37,6 +40,11 @@ final class LoggingOptionsReader {
   LoggingOptionsReader(FlagValues values, BiFunction<Flag, String, Path> paths) {
     this.values = values;
     this.paths = paths;
+  }
+
+  /** One line for each option that was given and does nothing. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /**
@@ -79,16 +87,22 @@ final class LoggingOptionsReader {
   }
 
   private LogRotation rotation(Flag flag) {
-    JsonObject settings = settings(flag);
+    JsonObject settings = new JsonObject();
+    // As etcd does, this ignores the case of names and, for the server log, unknown ones.
+    settings(flag)
+        .forEach(one -> settings.put(one.getKey().toLowerCase(Locale.ROOT), one.getValue()));
     for (String name : settings.fieldNames()) {
       if (!SETTINGS.contains(name)) {
-        throw values.unusable(
-            flag,
+        String problem =
             "unknown setting "
                 + name
                 + FlagNames.nearest(name, SETTINGS)
                     .map(near -> "; did you mean " + near + "?")
-                    .orElse("; valid settings: " + String.join(", ", SETTINGS)));
+                    .orElse("; valid settings: " + String.join(", ", SETTINGS));
+        if (!flag.equals(Flags.LOG_ROTATION_CONFIG_JSON)) {
+          throw values.unusable(flag, problem);
+        }
+        warnings.add(values.written(flag) + ": ignoring the " + problem);
       }
     }
     int megabytes = number(flag, settings, SIZE);

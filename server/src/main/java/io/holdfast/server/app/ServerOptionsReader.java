@@ -39,7 +39,6 @@ public final class ServerOptionsReader {
   private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
   private static final int ELECTIONS_BEFORE_REPLACEMENT_MIN = 10;
   private static final Duration BACKUP_INTERVAL_MIN = Duration.ofSeconds(1);
-  private static final Duration PROGRESS_INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration SCRUB_INTERVAL_MIN = Duration.ofSeconds(1);
   private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,18}");
   private static final Pattern VERSION = Pattern.compile("3\\.\\d{1,3}\\.\\d{1,3}");
@@ -74,6 +73,7 @@ public final class ServerOptionsReader {
     Optional<TlsOptions> peerTls =
         tls.read(TlsFlags.PEERS, Flags.LISTEN_PEER_URLS, uniform(listenPeer));
     AuthOptionsReader auth = new AuthOptionsReader(values, this::path);
+    LoggingOptionsReader logging = new LoggingOptionsReader(values, this::path);
     boolean trustsOwnCa = peerTls.flatMap(TlsOptions::trustedCa).isPresent();
     Optional<DnsBootstrap> dns =
         DnsBootstrap.read(values, name, advertisePeer, trustsOwnCa, warnings);
@@ -90,7 +90,7 @@ public final class ServerOptionsReader {
         dns.map(DnsBootstrap::members).orElseGet(() -> initialCluster(name, advertisePeer)),
         dns.map(DnsBootstrap::discovery),
         values.text(Flags.INITIAL_CLUSTER_STATE).equals("new"),
-        token(),
+        values.text(Flags.INITIAL_CLUSTER_TOKEN),
         new ServerOptions.Reconfiguration(
             values.bool(Flags.STRICT_RECONFIG_CHECK),
             (int) values.whole(Flags.MAX_LEARNERS),
@@ -109,13 +109,15 @@ public final class ServerOptionsReader {
             values.bool(Flags.ENABLE_GRPC_GATEWAY),
             restCertAuth(),
             auth.consoleClient()),
-        new LoggingOptionsReader(values, this::path).read(),
+        logging.read(),
         backupSchedule(),
         ArchiveFlags.read(values),
         BootstrapFlags.read(values, dataDir(name), this::optionalPath),
         values.bool(Flags.FORCE_NEW_CLUSTER),
         reportedEtcdVersion(),
-        Stream.of(values.warnings(), warnings, tls.warnings()).flatMap(List::stream).toList());
+        Stream.of(values.warnings(), warnings, tls.warnings(), auth.warnings(), logging.warnings())
+            .flatMap(List::stream)
+            .toList());
   }
 
   private Duration replaceDeadMembersAfter() {
@@ -284,14 +286,6 @@ public final class ServerOptionsReader {
     }
   }
 
-  private String token() {
-    String token = values.text(Flags.INITIAL_CLUSTER_TOKEN);
-    if (token.isBlank()) {
-      throw values.unusable(Flags.INITIAL_CLUSTER_TOKEN, "must not be blank");
-    }
-    return token;
-  }
-
   private ServerOptions.Raft raft() {
     int heartbeat = (int) values.whole(Flags.HEARTBEAT_INTERVAL);
     int election = (int) values.whole(Flags.ELECTION_TIMEOUT);
@@ -311,10 +305,6 @@ public final class ServerOptionsReader {
   }
 
   private ServerOptions.Limits limits() {
-    Duration progress = values.duration(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL);
-    if (progress.compareTo(PROGRESS_INTERVAL_MIN) < 0) {
-      throw values.unusable(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL, "must be at least 100ms");
-    }
     return new ServerOptions.Limits(
         (int) values.whole(Flags.MAX_REQUEST_BYTES),
         (int) values.whole(Flags.MAX_TXN_OPS),
@@ -324,24 +314,20 @@ public final class ServerOptionsReader {
         values.duration(Flags.GRPC_KEEPALIVE_MIN_TIME),
         values.duration(Flags.GRPC_KEEPALIVE_INTERVAL),
         values.duration(Flags.GRPC_KEEPALIVE_TIMEOUT),
-        progress);
+        values.duration(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL));
   }
 
   private IntegrityOptions integrity() {
     Duration compactions = values.duration(Flags.COMPACT_HASH_CHECK_TIME);
-    if (compactions.compareTo(PROGRESS_INTERVAL_MIN) < 0) {
+    if (compactions.isZero()) {
       throw values.unusable(Flags.COMPACT_HASH_CHECK_TIME, "must be at least 100ms");
     }
     Duration scrubbing = values.duration(Flags.SCRUB_INTERVAL);
     if (scrubbing.compareTo(SCRUB_INTERVAL_MIN) < 0) {
       throw values.unusable(Flags.SCRUB_INTERVAL, "must be at least 1s");
     }
-    Duration comparing = values.duration(Flags.CORRUPT_CHECK_TIME);
-    if (comparing.isNegative() || !comparing.isZero() && comparing.toMillis() < 1) {
-      throw values.unusable(Flags.CORRUPT_CHECK_TIME, "must be at least 1ms, or 0s to disable it");
-    }
     return new IntegrityOptions(
-        comparing.toMillis(),
+        values.duration(Flags.CORRUPT_CHECK_TIME).toMillis(),
         values.bool(Flags.COMPACT_HASH_CHECK_ENABLED),
         compactions.toMillis(),
         values.bool(Flags.INITIAL_CORRUPT_CHECK),
@@ -355,12 +341,7 @@ public final class ServerOptionsReader {
     String text = values.text(flag).strip();
     boolean number = WHOLE_NUMBER.matcher(text).matches();
     if (values.text(Flags.AUTO_COMPACTION_MODE).equals("revision")) {
-      if (!number) {
-        throw values.unusable(
-            flag,
-            "expected a number of revisions; for a duration, set --auto-compaction-mode=periodic");
-      }
-      long revisions = Long.parseLong(text);
+      long revisions = number ? Long.parseLong(text) : durationAsRevisions(flag, text);
       return revisions == 0 ? new AutoCompaction.Off() : new AutoCompaction.ByRevision(revisions);
     }
     Duration retention =
@@ -370,6 +351,19 @@ public final class ServerOptionsReader {
                     values.unusable(
                         flag, "expected a duration, for example 30m, or a number of hours"));
     return retention.isZero() ? new AutoCompaction.Off() : new AutoCompaction.Periodic(retention);
+  }
+
+  /** etcd takes the duration's nanoseconds for the number of revisions. */
+  private long durationAsRevisions(Flag flag, String text) {
+    String remedy = "for a duration, set --auto-compaction-mode=periodic";
+    long revisions =
+        GoDuration.parse(text)
+            .orElseThrow(() -> values.unusable(flag, "expected a number of revisions; " + remedy))
+            .toNanos();
+    warnings.add(
+        "%s=%s is treated as %s revisions; %s"
+            .formatted(values.written(flag), text, revisions, remedy));
+    return revisions;
   }
 
   private Optional<BackupSchedule> backupSchedule() {

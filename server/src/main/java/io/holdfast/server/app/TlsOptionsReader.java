@@ -19,6 +19,11 @@ import java.util.function.BiFunction;
 
 /** Turns the flags about TLS into options, one side at a time, and refuses what cannot be meant. */
 final class TlsOptionsReader {
+  /** etcd accepts these, and JDKs disable them one after the other. */
+  private static final String WEAK_SUITES =
+      "TLS_(RSA|ECDHE_RSA|ECDHE_ECDSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA"
+          + "|TLS_RSA_WITH_AES_(128|256)_(CBC|GCM)_SHA(256|384)?";
+
   private final FlagValues values;
   private final BiFunction<Flag, String, Path> path;
   private final List<String> warnings = new ArrayList<>();
@@ -136,7 +141,18 @@ final class TlsOptionsReader {
           TlsFlags.CIPHER_SUITES,
           "cipher suites can be configured for TLS 1.2 only; remove the flag");
     }
-    return names.stream().map(this::cipherSuite).toList();
+    List<String> disabled =
+        names.stream()
+            .filter(name -> name.matches(WEAK_SUITES) && CipherSuites.named(name).isEmpty())
+            .toList();
+    if (!disabled.isEmpty()) {
+      String problem = "the JDK has disabled " + String.join(", ", disabled);
+      if (disabled.size() == names.size()) {
+        throw values.unusable(TlsFlags.CIPHER_SUITES, problem + "; add another cipher suite");
+      }
+      warnings.add(values.written(TlsFlags.CIPHER_SUITES) + ": " + problem + "; using the others");
+    }
+    return names.stream().filter(name -> !disabled.contains(name)).map(this::cipherSuite).toList();
   }
 
   private String cipherSuite(String name) {

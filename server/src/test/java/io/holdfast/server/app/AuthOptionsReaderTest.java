@@ -54,9 +54,7 @@ class AuthOptionsReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "''|expected simple, or jwt,sign-method=RS256,priv-key=FILE",
         "token|expected simple, or jwt,sign-method=RS256,priv-key=FILE",
-        "simple,ttl=5m|\"ttl\" is not an option of simple, which takes no options",
         "jwt|set sign-method= to one of RS256, RS384",
         "JWT|set sign-method= to one of RS256, RS384",
         "jwt,sign-method=none,priv-key=/a|set sign-method= to one of RS256, RS384",
@@ -67,7 +65,6 @@ class AuthOptionsReaderTest {
         "jwt,sign-method=RS256,priv-key|expected priv-key=VALUE",
         "jwt,sign-method=RS256,privkey=/a|\"privkey\" is not an option of jwt; did you mean"
             + " priv-key",
-        "jwt,sign-method=RS256,colour=blue|valid options: sign-method, pub-key, priv-key, ttl, audience",
         "jwt,sign-method=RS256,priv-key=/a,priv-key=/b|priv-key is given twice",
         "jwt,sign-method=RS256,priv-key=/a,ttl=0s|ttl= must be at least 1s",
         "jwt,sign-method=RS256,priv-key=/a,ttl=-5m|ttl= must be at least 1s",

@@ -97,7 +97,6 @@ class LoggingOptionsReaderTest {
         "{\"maxage\":1.5}|maxage must be an integer",
         "{\"maxbackups\":99999999999}|maxbackups must be an integer",
         "{\"compress\":1}|compress must be true or false",
-        "{\"maxsiez\":1}|did you mean maxsize?",
       })
   void unusableSettingsAreRefused(String json, String why) {
     refused(with(json), why);

@@ -50,7 +50,7 @@ class TlsOptionsReaderTest {
         SECURE + PAIR + " tls-min-version=TLS1.3 tls-max-version=TLS1.2|is older than",
         SECURE + PAIR + " cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA255|did you mean",
         SECURE + PAIR + " cipher-suites=x tls-min-version=TLS1.3|for TLS 1.2 only",
-        SECURE + PAIR + " self-signed-cert-validity=0|out of range",
+        SECURE + PAIR + " self-signed-cert-validity=-1|out of range",
         SECURE_PEERS
             + "|--listen-peer-urls=https://localhost:2: TLS requires a certificate; set --peer-cert",
         SECURE_PEERS + PEER_PAIR + " peer-client-cert-auth=true|set --peer-trusted-ca-file"

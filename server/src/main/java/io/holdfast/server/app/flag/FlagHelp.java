@@ -55,6 +55,8 @@ public final class FlagHelp {
         any line endings. A name such as `007` is kept as written.
       - Docker env files have no inline comments: a `#` after a value is part of the value, and the
         member logs a warning.
+      - Values that etcd adjusts, such as `--snapshot-count=0`, are
+        [adjusted with a warning](compatibility.md#flag-values).
       - An invalid value stops the member from starting. The error names the flag, variable or key as
         you wrote it, or the line of the file.
 

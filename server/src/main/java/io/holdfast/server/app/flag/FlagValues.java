@@ -75,7 +75,7 @@ public final class FlagValues {
     given.forEach(
         (name, setting) -> {
           Flag flag = Flags.find(name).orElseThrow(() -> FlagNames.unknown("--" + name));
-          Setting normal = normal(flag, setting);
+          Setting normal = normal(flag, setting, warnings);
           String value = normal.value();
           values.put(name, normal);
           boolean changed = !value.isEmpty() && !value.equals(flag.defaultValue());
@@ -102,18 +102,26 @@ public final class FlagValues {
     return new FlagValues(values, warnings);
   }
 
-  private static Setting normal(Flag flag, Setting setting) {
-    String value = flag.type().normal(setting.value());
+  private static Setting normal(Flag flag, Setting setting, List<String> warnings) {
+    String written = flag.type().normal(setting.value());
+    Flag current =
+        flag.support() == Support.OLD_NAME
+            ? Flags.find(flag.name().substring(Flag.EXPERIMENTAL.length())).orElseThrow()
+            : flag;
+    String value = EtcdValues.meaning(current, written);
     flag.type()
         .problemWith(value)
         .ifPresent(
             problem -> {
               throw setting.unusable(problem);
             });
+    if (!value.equals(written) && flag.support() != Support.INERT) {
+      warnings.add(setting.written() + "=" + setting.value() + " is treated as " + value);
+    }
     return new Setting(setting.written(), value);
   }
 
-  /** One line for each flag that was given and does nothing. */
+  /** One line for each flag that was given and does nothing, or whose value was adjusted. */
   public List<String> warnings() {
     return warnings;
   }

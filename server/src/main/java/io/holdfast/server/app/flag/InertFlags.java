@@ -141,6 +141,7 @@ final class InertFlags {
   private static void experimental(Map<String, Flag> table) {
     for (String name :
         List.of(
+            "backend-bbolt-freelist-type",
             "bootstrap-defrag-threshold-megabytes",
             "compact-hash-check-time",
             "compaction-batch-limit",

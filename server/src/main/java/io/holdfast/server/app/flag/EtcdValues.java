@@ -1,0 +1,138 @@
+package io.holdfast.server.app.flag;
+
+import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.server.app.flag.Flag.Support;
+import io.holdfast.server.input.CommaList;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The values with which etcd starts although they are empty, out of range or in a rare notation,
+ * and what a member takes them for.
+ */
+final class EtcdValues {
+  private static final String JOURNAL = "systemd/journal";
+  private static final int DIGITS_MAX = 66;
+
+  private static final Set<String> EMPTY_IS_DEFAULT =
+      Set.of(
+          "advertise-client-urls",
+          "auth-token",
+          "auto-compaction-mode",
+          "auto-compaction-retention",
+          "initial-advertise-peer-urls",
+          "initial-cluster-token",
+          "listen-client-urls",
+          "listen-peer-urls",
+          "log-format",
+          "log-level",
+          "log-outputs",
+          "tls-min-version");
+
+  private static final Set<String> ZERO_IS_DEFAULT =
+      Set.of(
+          "auth-token-ttl",
+          "max-concurrent-streams",
+          "self-signed-cert-validity",
+          "snapshot-catchup-entries",
+          "snapshot-count");
+
+  /** etcd has no upper limit for these. */
+  private static final Set<String> CAPPED =
+      Set.of(
+          "auth-token-ttl",
+          "max-learners",
+          "max-request-bytes",
+          "max-txn-ops",
+          "self-signed-cert-validity",
+          "snapshot-catchup-entries",
+          "snapshot-count");
+
+  private EtcdValues() {}
+
+  /** Returns the value that applies, which for most values is the given one. */
+  static String meaning(Flag flag, String value) {
+    if (value.isEmpty() && EMPTY_IS_DEFAULT.contains(flag.name())) {
+      return flag.defaultValue();
+    }
+    if (flag.type() instanceof FlagType.Whole range) {
+      return integer(value).map(number -> whole(flag, range, number)).orElse(value);
+    }
+    if (flag.type() instanceof FlagType.Time) {
+      return duration(flag, value);
+    }
+    if (flag.equals(Flags.LOG_OUTPUTS) && value.contains(JOURNAL)) {
+      // systemd sends a unit's standard error to the journal.
+      return CommaList.of(value).stream()
+          .map(output -> output.equals(JOURNAL) ? "stderr" : output)
+          .distinct()
+          .collect(Collectors.joining(","));
+    }
+    boolean anyWord = flag.name().equals("metrics") && flag.type().problemWith(value).isPresent();
+    return anyWord ? flag.defaultValue() : value;
+  }
+
+  /** Go also reads {@code 0x10}, {@code 0o20}, {@code 0b10000} and {@code 1_6}. */
+  private static Optional<BigInteger> integer(String value) {
+    String digits = value.toLowerCase(Locale.ROOT).replace("_", "");
+    if (digits.length() > DIGITS_MAX || value.startsWith("_") || value.endsWith("_")) {
+      return Optional.empty();
+    }
+    if (digits.matches("0x[0-9a-f]+|0o[0-7]+|0b[01]+")) {
+      int radix = digits.charAt(1) == 'x' ? 16 : digits.charAt(1) == 'o' ? 8 : 2;
+      return Optional.of(new BigInteger(digits.substring(2), radix));
+    }
+    return digits.matches("-?[0-9]+") ? Optional.of(new BigInteger(digits)) : Optional.empty();
+  }
+
+  private static String whole(Flag flag, FlagType.Whole range, BigInteger number) {
+    boolean negative = number.signum() < 0;
+    boolean below = number.compareTo(BigInteger.valueOf(range.min())) < 0;
+    boolean above = number.compareTo(BigInteger.valueOf(range.max())) > 0;
+    boolean anyIsDefault =
+        flag.support() == Support.INERT || (flag.equals(Flags.BCRYPT_COST) && !negative);
+    if ((number.signum() == 0 && ZERO_IS_DEFAULT.contains(flag.name()))
+        || (anyIsDefault && (below || above))) {
+      return flag.defaultValue();
+    }
+    if (negative && flag.equals(Flags.MAX_LEARNERS)) {
+      return "0";
+    }
+    return above && CAPPED.contains(flag.name()) ? Long.toString(range.max()) : number.toString();
+  }
+
+  /** Go also reads a sign, and the Greek letter for the micro sign. */
+  private static String duration(Flag flag, String value) {
+    boolean negative = value.startsWith("-");
+    String unsigned =
+        (negative || value.startsWith("+") ? value.substring(1) : value).replace("\u03bcs", "us");
+    Optional<Duration> parsed = GoDuration.parse(unsigned);
+    if (parsed.isEmpty()) {
+      return value;
+    }
+    long nanos = negative ? -parsed.get().toNanos() : parsed.get().toNanos();
+    String valid = negative ? value : unsigned;
+    return switch (flag.name()) {
+      case "watch-progress-notify-interval" ->
+          nanos <= 0 ? flag.defaultValue() : atLeast(100, nanos, valid);
+      case "compact-hash-check-time" -> atLeast(100, nanos, valid);
+      case "corrupt-check-time" -> atLeast(1, nanos, valid);
+      case "warning-unary-request-duration" ->
+          nanos == 0 ? flag.defaultValue() : negative ? "0s" : valid;
+      case "grpc-keepalive-interval",
+          "grpc-keepalive-min-time",
+          "grpc-keepalive-timeout",
+          "warning-apply-duration" ->
+          negative ? "0s" : valid;
+      default -> negative && flag.support() == Support.INERT ? "0s" : valid;
+    };
+  }
+
+  private static String atLeast(long millis, long nanos, String value) {
+    return nanos > 0 && nanos < Duration.ofMillis(millis).toNanos() ? millis + "ms" : value;
+  }
+}
