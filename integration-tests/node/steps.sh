@@ -261,7 +261,7 @@ serves_certificate() {
 renew_and_reinstall() {
   local before
   set_value tls "{client: {extraDnsNames: [at-$EPOCHSECONDS.example]}}"
-  refused 'lacks the name' upgrade
+  expect 'WARNING: the certificate lacks the name' "$(upgrade --dry-run=server --hide-secret)"
   run_block 'Renewing the certificates'
   await serves_certificate
   before=$(member_ids; secrets_hash)

@@ -14,51 +14,31 @@ Helm has yet to create the namespace. */ -}}
 {{- int64 $bytes }}
 {{- end -}}
 
-{{- /* Refuses values that would have no effect, or would put the backups where they are lost. */ -}}
+{{- /* Takes a list of the root context and a path. Empty unless a persistent volume of extraVolumes has that path. */ -}}
+{{- define "holdfast.onOwnVolume" -}}
+{{- range $volume := (first .).Values.extraVolumes | default list }}
+  {{- range (first $).Values.extraVolumeMounts | default list }}
+    {{- if and (eq .name $volume.name) (not (pick $volume "emptyDir" "ephemeral")) }}
+      {{- if hasPrefix (printf "%s/" (clean .mountPath)) (printf "%s/" (clean (last $))) }}true{{ end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* Refuses values that would lose members, data or backups. _values.tpl checks the names, and has the warnings. */ -}}
 {{- define "holdfast.checkValues" -}}
 {{- $flags := include "holdfast.flags" . | fromJson }}
 {{- $archive := get $flags "archive" }}
-{{- $s3 := hasPrefix "s3:" (lower $archive) }}
-{{- $production := include "holdfast.production" . }}
+{{- $data := get $flags "data-dir" }}
 {{- if not (regexMatch "^[0-9]+$" (toString .Values.replicas)) }}
   {{- fail "replicas is empty, which Kubernetes takes for 1: set it to the number of members" }}
 {{- end }}
-{{- if and (kindIs "float64" .Values.image.tag) (contains "." (toJson .Values.image.tag)) }}
-  {{- fail "image.tag is a number, so 1.10 would become 1.1: put it in quotes" }}
-{{- end }}
-{{- if lt (include "holdfast.bytes" .Values.storage.size | int64) 1000000 }}
-  {{- fail "storage.size needs a unit, as in 8Gi" }}
-{{- end }}
-{{- if eq (dig "membership" "stopTimeoutSeconds" nil .Values.AsMap | toString) "0" }}
-  {{- fail "membership.stopTimeoutSeconds must be at least 1; remove it for the default" }}
-{{- end }}
-{{- if and $production (get $flags "data-dir") }}
-  {{- fail "the preset keeps and restores the data on the members' volumes: remove flags.data-dir" }}
-{{- end }}
-{{- $login := or (get $flags "archive-s3-credentials-file") (get $flags "archive-s3-web-identity-token-file") }}
-{{- if and $s3 (not (and $login (get $flags "archive-s3-endpoint"))) (not (contains "ETCD_ARCHIVE_S3_" (toJson .Values.extraEnv))) }}
-  {{- fail "a bucket needs flags.archive-s3-endpoint, and backups.s3Secret or the flags for credentials: see 'Backing up to S3' in docs/operations/kubernetes.md" }}
-{{- end }}
-{{- range $name, $value := omit (default dict .Values.backups) "size" }}
-  {{- if and $value (not $production) }}
-    {{- fail (printf "backups.%s has no effect without the preset: set preset=production, or remove it" $name) }}
-  {{- else if and $value (hasPrefix "s3" $name) (not $s3) }}
-    {{- fail (printf "backups.%s needs a bucket: set flags.archive=s3://BUCKET/PREFIX, or remove it" $name) }}
+{{- if include "holdfast.production" . }}
+  {{- /* The image's working directory is on the member's volume. */}}
+  {{- if and (isAbs $data) (not (hasPrefix "/var/lib/holdfast/" (printf "%s/" (clean $data)))) (not (include "holdfast.onOwnVolume" (list . $data))) }}
+    {{- fail "flags.data-dir would be lost with the pod: use a directory under /var/lib/holdfast, or remove it" }}
   {{- end }}
-{{- end }}
-{{- if and .Values.serviceAccountIssuer (not $production) }}
-  {{- fail "serviceAccountIssuer has no effect without the preset: set preset=production, or remove it" }}
-{{- end }}
-{{- if and $production (not $s3) (not (include "holdfast.backupClaim" .)) }}
-  {{- $mounted := false }}
-  {{- range $volume := .Values.extraVolumes | default list }}
-    {{- range $.Values.extraVolumeMounts | default list }}
-      {{- if and (eq .name $volume.name) (not (pick $volume "emptyDir" "ephemeral")) }}
-        {{- $mounted = or $mounted (hasPrefix (printf "%s/" (clean .mountPath)) (printf "%s/" (clean $archive))) }}
-      {{- end }}
-    {{- end }}
-  {{- end }}
-  {{- if not $mounted }}
+  {{- if not (or (hasPrefix "s3:" (lower $archive)) (include "holdfast.backupClaim" .) (include "holdfast.onOwnVolume" (list . $archive))) }}
     {{- fail "flags.archive would be lost with the members' volumes: use s3://BUCKET/PREFIX or a persistent volume in extraVolumes, or remove it and set backups.className" }}
   {{- end }}
 {{- end }}
@@ -138,15 +118,7 @@ Helm has yet to create the namespace. */ -}}
 {{- $root := first . }}
 {{- $use := index . 1 }}
 {{- $secret := last . }}
-{{- if eq $use "client" }}
-  {{- $certificate := regexFind "[A-Za-z0-9+/=]{200,}" (get $secret.data "tls.crt" | b64dec | nospace) | b64dec }}
-  {{- range $root.Values.tls.client.extraDnsNames }}
-    {{- /* In DER, a name follows its length. */}}
-    {{- if not (contains (printf "%c%s" (len .) . | trunc (int (sub -1 (len .)))) $certificate) }}
-      {{- fail (printf "the certificate lacks the name %s: run 'kubectl -n %s delete secret %s' and repeat this command, which issues a new one" . $root.Release.Namespace $secret.metadata.name) }}
-    {{- end }}
-  {{- end }}
-{{- else if and (ne $use "peer") (not (hasKey $secret.data (get $root.Values $use).key)) }}
+{{- if and (has $use (list "auth" "encryption")) (not (hasKey $secret.data (get $root.Values $use).key)) }}
   {{- fail (printf "the Secret %s has no entry for %s.key: set that value to %s" $secret.metadata.name $use (keys $secret.data | sortAlpha | join " or ")) }}
 {{- end }}
 {{- end -}}

@@ -38,7 +38,7 @@ template:
           {{- if $restores }}
           - restore
           - --name={{ $name }}-0
-          - --data-dir=/var/lib/holdfast/data
+          - {{ get (include "holdfast.flags" . | fromJson) "data-dir" | default "/var/lib/holdfast/data" | printf "--data-dir=%s" | quote }}
           - --initial-advertise-peer-urls={{ include "holdfast.scheme" (list . "peer") }}://{{ $name }}-0.{{ include "holdfast.domain" . }}:2380
           - --initial-cluster-token=$(POD_UID)
           - --mark-compacted

@@ -12,6 +12,8 @@
 {{- fail "tls.client.requireCertificates requires tls.client.existingSecret to be set" }}
 {{- end }}
 {{- $automatic := include "holdfast.automatic" . }}
+{{- /* "helm template" prints no notes. */}}
+{{- include "holdfast.warnings" (list . "# WARNING: ") }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -103,24 +103,64 @@ class ChartPresetIT {
   }
 
   @Test
-  void valuesWithoutEffectAreRefused() {
-    assertRefused("presets=production", "presets");
-    assertRefused("tls.client.existingsecret=client", "existingsecret");
+  void valuesWithoutEffectCauseAWarning() {
+    assertHas(
+        render(
+            "backups.className=shared,serviceAccountIssuer=https://a,nameOverride=a,stage=production,"
+                + "ttl=5,path.a=b,resources.limit.memory=4Gi,storage.size=16,clusterState=old,"
+                + "membership.stopTimeoutSeconds=0,flags.archive=s3://bucket,flags.logLevel=info,"
+                + "tls.enabled=true,tls.client.existingSecret=client,auth.enabled=false",
+            "--set-json=image.tag=1.2",
+            "--set-string=podDisruptionBudget.enabled=false"),
+        "holdfast:1.2",
+        "WARNING: backups.className has no effect without the preset",
+        "WARNING: serviceAccountIssuer has no effect without the preset",
+        "WARNING: nameOverride has no effect",
+        "WARNING: stage has no effect",
+        "WARNING: resources.limit has no effect",
+        "WARNING: tls.enabled has no effect",
+        "WARNING: image.tag is the number 1.2",
+        "WARNING: storage.size",
+        "WARNING: clusterState",
+        "WARNING: membership.stopTimeoutSeconds",
+        "WARNING: flags.logLevel",
+        "WARNING: a bucket needs",
+        "WARNING: podDisruptionBudget.enabled is the string");
+    assertHas(
+        render(PRESET + ",backups.s3Secret=s3"),
+        "WARNING: backups.s3Secret has no effect without a bucket");
+  }
+
+  @Test
+  void everyValueOfTheChartIsKnown() {
+    assertLacks(render("replicas=3") + render(PRESET), "WARNING");
+  }
+
+  @Test
+  void aRestoreFillsTheMembersDataDirectory() {
+    String values =
+        PRESET + ",flags.data-dir=/var/lib/holdfast/own,replicas=0,restore.enabled=true";
+    String job = render(values, "--show-only=templates/restore.yaml");
+    assertHas(job, "--data-dir=/var/lib/holdfast/own");
+    assertLacks(job, "--data-dir=/var/lib/holdfast/data");
+  }
+
+  @Test
+  void valuesThatWouldLoseDataOrProtectionAreRefused() {
+    assertRefused("presets=production", "did you mean preset?");
+    assertRefused("Perset=production", "did you mean preset?");
+    assertRefused("encrpytion.existingSecret=keys", "did you mean encryption?");
+    assertRefused("tls.client.existingsecret=client", "did you mean tls.client.existingSecret?");
+    assertRefused(PRESET + ",tls.client.requireCertificate=true", "requireCertificates?");
+    assertRefused("auth.enabled=true", "would lack its protection");
     assertRefused("replicas=null", "replicas is empty");
-    assertRefused("resources.limit.memory=4Gi", "limit");
-    assertRefused("storage.size=16", "needs a unit");
-    assertRefused("membership.stopTimeoutSeconds=0", "at least 1");
-    assertHas(helm(CHART, "replicas=3", "--set-json=image.tag=1.10").err(), "put it in quotes");
-    assertRefused(PRESET + ",flags.data-dir=/tmp/data", "remove flags.data-dir");
-    assertRefused(PRESET + ",flags.archive=s3://bucket", "a bucket needs");
+    assertRefused(PRESET + ",flags.data-dir=/tmp/data", "flags.data-dir would be lost");
     String own =
         PRESET
             + ",flags.archive=/b/a,extraVolumeMounts[0].name=b,extraVolumeMounts[0].mountPath=/b,"
             + "extraVolumes[0].name=b,extraVolumes[0].";
     assertRefused(own + "emptyDir.medium=Memory", "would be lost");
     assertHas(render(own + "nfs.path=/"), "--archive=/b/a");
-    assertRefused("backups.className=shared", "set preset=production");
-    assertRefused(PRESET + ",backups.s3Secret=s3", "needs a bucket");
     assertRefused(PRESET + ",flags.archive=backups", "would be lost");
   }
 
@@ -130,7 +170,7 @@ class ChartPresetIT {
   }
 
   @Test
-  void theSchemaAcceptsWhatAParentChartPasses(@TempDir Path parent) throws IOException {
+  void whatAParentChartPassesCausesNoWarning(@TempDir Path parent) throws IOException {
     Files.createSymbolicLink(
         Files.createDirectory(parent.resolve("charts")).resolve("holdfast"), CHART);
     Files.writeString(
@@ -157,6 +197,7 @@ class ChartPresetIT {
         """);
     Programs.Outcome outcome = helm(parent, "global.team=shop");
     assertHas(outcome.out() + outcome.err(), "replicas: 5", "holdfast:20260301");
+    assertLacks(outcome.out(), "WARNING");
   }
 
   @Test
