@@ -1,5 +1,6 @@
 package io.holdfast.releases;
 
+import java.util.EnumSet;
 import java.util.List;
 
 /** The Maven artifacts that reach applications. */
@@ -12,11 +13,21 @@ enum Artifact {
   SPRING_BOOT_STARTER("spring-boot-starter", "holdfast-spring-boot-starter"),
   TESTING("testing", "holdfast-testing"),
   QUARKUS("quarkus/runtime", "holdfast-quarkus"),
-  QUARKUS_DEPLOYMENT("quarkus/deployment", "holdfast-quarkus-deployment");
+  QUARKUS_DEPLOYMENT("quarkus/deployment", "holdfast-quarkus-deployment"),
+  COORDINATION("coordination", "holdfast-coordination"),
+  ADAPTER_COMMON("adapters/common", "holdfast-adapter-common"),
+  SHEDLOCK("adapters/shedlock", "holdfast-shedlock"),
+  QUARKUS_SCHEDULER("adapters/quarkus-scheduler", "holdfast-quarkus-scheduler"),
+  STORK("adapters/stork", "holdfast-stork"),
+  SPRING_CLOUD_DISCOVERY("adapters/spring-cloud-discovery", "holdfast-spring-cloud-discovery"),
+  OPENFEATURE("adapters/openfeature", "holdfast-openfeature");
+
+  static final List<Artifact> ADAPTERS =
+      List.of(SHEDLOCK, QUARKUS_SCHEDULER, STORK, SPRING_CLOUD_DISCOVERY, OPENFEATURE);
 
   /** Those that applications name as dependencies; the others come with them. */
   static final List<Artifact> LIBRARIES =
-      List.of(DRIVER, DRIVER_CDI, JDBC, CONFIG_SOURCE, SPRING_BOOT_STARTER, TESTING, QUARKUS);
+      List.copyOf(EnumSet.complementOf(EnumSet.of(API, QUARKUS_DEPLOYMENT, ADAPTER_COMMON)));
 
   private final String module;
   private final String id;
@@ -34,8 +45,15 @@ enum Artifact {
     return id;
   }
 
+  boolean hasJar() {
+    return this != COORDINATION;
+  }
+
   /** The suffixes of its jars: some also come as one jar that includes the dependencies. */
   List<String> jarSuffixes() {
+    if (!hasJar()) {
+      return List.of();
+    }
     return this == DRIVER || this == JDBC ? List.of("", "-all") : List.of("");
   }
 }

@@ -24,7 +24,7 @@ final class ClassPaths {
   private static final String VERSION = "0-under-test";
 
   private static final String DESCRIPTORS =
-      "META-INF/(services/.+|beans.xml|quarkus-extension.*|spring[.-].+|spring/.+)";
+      "META-INF/(services/.+|beans.xml|microprofile-config.properties|quarkus-extension.*|spring[.-].+|spring/.+)";
   private static final String TREE = "tree.txt";
   private static final String PROJECT =
       """
@@ -43,7 +43,7 @@ final class ClassPaths {
         <version>%s</version><type>pom</type><scope>import</scope>
       </dependency></dependencies></dependencyManagement>
       <dependencies><dependency>
-        <groupId>io.holdfast</groupId><artifactId>%s</artifactId>
+        <groupId>io.holdfast</groupId><artifactId>%s</artifactId><type>%s</type>
       </dependency></dependencies>
       """;
 
@@ -79,9 +79,11 @@ final class ClassPaths {
   private static Path writeApplications(Path directory) throws IOException {
     StringBuilder modules = new StringBuilder();
     for (Artifact library : Artifact.LIBRARIES) {
+      String dependency =
+          DEPENDENCY.formatted(VERSION, library.id(), library.hasJar() ? "jar" : "pom");
       Files.writeString(
           Files.createDirectories(directory.resolve(library.id())).resolve("pom.xml"),
-          PROJECT.formatted("uses-" + library.id(), DEPENDENCY.formatted(VERSION, library.id())));
+          PROJECT.formatted("uses-" + library.id(), dependency));
       modules.append("<module>").append(library.id()).append("</module>");
     }
     return Files.writeString(

@@ -16,7 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import picocli.CommandLine;
@@ -157,7 +161,10 @@ final class Declarations {
         .put("--command-timeout", text(access, "commandTimeout"));
   }
 
-  /** The settings of the driver, the ConfigSource, the Quarkus extension and the starter. */
+  /**
+   * The settings of the driver, the ConfigSource, the Quarkus extension, the starter and the
+   * adapters.
+   */
   static Facts settings(Build build) throws IOException, ReflectiveOperationException {
     Facts facts = new Facts();
     try (URLClassLoader libraries =
@@ -186,7 +193,51 @@ final class Declarations {
             Facts.object().put("default", setting.path("defaultValue").asText()));
       }
     }
+    addRegistrationSettings(build, facts);
+    addAdapterDefaults(build, facts);
     return facts;
+  }
+
+  /** These have no table, so this notes which names are read, and what results without them. */
+  private static void addRegistrationSettings(Build build, Facts facts)
+      throws IOException, ReflectiveOperationException {
+    try (URLClassLoader adapters =
+        Build.loader(List.of(build.jar(Artifact.ADAPTER_COMMON), build.jar(Artifact.DRIVER)))) {
+      Class<?> type = adapters.loadClass("io.holdfast.adapters.internal.RegistrationSettings");
+      Set<String> names = new TreeSet<>();
+      Function<String, Optional<String>> registering =
+          name -> {
+            names.add(name);
+            return Optional.of("true").filter(value -> name.endsWith(".register"));
+          };
+      Function<String, Optional<String>> nothing = name -> Optional.empty();
+      Object defaults = ((Optional<?>) call(type, "read", registering)).orElseThrow();
+      facts.put("settings of the registration", Facts.setOf(names));
+      facts.put(
+          "defaults of the registration",
+          Facts.object()
+              .put("register", ((Optional<?>) call(type, "read", nothing)).isPresent())
+              .put("shutdown-delay", text(defaults, "shutdownDelay")));
+    }
+  }
+
+  /** The settings of frameworks whose defaults an adapter changes. */
+  private static void addAdapterDefaults(Build build, Facts facts) throws IOException {
+    for (Artifact adapter : Artifact.ADAPTERS) {
+      Properties defaults = new Properties();
+      try (ZipFile jar = new ZipFile(build.jar(adapter).toFile())) {
+        for (ZipEntry entry : jar.stream().toList()) {
+          if (entry.getName().matches("(?!META-INF/maven/).*\\.properties")) {
+            defaults.load(jar.getInputStream(entry));
+          }
+        }
+      }
+      for (String name : new TreeSet<>(defaults.stringPropertyNames())) {
+        facts.put(
+            name + " with " + adapter.id(),
+            Facts.object().put("default", defaults.getProperty(name)));
+      }
+    }
   }
 
   private static void addQuarkusSettings(JsonNode model, Facts facts) {

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ final class Processes implements AutoCloseable {
   private final Path directory;
   private final Path logs;
   private final String nowhere;
+  private URI proxy;
   private final List<Child> children = new ArrayList<>();
   private final Map<List<Path>, Host> hosts = new HashMap<>();
 
@@ -78,6 +80,7 @@ final class Processes implements AutoCloseable {
    */
   Processes(Build build, Path directory, Path logs, String nowhere) {
     this.nowhere = nowhere;
+    this.proxy = URI.create("http://" + nowhere);
     this.build = build;
     this.directory = directory;
     this.logs = logs;
@@ -89,6 +92,11 @@ final class Processes implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Sets the HTTP proxy of the members that start from now on. The first refuses connections. */
+  void useProxy(URI address) {
+    proxy = address;
   }
 
   /** Starts {@code holdfast} as users do. */
@@ -128,6 +136,11 @@ final class Processes implements AutoCloseable {
       // to a command.
       environment.merge(
           "JAVA_OPTS", " " + System.getenv().getOrDefault("JAVA_OPTS", ""), String::concat);
+      // A recorded webhook cannot name a port, which could belong to another program by now.
+      environment.merge(
+          "JAVA_OPTS",
+          " -Dhttp.proxyHost=" + proxy.getHost() + " -Dhttp.proxyPort=" + proxy.getPort(),
+          String::concat);
     }
     environment.put("ETCDCTL_ENDPOINTS", nowhere);
     for (String variable : variables) {

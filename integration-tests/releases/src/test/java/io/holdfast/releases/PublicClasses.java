@@ -20,8 +20,10 @@ final class PublicClasses {
   static Facts of(Build build) throws IOException {
     Facts facts = new Facts();
     for (Artifact artifact : Artifact.values()) {
-      Path classes = build.root().resolve(artifact.module()).resolve("target/classes");
-      facts.put(artifact.id(), Facts.setOf(in(classes)));
+      if (artifact.hasJar()) {
+        Path classes = build.root().resolve(artifact.module()).resolve("target/classes");
+        facts.put(artifact.id(), Facts.setOf(in(classes)));
+      }
     }
     return facts;
   }

@@ -70,6 +70,16 @@ record Release(Path directory) {
     return directory.resolve(examination + ".txt");
   }
 
+  /** What the chart rendered. Releases that were recorded without the chart lack the file. */
+  Path manifests() {
+    return directory.resolve("chart/manifests.txt");
+  }
+
+  /** The chart's own {@code values.yaml}. */
+  Path chartDefaults() {
+    return directory.resolve("chart/values.yaml");
+  }
+
   Path transcripts() {
     return directory.resolve("scenarios");
   }

@@ -39,12 +39,21 @@ class ReleaseRecorder {
     for (Map.Entry<String, Release.Examination> part : Release.examinations().entrySet()) {
       part.getValue().of(build, scratch.resolve(part.getKey())).write(draft.facts(part.getKey()));
     }
+    Chart.record(build, draft, scratch.resolve("chart"));
     writeData(build, draft);
     assertAll(
         Release.list(Build.module().resolve("scenarios")).stream()
             .map(file -> () -> recordScenario(build, file, draft)));
     assertEquals(List.of(), withoutStep(draft), "add a step for each of these to a scenario");
     copy(draft.directory(), release.directory());
+  }
+
+  /** Adds the chart to a record that was made without it. The release need not be built. */
+  @Test
+  void recordChart() throws IOException {
+    Release release = Release.named(property("holdfast.release"));
+    assertTrue(Files.exists(release.directory()), release.directory() + " is missing");
+    Chart.record(new Build(Path.of(property("holdfast.release.build"))), release, scratch);
   }
 
   private static String property(String name) {

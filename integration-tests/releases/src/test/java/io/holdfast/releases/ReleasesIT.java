@@ -3,8 +3,10 @@ package io.holdfast.releases;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.holdfast.harness.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -54,6 +56,7 @@ class ReleasesIT {
     for (Release release : Release.all()) {
       addScenarios(release);
       addDeclarations(release);
+      addChart(release);
     }
     assertFalse(parts.isEmpty(), "no release is recorded");
     assertEquals(
@@ -108,6 +111,21 @@ class ReleasesIT {
         parts.put(part, () -> Report.of(part, breaks.get(), corrections));
       }
     }
+  }
+
+  private void addChart(Release release) {
+    if (!Files.exists(release.manifests())) {
+      return;
+    }
+    String part = release.part("chart");
+    parts.put(
+        part,
+        () -> {
+          assumeTrue(Programs.available("helm"));
+          Facts recorded = Facts.read(release.manifests());
+          Chart chart = new Chart(build, release, Files.createTempDirectory(scratch, "chart"));
+          return Report.of(part, recorded.brokenIn(chart.render(recorded.names())), corrections);
+        });
   }
 
   private Run examine(String name) throws IOException, ReflectiveOperationException {

@@ -3,8 +3,10 @@ package io.holdfast.releases;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.harness.Await;
+import io.holdfast.harness.WebhookReceiver;
 import io.holdfast.releases.Processes.Child;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,6 +35,7 @@ final class Scenario implements AutoCloseable {
   private final Variables variables = new Variables();
   private final Http http = new Http();
   private final Map<String, Child> running = new HashMap<>();
+  private WebhookReceiver receiver;
 
   /**
    * @param directory the working directory of all its processes
@@ -144,9 +147,21 @@ final class Scenario implements AutoCloseable {
           new Response(Facts.object(), Processes.read(directory.resolve(arguments.get(0))), "");
       case "replace" ->
           replace(directory.resolve(arguments.get(0)), arguments.subList(1, arguments.size()));
+      case "webhooks" -> webhooks();
       case "files" -> described(permissions(directory.resolve(arguments.get(0))));
       default -> throw new IllegalArgumentException("unknown step: " + step.verb());
     };
+  }
+
+  /** The first call opens the receiver. */
+  private Response webhooks() throws IOException {
+    if (receiver == null) {
+      receiver = new WebhookReceiver();
+      processes.useProxy(URI.create(receiver.url()));
+    }
+    List<String> bodies =
+        receiver.messages().stream().map(WebhookReceiver.Message::body).distinct().toList();
+    return new Response(Facts.object(), bodies.toString(), "");
   }
 
   private static Response replace(Path file, List<String> replacements) throws IOException {
@@ -272,6 +287,10 @@ final class Scenario implements AutoCloseable {
   public void close() throws IOException {
     try (variables) {
       processes.close();
+    } finally {
+      if (receiver != null) {
+        receiver.close();
+      }
     }
   }
 }

@@ -52,7 +52,7 @@ final class Signatures {
 
   /** Writes the signature file, unless the library has no public classes. */
   static void record(Build build, Artifact library, Path file) throws IOException {
-    Set<String> packages = publicPackages(build.jar(library));
+    Set<String> packages = library.hasJar() ? publicPackages(build.jar(library)) : Set.of();
     if (packages.isEmpty()) {
       return;
     }
