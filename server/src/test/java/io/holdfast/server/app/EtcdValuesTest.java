@@ -74,7 +74,8 @@ class EtcdValuesTest {
   void aValueHasEtcdsMeaningAndCausesAWarning(String given, String meant) {
     ServerOptions options = read(given);
     assertEquals(effect(read(meant)), effect(options));
-    List<String> names = Stream.of(given.split(" ")).map(flag -> flag.split("=", 2)[0]).toList();
+    List<String> names =
+        Stream.of(given.split(" ", -1)).map(flag -> flag.split("=", 2)[0]).toList();
     assertTrue(
         options.warnings().stream().anyMatch(line -> names.stream().anyMatch(line::contains)),
         options.warnings()::toString);
@@ -111,7 +112,7 @@ class EtcdValuesTest {
 
   private static ServerOptions read(String flags) {
     Map<String, String> given = new HashMap<>();
-    Stream.of(flags.split(" "))
+    Stream.of(flags.split(" ", -1))
         .map(flag -> flag.split("=", 2))
         .forEach(parts -> given.put(parts[0], parts[1]));
     return ServerOptionsReader.read(FlagValues.of(given, Map.of()));
