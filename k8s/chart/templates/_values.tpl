@@ -47,8 +47,9 @@ would lack protection that the value asks for. */ -}}
 {{- $protecting := ternary (get $known $path) list (hasKey $enabled $path) }}
 {{- if not $path }}{{ $protecting = list "preset" "clusterState" "tls" "auth" "encryption" "networkPolicy" }}{{ end }}
 {{- range $meant := $protecting }}
-  {{- /* A mapping of one's own, such as "path" beside "auth", has other names in it. */}}
+  {{- /* A name of one's own, such as "path" beside "auth" or "reset" beside "preset", has another kind of value. */}}
   {{- $fits := not (hasKey $known (print $path $meant ".")) }}
+  {{- with get (dict "preset" "prod" "clusterState" "exist") $meant }}{{ $fits = toString $value | lower | hasPrefix . }}{{ end }}
   {{- range get $known (print $path $meant ".") | default list }}{{ $fits = or $fits (and (kindIs "map" $value) (hasKey $value .)) }}{{ end }}
   {{- range include "holdfast.spellings" $meant | fromJsonArray }}
     {{- if and $fits (include "holdfast.spellings" $name | fromJsonArray | has .) }}

@@ -107,7 +107,7 @@ class ChartPresetIT {
     assertHas(
         render(
             "backups.className=shared,serviceAccountIssuer=https://a,nameOverride=a,stage=production,"
-                + "ttl=5,path.a=b,resources.limit.memory=4Gi,storage.size=16,clusterState=old,"
+                + "ttl=5,reset=true,path.a=b,resources.limit.memory=4Gi,storage.size=16,clusterState=old,"
                 + "membership.stopTimeoutSeconds=0,flags.archive=s3://bucket,flags.logLevel=info,"
                 + "tls.enabled=true,tls.client.existingSecret=client,auth.enabled=false",
             "--set-json=image.tag=1.2",
