@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** A copy of some ranges of the store, to which a write can be applied. Immutable. */
 final class KeyState {
@@ -27,7 +28,7 @@ final class KeyState {
   private static final int BYTES_PER_KEY = 100;
   private static final Octets TYPE_SUFFIX = Octets.of(CompanionKey.suffix());
 
-  private record Version(Octets value, long modRevision) {}
+  private record Version(Octets value, long modRevision, boolean leased) {}
 
   private final SortedMap<Octets, Version> versions;
   private final long revision;
@@ -56,7 +57,8 @@ final class KeyState {
               throw EtcdError.TOO_LARGE_FOR_SCHEMA_CHECK.asException();
             }
             versions.put(
-                Octets.of(pair.key()), new Version(Octets.of(pair.value()), pair.modRevision()));
+                Octets.of(pair.key()),
+                new Version(Octets.of(pair.value()), pair.modRevision(), pair.leaseId() != 0));
           });
     }
     return new KeyState(versions, store.revision());
@@ -102,11 +104,13 @@ final class KeyState {
     }
     for (Command.Put put : write.puts()) {
       Octets key = Octets.of(put.key().bytes());
+      boolean leased =
+          put.ignoreLease() ? next.containsKey(key) && next.get(key).leased() : put.leaseId() != 0;
       if (put.ignoreValue()) {
-        next.computeIfPresent(key, (same, kept) -> new Version(kept.value(), revision + 1));
+        next.computeIfPresent(key, (same, kept) -> new Version(kept.value(), revision + 1, leased));
       } else {
         WorkMeter.hold((long) BYTES_PER_KEY + key.length() + put.value().length);
-        next.put(key, new Version(Octets.of(put.value()), revision + 1));
+        next.put(key, new Version(Octets.of(put.value()), revision + 1, leased));
       }
     }
     return new KeyState(next, revision + 1);
@@ -134,6 +138,14 @@ final class KeyState {
           }
         });
     return values;
+  }
+
+  /** The keys whose value or content type has a lease. */
+  Set<String> leased() {
+    return versions.entrySet().stream()
+        .filter(one -> one.getValue().leased())
+        .map(one -> Octets.of(Write.ownerOf(one.getKey().toByteArray()).start()).toString())
+        .collect(Collectors.toSet());
   }
 
   /** The keys that were written or deleted between two results of {@link #values}. */

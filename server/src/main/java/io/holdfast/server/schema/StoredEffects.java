@@ -39,7 +39,7 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
   }
 
   @Override
-  public List<Application> read(
+  public List<State> read(
       StoreView view,
       ApplicationKeys place,
       Collection<KeyRange> layers,
@@ -51,8 +51,11 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
             .map(one -> Write.outcomesOf(one, range -> layers.stream().anyMatch(range::overlaps)))
             .orElse(List.of());
     return outcomes.isEmpty()
-        ? List.of(stored)
-        : outcomes.stream().map(one -> stored.withValues(keys.after(one).values())).toList();
+        ? List.of(new State(stored, keys.leased()))
+        : outcomes.stream()
+            .map(keys::after)
+            .map(next -> new State(stored.withValues(next.values()), next.leased()))
+            .toList();
   }
 
   @Override
@@ -74,7 +77,7 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
   }
 
   @Override
-  public String difference(Application before, Application after, List<String> profiles) {
+  public Difference difference(State before, State after, List<String> profiles) {
     return DifferenceDigest.of(before, after, profiles);
   }
 }

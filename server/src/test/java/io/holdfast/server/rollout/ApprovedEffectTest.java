@@ -6,9 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.Lease;
+import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan.Options;
+import io.holdfast.driver.admin.Preview;
+import io.holdfast.driver.admin.Previews;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
@@ -17,6 +23,7 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +111,10 @@ class ApprovedEffectTest {
     return ann.create(new Draft(title, root + target, "", changes(drafted), false)).draft().id();
   }
 
+  private static Previews previews() {
+    return Administration.of(editor).previews();
+  }
+
   private Rollout status() {
     return bob.get(name).orElseThrow();
   }
@@ -139,6 +150,7 @@ class ApprovedEffectTest {
     assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
     assertTrue(status().draft().needsApproval());
     assertEquals(Optional.empty(), status().draft().approver());
+    assertEquals(Optional.empty(), ann.list(root + "shop/").get(0).draft().approver());
     bob.approve(name, status().draft().id());
     assertEquals(Rollout.State.COMPLETED, ann.start(name, Plan.AT_ONCE).state());
   }
@@ -192,6 +204,45 @@ class ApprovedEffectTest {
         all.get(RolloutKeys.RECORDS + name).orElseThrow().modRevision()
             < all.get(root + "shop/limit").orElseThrow().modRevision());
     assertRefused(ENDED, () -> ann.start(name, Teams.WAITING));
+  }
+
+  @Test
+  void aWriteThatIsNotAppliedLeavesTheRolloutRunning() {
+    bob.approve(name, propose(OVERRIDE, "shop,prod/limit"));
+    runInstance();
+    ann.start(name, Teams.WAITING);
+    PutRequest seed = PutRequest.of(root + "shop/limit", "9");
+    assertFalse(
+        editor
+            .txn(new TxnRequest(List.of(Compare.missing(seed.key())), List.of(seed), List.of()))
+            .succeeded());
+    assertRefused("lease not found", () -> editor.put(seed.withLease(1234)));
+    String preview =
+        previews().preview(List.of(changes("shop/limit=9")), Preview.Options.DEFAULT).toString();
+    assertTrue(preview.contains("this rolls back the approved rollout " + name), preview);
+    assertEquals(Rollout.State.RUNNING, status().state());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"shop,prod/limit | shop/limit", "shop,prod/url=${host} | application/host"})
+  void aLeaseIsPartOfTheEffect(String drafted, String leased) {
+    bob.approve(name, propose(OVERRIDE + " application/host=50", drafted));
+    try (Lease lease = editor.lease(Duration.ofHours(1), (reason, deadline) -> {})) {
+      editor.put(PutRequest.of(root + leased, "50").withLease(lease.id()));
+      assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
+      String preview = previews().ofDraft(name, Options.DEFAULT).toString();
+      assertTrue(preview.contains("depends on a key with a lease"), preview);
+    }
+  }
+
+  @Test
+  void anApproverCannotChooseTheEffectOfAnotherUsersDraft() {
+    propose(OVERRIDE, "shop,prod/limit");
+    teams.as("bob").put(root + "shop/limit", "999999");
+    assertRefused("ask another approver", () -> bob.approve(name, ""));
+    teams.root().rollouts().approve(name, "");
   }
 
   @Test

@@ -4,6 +4,8 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * A condition on every key of a range. A range that holds no key is compared as one pair with all
@@ -53,6 +55,23 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
   /** A condition on the value, compared as unsigned bytes. */
   public static Compare value(KeyRange range, Relation relation, byte[] value) {
     return new Compare(range, Target.VALUE, relation, 0, value);
+  }
+
+  /**
+   * Goes through the whole range even after a mismatch: all of it counts against the read limit.
+   *
+   * @param store shows the pairs of a query
+   */
+  public boolean holdsIn(BiConsumer<RangeQuery, Consumer<KeyValue>> store) {
+    boolean[] found = {false};
+    boolean[] holds = {true};
+    store.accept(
+        query(),
+        pair -> {
+          found[0] = true;
+          holds[0] &= holdsFor(pair);
+        });
+    return found[0] ? holds[0] : holdsForAbsence();
   }
 
   /** Reads the pairs to compare, without values where the numbers suffice. */

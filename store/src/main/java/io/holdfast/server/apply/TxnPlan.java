@@ -92,18 +92,7 @@ record TxnPlan(Command.Txn txn, boolean succeeded, List<TxnPlan> nested) {
     }
   }
 
-  /**
-   * Goes through the whole range even after a mismatch: all of it counts against the read limit.
-   */
   private static boolean holds(Compare compare, View view) {
-    boolean[] found = {false};
-    boolean[] holds = {true};
-    view.forEachPair(
-        compare.query(),
-        pair -> {
-          found[0] = true;
-          holds[0] &= compare.holdsFor(pair);
-        });
-    return found[0] ? holds[0] : compare.holdsForAbsence();
+    return compare.holdsIn(view::forEachPair);
   }
 }

@@ -1,12 +1,15 @@
 package io.holdfast.server.member.usecase;
 
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -16,6 +19,23 @@ import java.util.function.Supplier;
  * checks no permission. Call it only inside {@link #withinLimits}.
  */
 public interface EffectModel {
+  /** An application's keys, and those of them that have a lease. */
+  record State(Application keys, Set<String> leased) {
+    /** A put keeps the lease of its key. */
+    public State with(Map<Octets, Optional<StoredValue>> changes) {
+      return new State(keys.with(changes), leased);
+    }
+  }
+
+  /**
+   * The properties that differ between two states.
+   *
+   * @param digest of their former and new values, both as written and as expanded, and of which
+   *     depend on a lease; empty if none differs
+   * @param expiring those whose new value depends on a lease
+   */
+  record Difference(String digest, Set<String> expiring) {}
+
   /** Empty if the work has exceeded a limit of size or time. */
   <T> Optional<T> withinLimits(Supplier<T> work);
 
@@ -24,7 +44,7 @@ public interface EffectModel {
    *
    * @return the stored state, or each state that the write can lead to if it changes these layers
    */
-  List<Application> read(
+  List<State> read(
       StoreView view,
       ApplicationKeys place,
       Collection<KeyRange> layers,
@@ -36,9 +56,5 @@ public interface EffectModel {
   /** The applications that have keys under a root. */
   Set<ApplicationKeys> applications(StoreView view, String root);
 
-  /**
-   * A digest of the properties that differ between two states, with their former and new values,
-   * both as written and as expanded. It is empty if none differs.
-   */
-  String difference(Application before, Application after, List<String> profiles);
+  Difference difference(State before, State after, List<String> profiles);
 }

@@ -149,7 +149,8 @@ public final class ApprovalRules {
         .anyMatch(one -> one.placeOf(key).flatMap(one::inheritable).isPresent());
   }
 
-  static Key ownerOf(byte[] key) {
+  /** The key itself, or that of a content type. */
+  public static Key ownerOf(byte[] key) {
     return Key.of(CompanionKey.owner(key).orElse(key));
   }
 }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,13 @@ public final class Coverage {
 
   public List<ApprovalRule> rules() {
     return List.copyOf(found);
+  }
+
+  /** The layers whose overrides were looked at. */
+  Set<KeyRange> overridingLayers() {
+    return namesByLayer.keySet().stream()
+        .map(one -> KeyRange.prefix(one.getKey()))
+        .collect(Collectors.toSet());
   }
 
   /**

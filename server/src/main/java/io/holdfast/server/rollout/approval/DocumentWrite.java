@@ -6,6 +6,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
@@ -37,8 +38,10 @@ public final class DocumentWrite {
    * The result of a check.
    *
    * @param conditions hold while the documents that were compared are unchanged
+   * @param overrides holds while the protected profiles override what they did
    */
-  public record Verdict(List<ApprovalRule> rules, List<Compare> conditions) {}
+  public record Verdict(
+      List<ApprovalRule> rules, List<Compare> conditions, Precondition overrides) {}
 
   /** A put of a value, with the content type in the same branch. */
   private record TypedPut(Command.Put put, Optional<Octets> type) {}
@@ -160,7 +163,10 @@ public final class DocumentWrite {
           rules.reachableFrom(key).isEmpty() ? Optional.empty() : coverage.storedDocument(key);
       coverage.add(key, before, List.of(Optional.empty()), readable.test(key));
     }
-    return new Verdict(coverage.rules(), conditions);
+    return new Verdict(
+        coverage.rules(),
+        conditions,
+        Precondition.unchanged(coverage.overridingLayers(), reader.revision()));
   }
 
   private Set<Key> deletedKeys(RolloutReader reader) {

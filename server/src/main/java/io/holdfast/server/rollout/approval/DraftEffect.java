@@ -4,13 +4,14 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.holdfast.formats.keys.StoredValue;
-import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.member.usecase.EffectModel.Difference;
+import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -59,7 +61,7 @@ public final class DraftEffect {
   public record Verdict(boolean same, Set<KeyRange> layers) {}
 
   /** The lists of profiles to examine, and the states of their layers. */
-  private record Reading(Set<List<String>> lists, Set<KeyRange> layers, List<Application> states) {}
+  private record Reading(Set<List<String>> lists, Set<KeyRange> layers, List<State> states) {}
 
   private final EffectModel model;
   private final StoreView view;
@@ -158,7 +160,7 @@ public final class DraftEffect {
     List<List<Change>> overlays = interference.overlays().apply(place);
     Map<List<String>, String> former = new HashMap<>(recorded);
     if (!former.keySet().containsAll(reading.lists)) {
-      Application then = model.read(past, place, reading.layers, Optional.empty()).get(0);
+      State then = model.read(past, place, reading.layers, Optional.empty()).get(0);
       reading.lists.forEach(list -> former.computeIfAbsent(list, absent -> digest(then, list)));
     }
     for (List<String> list : reading.lists) {
@@ -166,7 +168,7 @@ public final class DraftEffect {
       if (reaching.size() > OVERLAYS_MAX) {
         return false;
       }
-      for (Application state : reading.states) {
+      for (State state : reading.states) {
         for (Set<List<Change>> some : Sets.powerSet(reaching)) {
           String digest = WorkMeter.part(() -> digest(overlaid(state, some), list));
           // The approver has not seen a new application or profile, but no effect there is safe.
@@ -192,14 +194,39 @@ public final class DraftEffect {
         .collect(Collectors.toSet());
   }
 
-  private static Application overlaid(Application stored, Set<List<Change>> overlays) {
+  private static State overlaid(State stored, Set<List<Change>> overlays) {
     return overlays.isEmpty()
         ? stored
         : stored.with(asLatest(overlays.stream().flatMap(List::stream).toList()));
   }
 
-  private String digest(Application state, List<String> profiles) {
+  private String digest(State state, List<String> profiles) {
+    return difference(state, profiles).digest();
+  }
+
+  private Difference difference(State state, List<String> profiles) {
     return WorkMeter.part(() -> model.difference(state, state.with(changes), profiles));
+  }
+
+  /** The changed properties whose new value depends on a key with a lease. */
+  public Set<String> expiring() {
+    return model
+        .<Set<String>>withinLimits(
+            () -> {
+              Set<String> names = new TreeSet<>();
+              protectedProfiles.forEach(one -> names.addAll(WorkMeter.part(() -> expiring(one))));
+              return names;
+            })
+        .orElse(Set.of());
+  }
+
+  private List<String> expiring(ProtectedProfiles one) {
+    Reading reading = read(one, Set.of(), Optional.empty());
+    State stored = reading.states.get(0);
+    return reading.lists.stream()
+        .filter(list -> !stored.leased().isEmpty())
+        .flatMap(list -> difference(stored, list).expiring().stream())
+        .toList();
   }
 
   /** Reads no layer that only other profiles use. A key can name a profile with further layers. */
@@ -210,9 +237,11 @@ public final class DraftEffect {
     lists.removeIf(list -> !one.includes(list));
     while (true) {
       Set<KeyRange> layers = one.layersOf(lists.stream());
-      List<Application> states = model.read(view, one.place(), layers, write);
-      for (Application state : states) {
-        Sets.union(state.profiles(key -> true), state.with(changes).profiles(changes::containsKey))
+      List<State> states = model.read(view, one.place(), layers, write);
+      for (State state : states) {
+        Sets.union(
+                state.keys().profiles(key -> true),
+                state.with(changes).keys().profiles(changes::containsKey))
             .stream()
             .filter(one::includes)
             .forEach(lists::add);

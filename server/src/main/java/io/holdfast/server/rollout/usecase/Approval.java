@@ -115,10 +115,12 @@ record Approval(
     return !rollout.draft().approver().isEmpty() && !effects.isAsApproved(rollout, this);
   }
 
-  static String whyOutdated(Rollout rollout) {
+  String whyOutdated(Rollout rollout) {
     return "the approval by "
         + Texts.shortened(rollout.draft().approver())
-        + " has ended, because other changes have altered what the draft does";
+        + (effects.isRecorded(rollout)
+            ? " has ended, because other changes have altered what the draft does"
+            : " has ended, because an earlier release stored it, and its layers have been written since");
   }
 
   /** Until the start, an approval counts only while its approver could give it again. */

@@ -5,6 +5,7 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.RequestRules;
 import io.holdfast.server.apply.WriteCost;
@@ -168,7 +169,10 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     return member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE);
   }
 
-  /** A document that was checked against its former text must not overwrite an approved change. */
+  /**
+   * A document that was checked against its former text must not overwrite an approved change, and
+   * a base value must not be written once a draft has deleted its override.
+   */
   private CompletionStage<Response<CommandResult>> passDocuments(
       WriteRequest request, DocumentWrite documents, Next next, int attempt) {
     if (attempt > ATTEMPTS_MAX) {
@@ -185,21 +189,34 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
               if (!verdict.rules().isEmpty()) {
                 return next.proceed(despite(request, required(verdict.rules().get(0))));
               }
-              if (verdict.conditions().isEmpty()) {
-                return next.proceed(request);
-              }
-              Command.Txn guarded =
-                  new Command.Txn(verdict.conditions(), List.of(write), List.of());
-              RequestRules.checkTxn(guarded, Integer.MAX_VALUE);
-              return next.proceed(request.with(guarded))
+              return proceed(request.onlyIf(verdict.overrides()), verdict.conditions(), next)
+                  .exceptionallyCompose(
+                      failure ->
+                          StepRunner.isOvertaken(failure)
+                              ? CompletableFuture.completedStage(Optional.empty())
+                              : CompletableFuture.failedStage(failure))
                   .thenCompose(
                       done ->
-                          inner((CommandResult.Txn) done.body())
-                              .map(body -> new Response<>(done.header(), body))
-                              .map(CompletableFuture::completedStage)
+                          done.map(CompletableFuture::completedStage)
                               .orElseGet(
                                   () -> passDocuments(request, documents, next, attempt + 1)));
             });
+  }
+
+  /** Empty if a condition does not hold. */
+  private static CompletionStage<Optional<Response<CommandResult>>> proceed(
+      WriteRequest request, List<Compare> conditions, Next next) {
+    if (conditions.isEmpty()) {
+      return next.proceed(request).thenApply(Optional::of);
+    }
+    Command.Txn guarded =
+        new Command.Txn(conditions, List.of((Operation) request.command()), List.of());
+    RequestRules.checkTxn(guarded, Integer.MAX_VALUE);
+    return next.proceed(request.with(guarded))
+        .thenApply(
+            done ->
+                inner((CommandResult.Txn) done.body())
+                    .map(body -> new Response<>(done.header(), body)));
   }
 
   private DocumentWrite.Verdict verdict(Caller caller, DocumentWrite documents, StoreView view) {

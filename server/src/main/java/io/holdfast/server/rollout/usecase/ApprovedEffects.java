@@ -22,6 +22,8 @@ import io.holdfast.server.rollout.approval.DraftEffect;
 import io.holdfast.server.rollout.approval.DraftEffect.Interference;
 import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
 import io.holdfast.server.rollout.approval.RecordedEffect;
+import io.holdfast.server.rollout.approval.WrittenKeys;
+import io.holdfast.server.undo.UndoEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -100,14 +102,55 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
         || compare(rollout, approval, RolloutKeys.createdEffect(id), Interference.NONE).same()) {
       return id;
     }
-    RecordedEffect seen =
-        effect(
-                rollout,
-                approval,
-                new SomeKeys(reader.view(), pair -> reviewer.mayRead(Key.of(pair.key()))),
-                approval.changes().stream().filter(one -> reviewer.mayRead(one.key())).toList())
-            .record();
+    RecordedEffect seen = effectFor(reviewer, rollout, approval).record();
     return id + Draft.REVIEW_MARK + Texts.digest(seen.digests() + seen.layers());
+  }
+
+  /** The effect as far as a user may read it. */
+  DraftEffect effectFor(Permissions viewer, Rollout rollout, Approval approval) {
+    return effect(
+        rollout,
+        approval,
+        new SomeKeys(reader.view(), pair -> viewer.mayRead(Key.of(pair.key()))),
+        approval.changes().stream().filter(one -> viewer.mayRead(one.key())).toList());
+  }
+
+  /** False for an approval that an earlier release has stored. */
+  boolean isRecorded(Rollout rollout) {
+    return reader.modRevision(RolloutKeys.approvedEffect(rollout.draft().id())) > 0;
+  }
+
+  /**
+   * Whether a user has written the base or the shared layer directly since the draft was created.
+   */
+  boolean hasWrittenSince(Rollout draft, String user) {
+    long created = reader.creationOf(draft.draft());
+    List<UndoEntry> own = new ArrayList<>();
+    for (ApplicationKeys owner : draft.place().owners()) {
+      steps
+          .member()
+          .applier()
+          .undo()
+          .table()
+          .forEachEntry(
+              Key.of(owner.target()),
+              entry -> {
+                if (entry.firstRevision() > created
+                    && entry.user().equals(user)
+                    && entry.annotation().origin().isEmpty()) {
+                  own.add(entry);
+                }
+              });
+    }
+    return !own.isEmpty();
+  }
+
+  /** The rollouts that a write would roll back, as far as its writer may see them. */
+  List<Rollout> alteredBy(Operation write, Permissions writer) {
+    return approvedUnder(steps.gate().rules().activeKeysNear(WrittenKeys.of(write))).stream()
+        .map(Stored::rollout)
+        .filter(one -> writer.maySee(one) && !after(write, one, Set.of()).same())
+        .toList();
   }
 
   /** Whether it is in progress, and only because of an approval. */

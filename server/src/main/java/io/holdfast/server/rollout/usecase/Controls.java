@@ -162,25 +162,24 @@ record Controls(StepRunner steps) {
   }
 
   private Permissions withoutApproval(Requester who, Rollout rollout, Approval approval) {
+    boolean outdated = approval.isOutdated(rollout);
+    String approver = rollout.draft().approver();
     String detail =
-        rollout.title()
+        (outdated ? approval.whyOutdated(rollout) + "; " : "")
+            + rollout.title()
             + " must be approved by someone other than its author, because of the rule on "
             + Texts.shortened(approval.rules().get(0).prefix())
             + (approval.roles().isEmpty()
                 ? ""
                 : "; the approver needs the role "
                     + Texts.shortened(String.join(" and ", approval.roles())))
-            + (rollout.draft().approver().isEmpty() ? "" : "; " + whyEnded(rollout, approval));
+            + (approver.isEmpty() || outdated
+                ? ""
+                : "; the approval by " + Texts.shortened(approver) + " no longer counts");
     if (!who.has(Exemption.EMERGENCY)) {
       throw new StoreException(EtcdError.APPROVAL_REQUIRED, detail);
     }
     return steps.permissions(steps.gate().inEmergency(who.caller(), detail));
-  }
-
-  private static String whyEnded(Rollout rollout, Approval approval) {
-    return approval.isOutdated(rollout)
-        ? Approval.whyOutdated(rollout)
-        : "the approval by " + Texts.shortened(rollout.draft().approver()) + " no longer counts";
   }
 
   private static long timeout(String which, long millis, long defaultMillis) {

@@ -418,13 +418,7 @@ record Drafts(StepRunner steps) {
     String id = approval.effects().reviewId(rollout, approval, permissions);
     Transaction transaction = new Transaction(reader).store(reviewed, stored.modRevision());
     if (!rejected) {
-      if (!name.reviewedId(rollout).map(id::equals).orElse(true)) {
-        throw new StoreException(
-            EtcdError.ROLLOUT_STATE,
-            "other changes have altered what "
-                + rollout.title()
-                + " does; review it again, which gives you a new ID");
-      }
+      requireReviewed(name, rollout, id, approval, permissions);
       recordEffect(
           RolloutKeys.approvedEffect(rollout.draft().id()), rollout, approval, transaction);
     }
@@ -432,6 +426,27 @@ record Drafts(StepRunner steps) {
         permissions.elevated(false),
         transaction,
         new Status(permissions.shown(reviewed), id, rejected, rejected));
+  }
+
+  /** An approver who could choose the effect would need no second person. */
+  private static void requireReviewed(
+      Name name, Rollout draft, String currentId, Approval approval, Permissions approver) {
+    if (!name.reviewedId(draft).map(currentId::equals).orElse(true)) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          "other changes have altered what "
+              + draft.title()
+              + " does; review it again, which gives you a new ID");
+    }
+    if (!currentId.equals(draft.draft().id())
+        && approval.effects().hasWrittenSince(draft, approver.user())) {
+      throw new StoreException(
+          EtcdError.APPROVAL_DENIED,
+          "the effect of "
+              + draft.title()
+              + " has changed since it was created, and you have written its base or shared layer"
+              + " meanwhile; ask another approver, or have its author create it again");
+    }
   }
 
   StepRunner.Attempt<Status> delete(RolloutReader reader, Requester who, Name name) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Sets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
@@ -15,10 +16,13 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
+import io.holdfast.server.rollout.approval.ChosenBranches;
 import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
 import io.holdfast.server.rollout.approval.WrittenKeys;
 import io.holdfast.server.rollout.machine.Step;
+import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,10 +158,10 @@ final class EffectGuard implements WriteCheck {
           () -> new RolloutReader(PinnedView.of(steps.member().store())).activeTargets(activeKeys));
     }
 
-    /** A start has a precondition of its own, and may be the one that has priority. */
+    /** A start may be the request that has priority. */
     private boolean mustWait(List<String> active) {
       return !priority.isClaimed()
-          && request.precondition().isEmpty()
+          && !(request.requester().has(Exemption.APPROVED) && !request.precondition().isEmpty())
           && active.stream().anyMatch(WritePriority::isClaim);
     }
 
@@ -171,13 +175,14 @@ final class EffectGuard implements WriteCheck {
           : decideAndPropose();
     }
 
-    /** Empty if it must be decided again. A caller with a precondition does that itself. */
+    /** Empty if it must be decided again. The caller does that if its own precondition failed. */
     private CompletionStage<Optional<Response<CommandResult>>> propose(Precondition read) {
       return next.proceed(request.onlyIf(read))
           .thenApply(Optional::of)
           .exceptionallyCompose(
               failure -> {
-                if (!StepRunner.isOvertaken(failure) || !request.precondition().isEmpty()) {
+                if (!StepRunner.isOvertaken(failure)
+                    || !request.precondition().holdsIn(steps.member().store())) {
                   return CompletableFuture.failedStage(failure);
                 }
                 overtaken.incrementAndGet();
@@ -204,31 +209,59 @@ final class EffectGuard implements WriteCheck {
                           .thenApply(paused -> Optional.empty()));
     }
 
+    /** Comparisons are evaluated only if one of their outcomes would end a rollout. */
     private Decision decide(RolloutReader reader) {
+      Decision anyBranch = decide(reader, write, Set.of());
+      if (anyBranch.altered.isEmpty()) {
+        return anyBranch;
+      }
+      ChosenBranches chosen = ChosenBranches.of(write, reader.view());
+      for (Operation one : chosen.write().success()) {
+        if (one instanceof Command.Put put && put.leaseId() != 0 && !lessor.exists(put.leaseId())) {
+          throw EtcdError.LEASE_NOT_FOUND.asException();
+        }
+      }
+      return decide(reader, chosen.write(), chosen.read());
+    }
+
+    private Decision decide(RolloutReader reader, Operation assumed, Set<KeyRange> compared) {
       ApprovedEffects effects = new ApprovedEffects(steps, reader);
       Set<String> ending = recordsWritten();
-      Precondition read = Precondition.unchanged(activeKeys, reader.revision());
+      Precondition read =
+          Precondition.unchanged(Sets.union(activeKeys, compared), reader.revision());
       for (Stored stored : effects.approvedUnder(activeKeys)) {
         Rollout rollout = stored.rollout();
         if (ending.contains(rollout.name())) {
           continue;
         }
-        Verdict verdict = effects.after(write, rollout, ending);
+        Verdict verdict = effects.after(assumed, rollout, ending);
         if (!verdict.same()) {
+          Step.RollBack step = new Step.RollBack(reason(rollout, assumed));
           return new Decision(
               Optional.of(rollout),
-              steps
-                  .urgent()
-                  .rollBack(
-                      reader,
-                      steps.starter(rollout, "RollBack"),
-                      stored,
-                      new Step.RollBack(ApprovedEffects.ALTERED)),
+              steps.urgent().rollBack(reader, steps.starter(rollout, "RollBack"), stored, step),
               read);
         }
         read = read.and(effects.unchanged(Set.of(), verdict.layers(), rollout.place().root()));
       }
       return new Decision(Optional.empty(), steps.nothing(reader, null), read);
+    }
+
+    /** It names no key of another application. */
+    private String reason(Rollout rollout, Operation assumed) {
+      List<Key> keys =
+          WrittenKeys.of(assumed)
+              .map(range -> ApprovalRules.ownerOf(range.start()))
+              .filter(key -> rollout.place().layerOf(key.toString()).isPresent())
+              .distinct()
+              .toList();
+      String cause =
+          request.command() instanceof Command.LeaseRevoke
+              ? "the end of a lease"
+              : "a write" + steps.permissions(request.caller()).by();
+      return cause
+          + (keys.isEmpty() ? " in another application" : " on " + Texts.keys(keys))
+          + " has altered its effect, so it needs a new approval";
     }
 
     /** The write that completes a rollout also replaces its record. */
@@ -249,9 +282,9 @@ final class EffectGuard implements WriteCheck {
           .requester()
           .notes()
           .accept(
-              "rolled back "
+              "accepted, but it has rolled back "
                   + ApprovedEffects.describe(rollout, writer)
-                  + ", because this write alters its effect");
+                  + ", whose effect it alters");
       return request.command() instanceof Command.LeaseRevoke
           ? CompletableFuture.completedStage(null)
           : pause(WITHDRAWAL_NANOS);

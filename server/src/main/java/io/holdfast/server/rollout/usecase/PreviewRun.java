@@ -23,6 +23,7 @@ import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -142,6 +143,10 @@ final class PreviewRun {
       Transaction transaction = new Transaction(reader);
       Uploads.change(held, readable, transaction).forEach(key -> preview.add(Drafts.conflict(key)));
       txn = transaction.build();
+      for (Rollout altered : new ApprovedEffects(steps, reader).alteredBy(txn, permissions)) {
+        String cause = "this rolls back " + ApprovedEffects.describe(altered, permissions);
+        preview.add(new Finding(Kind.OTHER, false, "", "", cause + ", whose effect it alters"));
+      }
       if (steps.commands().isFullFor(txn)) {
         preview.add(Finding.refusal(Kind.SPACE, "", "the store is full"));
       }
@@ -174,7 +179,15 @@ final class PreviewRun {
   private void addApproval(Rollout draft, Approval approval, WritePreview preview) {
     boolean outdated = approval.isOutdated(draft);
     if (outdated) {
-      preview.add(new Finding(Kind.OTHER, false, "", "", Approval.whyOutdated(draft)));
+      preview.add(new Finding(Kind.OTHER, false, "", "", approval.whyOutdated(draft)));
+    }
+    Set<String> expiring = approval.effects().effectFor(permissions, draft, approval).expiring();
+    if (!expiring.isEmpty()) {
+      String cause =
+          "the new value of "
+              + Texts.keys(expiring.stream().map(Key::of).toList())
+              + " depends on a key with a lease, and changes without approval when that ends";
+      preview.add(new Finding(Kind.OTHER, false, "", "", cause));
     }
     if (outdated || approval.lacksApprover(permissions.auth(), draft)) {
       steps.gate().report(who, approval.rules(), true, preview);

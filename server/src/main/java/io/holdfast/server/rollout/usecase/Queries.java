@@ -163,8 +163,16 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
             one ->
                 review && one.canStart()
                     ? WorkMeter.part(() -> review(one, approvalOf(reader.changes(one.draft()))))
-                    : Status.of(permissions.shown(one)))
+                    : Status.of(permissions.shown(WorkMeter.part(() -> withCurrentApproval(one)))))
         .toList();
+  }
+
+  private Rollout withCurrentApproval(Rollout one) {
+    boolean outdated =
+        one.canStart()
+            && !one.draft().approver().isEmpty()
+            && approvalOf(reader.changes(one.draft())).isOutdated(one);
+    return outdated ? one.with(one.draft().withoutApproval()) : one;
   }
 
   /** Prefers a draft to an ended rollout of the same name. */

@@ -3,14 +3,17 @@ package io.holdfast.server.schema.application;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.usecase.EffectModel.Difference;
+import io.holdfast.server.member.usecase.EffectModel.State;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A digest of what a plan would list for one list of profiles. It depends on the stored keys alone:
@@ -21,12 +24,12 @@ public final class DifferenceDigest {
   private static final int DIGEST_CHARS = 32;
 
   private final Hasher hasher = Hashing.sha256().newHasher();
+  private final Set<String> expiring = new TreeSet<>();
   private int differences;
 
   private DifferenceDigest() {}
 
-  /** Empty if no property differs. */
-  public static String of(Application before, Application after, List<String> profiles) {
+  public static Difference of(State before, State after, List<String> profiles) {
     DifferenceDigest digest = new DifferenceDigest();
     for (Dialect dialect : Dialect.values()) {
       digest.add(dialect.toString());
@@ -36,9 +39,8 @@ public final class DifferenceDigest {
                   digest.addAll(
                       Side.of(before, dialect, profiles), Side.of(after, dialect, profiles)));
     }
-    return digest.differences == 0
-        ? ""
-        : digest.hasher.hash().toString().substring(0, DIGEST_CHARS);
+    String hash = digest.hasher.hash().toString().substring(0, DIGEST_CHARS);
+    return new Difference(digest.differences == 0 ? "" : hash, digest.expiring);
   }
 
   /** Returns how many properties differ. */
@@ -47,15 +49,14 @@ public final class DifferenceDigest {
     names.addAll(after.config.names());
     int count = 0;
     for (String name : names) {
-      List<String> from = before.valueOf(name);
-      List<String> to = after.valueOf(name);
+      Optional<Value> from = before.valueOf(name);
+      Optional<Value> to = after.valueOf(name);
       if (!from.equals(to)) {
         count++;
         add(name);
-        for (List<String> side : List.of(from, to)) {
-          hasher.putInt(side.size());
-          side.forEach(this::add);
-        }
+        add(from);
+        add(to);
+        to.filter(Value::leased).ifPresent(any -> expiring.add(name));
       }
     }
     return count;
@@ -66,28 +67,52 @@ public final class DifferenceDigest {
     hasher.putInt(text.length()).putUnencodedChars(text);
   }
 
-  private record Side(EffectiveConfig config, Function<String, Expansion.Result> expansion) {
-    static Side of(Application stored, Dialect dialect, List<String> profiles) {
-      EffectiveConfig config = stored.readAs(dialect, true).resolve(dialect.inEffect(profiles));
-      return new Side(config, Expansion.partial(config, Optional.empty(), name -> false));
+  private void add(Optional<Value> side) {
+    hasher.putBoolean(side.isPresent());
+    side.ifPresent(
+        value -> {
+          add(value.raw);
+          add(value.expanded.orElse(""));
+          hasher.putBoolean(value.expanded.isPresent()).putBoolean(value.leased);
+        });
+  }
+
+  /**
+   * The value of a property.
+   *
+   * @param expanded empty if it is circular
+   * @param leased whether its key has a lease, or that of a property to which it refers
+   */
+  private record Value(String raw, Optional<String> expanded, boolean leased) {}
+
+  private record Side(
+      EffectiveConfig config,
+      Predicate<String> leased,
+      Function<String, Expansion.Result> expansion) {
+    static Side of(State stored, Dialect dialect, List<String> profiles) {
+      EffectiveConfig config =
+          stored.keys().readAs(dialect, true).resolve(dialect.inEffect(profiles));
+      Predicate<String> leased =
+          name ->
+              !stored.leased().isEmpty()
+                  && (dialect == Dialect.SPRING ? config.placeholder(name) : config.winner(name))
+                      .filter(claim -> stored.leased().contains(claim.property().key()))
+                      .isPresent();
+      // An expansion tells whether it has used a marked property, which is a secret in a plan.
+      return new Side(config, leased, Expansion.partial(config, Optional.empty(), leased));
     }
 
-    /** Nothing for an absent property; otherwise its value, and that expanded unless circular. */
-    List<String> valueOf(String name) {
-      return config
-          .listed(name)
-          .map(claim -> claim.property().value())
-          .map(this::withExpansion)
-          .orElse(List.of());
+    Optional<Value> valueOf(String name) {
+      return config.listed(name).map(claim -> valueOf(claim.property().value(), leased.test(name)));
     }
 
-    private List<String> withExpansion(String raw) {
+    private Value valueOf(String raw, boolean ownLease) {
       if (raw.indexOf('$') < 0) {
-        return List.of(raw, raw);
+        return new Value(raw, Optional.of(raw), ownLease);
       }
       return expansion.apply(raw) instanceof Expansion.Text text
-          ? List.of(raw, text.value())
-          : List.of(raw);
+          ? new Value(raw, Optional.of(text.value()), ownLease || text.secret())
+          : new Value(raw, Optional.empty(), ownLease);
     }
   }
 }

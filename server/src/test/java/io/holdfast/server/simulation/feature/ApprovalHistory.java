@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 /** Checks every revision of a run against what the approvers saw. */
 final class ApprovalHistory {
   static final String AS_APPROVED = "an instance gets a draft only with its approved effect";
+  static final String ONLY_DRAFTS =
+      "no direct write changes what prod inherits from the base layer";
   static final String STAYS_VALID = "a change of something else leaves an approval valid";
 
   /** A draft, and what became of it. */
@@ -60,6 +62,9 @@ final class ApprovalHistory {
       String value = new String(pair.value(), StandardCharsets.UTF_8);
       if (key.startsWith("config/")) {
         revision.layers.put(key, value);
+        if (pair.leaseId() != 0) {
+          revision.layers.put(key + LayerModel.LEASE, "");
+        }
       } else if (key.startsWith(RolloutKeys.DATA) && key.endsWith("/completed")) {
         revision.completed.add(key.substring(RolloutKeys.DATA.length(), key.lastIndexOf('/')));
       }
@@ -68,12 +73,13 @@ final class ApprovalHistory {
     revisions.add(revision);
   }
 
-  /** Returns how many protected drafts were written. */
-  int check() {
+  /** Returns how many protected drafts were written since the rules were set. */
+  int check(long rulesRevision) {
     int written = 0;
-    for (int index = 1; index < revisions.size(); index++) {
+    for (int index = (int) rulesRevision; index < revisions.size(); index++) {
       Revision before = revisions.get(index - 1);
       Revision now = revisions.get(index);
+      checkDirectWrite(before, now, index + 1);
       for (String id : now.assigned) {
         check(proposals.get(id), now, index + 1);
       }
@@ -84,6 +90,18 @@ final class ApprovalHistory {
     }
     proposals.values().stream().filter(one -> one.endedByOtherChanges).forEach(this::checkEnd);
     return written;
+  }
+
+  private static void checkDirectWrite(Revision before, Revision now, long number) {
+    boolean expiry =
+        Sets.difference(before.layers.keySet(), now.layers.keySet()).stream()
+            .anyMatch(key -> key.endsWith(LayerModel.LEASE));
+    if (!expiry
+        && now.completed.equals(before.completed)
+        && !LayerModel.ownValues(before.layers).equals(LayerModel.ownValues(now.layers))) {
+      throw new SimulationFailure(
+          ONLY_DRAFTS, "at revision %s, %s became %s".formatted(number, before.layers, now.layers));
+    }
   }
 
   /** An instance can be ahead with one of its assignments, so each combination counts. */

@@ -87,6 +87,7 @@ final class ApprovalSimulation implements Cluster.Extension {
   private final List<Proposal> proposals = new ArrayList<>();
   private final Set<Event> events = EnumSet.noneOf(Event.class);
   private int drafts;
+  private long rulesRevision;
   private long leases;
   private String reported = "";
   private boolean stopped;
@@ -141,8 +142,12 @@ final class ApprovalSimulation implements Cluster.Extension {
             ? List.of(LayerModel.PROD, LayerModel.SHARED_PROD)
             : List.of(LayerModel.PROD);
     for (String prefix : prefixes) {
-      rules.insist(
-          member -> rollouts(member).changeRule(rules.as("root"), prefix, Optional.of("")));
+      rulesRevision =
+          rules
+              .insist(
+                  member -> rollouts(member).changeRule(rules.as("root"), prefix, Optional.of("")))
+              .header()
+              .revision();
     }
   }
 
@@ -193,7 +198,19 @@ final class ApprovalSimulation implements Cluster.Extension {
 
   private void edit(long leaseId) {
     String layer = any(LayerModel.BASE, LayerModel.SHARED, LayerModel.SHARED_PROD, LayerModel.DEV);
-    Command.Txn write = anyWrite(layer, leaseId);
+    edit(layer, anyWrite(layer, leaseId));
+  }
+
+  private void editBaseOf(String drafted) {
+    Key key = Key.of(LayerModel.BASE + drafted.substring(drafted.lastIndexOf('/') + 1));
+    if (!drafted.endsWith(".properties") && random.nextBoolean()) {
+      edit(
+          LayerModel.BASE,
+          new Command.Txn(List.of(), List.of(Command.Put.of(key, bytes("9"))), List.of()));
+    }
+  }
+
+  private void edit(String layer, Command.Txn write) {
     boolean nearRule =
         layer.equals(LayerModel.BASE) || (protectsShared && !layer.equals(LayerModel.DEV));
     requests.send(
@@ -268,6 +285,7 @@ final class ApprovalSimulation implements Cluster.Extension {
   private void start(Proposal draft) {
     within(5, this::edit);
     within(30, this::edit);
+    draft.changes.keySet().forEach(key -> within(30, () -> editBaseOf(key)));
     List<Stage> stages = random.nextInt(3) == 0 ? List.of() : Stage.parse("100%", 2_000);
     requests.send(
         member -> rollouts(member).start(as(Rules.USER), new Name(draft.name, ""), stages, 10_000),
@@ -313,7 +331,7 @@ final class ApprovalSimulation implements Cluster.Extension {
       long wanted = revision;
       history.add(rules.insist(member -> range(member, KeyRange.all(), wanted)).body().keyValues());
     }
-    if (history.check() > 0) {
+    if (history.check(rulesRevision) > 0) {
       events.add(Event.PROTECTED_DRAFT_WRITTEN);
     }
     if (rules.insist(member -> rollouts(member).list(as("root"), "", false)).body().stream()

@@ -1,5 +1,6 @@
 package io.holdfast.server.simulation.feature;
 
+import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ final class LayerModel {
 
   /** The strongest first. */
   static final List<String> LAYERS = List.of(PROD, BASE, SHARED_PROD, SHARED);
+
+  /** A key with this ending stands for the lease of the key without it. */
+  static final String LEASE = "#lease";
 
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
   private static final String DOCUMENT = "application.properties";
@@ -58,6 +62,10 @@ final class LayerModel {
   static Map<String, String> with(Map<String, String> keys, Map<String, Optional<String>> changes) {
     Map<String, String> next = new HashMap<>(keys);
     changes.forEach((key, value) -> next.compute(key, (same, former) -> value.orElse(null)));
+    changes.forEach(
+        (key, value) ->
+            next.computeIfPresent(
+                key + LEASE, (same, lease) -> value.map(any -> lease).orElse(null)));
     return next;
   }
 
@@ -81,18 +89,41 @@ final class LayerModel {
     Map<String, String> properties = new HashMap<>();
     for (String layer : LAYERS) {
       for (String name : NAMES) {
-        properties.computeIfAbsent(name, absent -> keys.get(layer + name));
+        add(properties, name, keys.get(layer + name), keys.containsKey(layer + name + LEASE));
       }
+      boolean leased = keys.containsKey(layer + DOCUMENT + LEASE);
       keys.getOrDefault(layer + DOCUMENT, "")
           .lines()
-          .forEach(line -> properties.putIfAbsent(line.substring(0, 1), line.substring(2)));
+          .forEach(line -> add(properties, line.substring(0, 1), line.substring(2), leased));
     }
     return properties;
   }
 
+  private static void add(Map<String, String> properties, String name, String raw, boolean leased) {
+    if (raw != null && properties.putIfAbsent(name, raw) == null && leased) {
+      properties.put(name + LEASE, "");
+    }
+  }
+
+  /** The values as they are written, without the shared layers, which have no rule for shop. */
+  static Map<String, String> ownValues(Map<String, String> keys) {
+    return Maps.filterKeys(
+        resolve(Maps.filterKeys(keys, key -> key.startsWith("config/shop"))), NAMES::contains);
+  }
+
   private static String describe(Map<String, String> properties, String name) {
     String raw = properties.get(name);
-    return raw == null ? "absent" : raw + " [" + expand(properties, raw) + "]";
+    return raw == null
+        ? "absent"
+        : raw + " [" + expand(properties, raw) + "]" + (isLeased(properties, name) ? LEASE : "");
+  }
+
+  private static boolean isLeased(Map<String, String> properties, String name) {
+    return properties.containsKey(name + LEASE)
+        || REFERENCE
+            .matcher(properties.getOrDefault(name, ""))
+            .results()
+            .anyMatch(reference -> isLeased(properties, reference.group(1)));
   }
 
   private static String expand(Map<String, String> properties, String raw) {
