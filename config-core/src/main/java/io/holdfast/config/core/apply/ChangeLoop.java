@@ -2,6 +2,7 @@ package io.holdfast.config.core.apply;
 
 import io.holdfast.config.core.status.Outcome;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,12 @@ public final class ChangeLoop {
   /** What the targets had before the current change, and get again if they refuse it. */
   private Snapshots baseline;
 
+  /** What the targets had when {@link #apply} began. Unlike the baseline, it is always valid. */
+  private Snapshots origin;
+
+  /** The rejections of the last commit, until the values that undo it are published. */
+  private List<Rejection> awaitingUndo = List.of();
+
   private boolean needsValidation;
   private boolean needsCommit;
   private volatile boolean committing;
@@ -67,6 +74,7 @@ public final class ChangeLoop {
     committed = first;
     fallback = first;
     baseline = first;
+    origin = first;
   }
 
   /** Notes that the stores have new values. Does not block. */
@@ -99,6 +107,7 @@ public final class ChangeLoop {
 
   private synchronized Snapshots begin() {
     baseline = committed;
+    origin = committed;
     if (!standing.isEmpty()) {
       retry(offered, one -> one.inputs().mayAcceptNow());
     }
@@ -118,23 +127,70 @@ public final class ChangeLoop {
       Snapshots candidate = offered.keeping(held, fallback);
       Round round = new Round(held);
       Runnable publication = adapter.prepare(published, candidate, round);
+      repeatRefusals(candidate, round);
       if (round.isFinal()) {
         // A target may refuse a previous value beside a new one. Then the new one is undone too.
-        round.rejections.replaceAll(
-            one -> one.alsoHolding(one.inputs().changedBetween(baseline, candidate)));
+        holdChangedInputs(candidate, round);
         Set<String> undone = unitsOf(round.rejections);
         undone.removeAll(held);
         fallback = fallback.keeping(undone, baseline);
       }
+      boolean settled = round.isFinal() && !returnToOrigin(candidate, round);
       standing.addAll(round.rejections);
-      if (round.isFinal()) {
+      if (settled) {
         publication.run();
+        awaitingUndo = List.of();
         published = candidate;
         fallback = candidate;
         needsValidation = false;
         needsCommit = true;
       }
     }
+  }
+
+  private void holdChangedInputs(Snapshots refused, Round round) {
+    round.rejections.replaceAll(
+        one -> one.alsoHolding(one.inputs().changedBetween(baseline, refused)));
+  }
+
+  /**
+   * Restores a commit's rejection that a later write has dropped, if the candidate leaves the
+   * target with the values that it has refused. The adapter sees no change for it, and would not
+   * ask it.
+   */
+  private void repeatRefusals(Snapshots candidate, Round round) {
+    for (Rejection one : awaitingUndo) {
+      if (!standing.contains(one)
+          && Collections.disjoint(one.names(), committed.changedIn(candidate))
+          && one.inputs().changedBetween(committed, candidate).isEmpty()) {
+        round.reject(one);
+      }
+    }
+  }
+
+  /**
+   * The last resort for targets that refuse the values to which they would fall back: gives all
+   * their inputs the values of the origin.
+   *
+   * @return whether that changes a value, so that another round must follow
+   */
+  private boolean returnToOrigin(Snapshots refused, Round round) {
+    if (round.rejections.isEmpty()) {
+      return false;
+    }
+    List<Rejection> widened =
+        round.rejections.stream()
+            .map(one -> one.alsoHolding(one.inputs().changedBetween(origin, refused)))
+            .toList();
+    Set<String> units = unitsOf(widened);
+    if (refused.changedIn(refused.keeping(units, origin)).isEmpty()) {
+      return false;
+    }
+    round.rejections.clear();
+    round.rejections.addAll(widened);
+    baseline = baseline.keeping(units, origin);
+    fallback = fallback.keeping(units, origin);
+    return true;
   }
 
   /** Drops the rejections whose inputs change, also because another rejection is dropped. */
@@ -174,6 +230,7 @@ public final class ChangeLoop {
     private Snapshots stored;
     private List<Rejection> rejected;
     private Round round;
+    private boolean followsRefusal;
 
     void run() {
       try {
@@ -190,6 +247,7 @@ public final class ChangeLoop {
 
     private void start() {
       synchronized (ChangeLoop.this) {
+        followsRefusal = !awaitingUndo.isEmpty();
         publishWhatIsValid();
         stored = offered;
         rejected = new ArrayList<>(standing);
@@ -207,12 +265,26 @@ public final class ChangeLoop {
     }
 
     boolean mustBeUndone() {
-      if (round.isFinal()) {
-        return false;
-      }
       synchronized (ChangeLoop.this) {
+        if (followsRefusal) {
+          // The adapter names what has changed since the last commit, which was itself refused.
+          holdChangedInputs(committed, round);
+          if (!round.isFinal() && round.rejections.stream().anyMatch(this::refusesBaseline)) {
+            returnToOrigin(committed, round);
+          }
+        }
+        if (round.isFinal() && !returnToOrigin(committed, round)) {
+          return false;
+        }
+        awaitingUndo = List.copyOf(round.rejections);
         Set<String> refused = unitsOf(round.rejections);
-        standing.addAll(round.rejections);
+        // A target whose inputs the second thread has changed meanwhile is asked again.
+        round.rejections.stream()
+            .filter(
+                one ->
+                    published == committed
+                        || one.inputs().changedBetween(committed, published).isEmpty())
+            .forEach(standing::add);
         fallback = fallback.keeping(refused, baseline);
         if (latest.get() != stored) {
           baseline = committed.keeping(refused, baseline);
@@ -222,6 +294,10 @@ public final class ChangeLoop {
         needsValidation = true;
         return true;
       }
+    }
+
+    private boolean refusesBaseline(Rejection rejection) {
+      return committed.changedIn(baseline).stream().noneMatch(rejection::holds);
     }
 
     Result conclude(Snapshots before) {
