@@ -69,7 +69,7 @@ class FillingDiskTest {
   @EnumSource
   void asManyBackupsAsFitAreKept(Volume where) throws Exception {
     volume = where;
-    long seed = Long.getLong("holdfast.seed", 1) * 31 + where.ordinal();
+    long seed = Long.getLong("holdfast.seed", 1) * 31 + List.of(Volume.values()).indexOf(where);
     Random random = new Random(seed);
     int refused = 0;
     int replaced = 0;
