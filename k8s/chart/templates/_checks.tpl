@@ -25,18 +25,26 @@ Helm has yet to create the namespace. */ -}}
 {{- end }}
 {{- end -}}
 
+{{- /* Takes a list of the root context and a path. Empty if a persistent volume has it. The image's working directory is on the
+member's volume. */ -}}
+{{- define "holdfast.isEphemeral" -}}
+{{- $path := printf "%s/" (clean (last .)) }}
+{{- $backups := and (include "holdfast.backupClaim" (first .)) (hasPrefix "/var/backups/holdfast/" $path) }}
+{{- if and (isAbs $path) (not (or (hasPrefix "/var/lib/holdfast/" $path) $backups (include "holdfast.onOwnVolume" .))) }}true{{ end }}
+{{- end -}}
+
 {{- /* Refuses values that would lose members, data or backups. _values.tpl checks the names, and has the warnings. */ -}}
 {{- define "holdfast.checkValues" -}}
 {{- $flags := include "holdfast.flags" . | fromJson }}
 {{- $archive := get $flags "archive" }}
-{{- $data := get $flags "data-dir" }}
 {{- if not (regexMatch "^[0-9]+$" (toString .Values.replicas)) }}
   {{- fail "replicas is empty, which Kubernetes takes for 1: set it to the number of members" }}
 {{- end }}
 {{- if include "holdfast.production" . }}
-  {{- /* The image's working directory is on the member's volume. */}}
-  {{- if and (isAbs $data) (not (hasPrefix "/var/lib/holdfast/" (printf "%s/" (clean $data)))) (not (include "holdfast.onOwnVolume" (list . $data))) }}
-    {{- fail "flags.data-dir would be lost with the pod: use a directory under /var/lib/holdfast, or remove it" }}
+  {{- range $flag := list "data-dir" "wal-dir" }}
+    {{- if include "holdfast.isEphemeral" (list $ (get $flags $flag)) }}
+      {{- fail (printf "flags.%s would be lost with the pod: use a directory under /var/lib/holdfast, or remove it" $flag) }}
+    {{- end }}
   {{- end }}
   {{- if not (or (hasPrefix "s3:" (lower $archive)) (include "holdfast.backupClaim" .) (include "holdfast.onOwnVolume" (list . $archive))) }}
     {{- fail "flags.archive would be lost with the members' volumes: use s3://BUCKET/PREFIX or a persistent volume in extraVolumes, or remove it and set backups.className" }}

@@ -57,6 +57,9 @@ would lack protection that the value asks for. */ -}}
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if eq $path "restore." }}
+  {{- fail (printf "unknown value restore.%s, so the restore would not be the intended one: remove it, or use %s" $name (get $known $path | join ", ")) }}
+{{- end }}
 {{- if and (hasKey $enabled $path) (not (get $enabled $path)) }}
   {{- fail (printf "unknown value %s%s, so the cluster would lack its protection: remove it, or use %s" $path $name (get $known $path | join ", ")) }}
 {{- end }}
@@ -106,6 +109,11 @@ clusterState must be new or existing, or the members will not start
 {{- range $flag, $_ := $flags }}
   {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $flag) }}
 flags.{{ $flag }} will keep the members from starting: write the name in lower case, without leading dashes
+  {{- end }}
+{{- end }}
+{{- range $flag := list "data-dir" "wal-dir" "backup-dir" "archive" }}
+  {{- if include "holdfast.isEphemeral" (list $ (get $flags $flag)) }}
+flags.{{ $flag }} is not on a persistent volume, so its files are lost with the pod
   {{- end }}
 {{- end }}
 {{- $login := or (get $flags "archive-s3-credentials-file") (get $flags "archive-s3-web-identity-token-file") }}

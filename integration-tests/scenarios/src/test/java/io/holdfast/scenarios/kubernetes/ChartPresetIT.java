@@ -156,6 +156,9 @@ class ChartPresetIT {
     assertRefused("auth.enabled=true", "would lack its protection");
     assertRefused("replicas=null", "replicas is empty");
     assertRefused(PRESET + ",flags.data-dir=/tmp/data", "flags.data-dir would be lost");
+    assertRefused(PRESET + ",flags.wal-dir=/tmp/wal", "flags.wal-dir would be lost");
+    assertHas(render("flags.data-dir=/tmp/data"), "WARNING: flags.data-dir is not on a persistent");
+    assertRefused(PRESET + ",restore.option=--to-revision=5", "unknown value restore.option");
     String own =
         PRESET
             + ",flags.archive=/b/a,extraVolumeMounts[0].name=b,extraVolumeMounts[0].mountPath=/b,"
