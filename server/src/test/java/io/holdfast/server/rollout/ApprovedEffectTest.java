@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan.Options;
@@ -216,6 +218,10 @@ class ApprovedEffectTest {
         editor
             .txn(new TxnRequest(List.of(Compare.missing(seed.key())), List.of(seed), List.of()))
             .succeeded());
+    RangeRequest future = RangeRequest.of(KeyRange.single(seed.key())).atRevision(1L << 40);
+    assertRefused(
+        "future revision",
+        () -> editor.txn(new TxnRequest(List.of(), List.of(seed, future), List.of())));
     assertRefused("lease not found", () -> editor.put(seed.withLease(1234)));
     String preview =
         previews().preview(List.of(changes("shop/limit=9")), Preview.Options.DEFAULT).toString();
@@ -232,8 +238,14 @@ class ApprovedEffectTest {
     try (Lease lease = editor.lease(Duration.ofHours(1), (reason, deadline) -> {})) {
       editor.put(PutRequest.of(root + leased, "50").withLease(lease.id()));
       assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
-      String preview = previews().ofDraft(name, Options.DEFAULT).toString();
-      assertTrue(preview.contains("depends on a key with a lease"), preview);
+      String plan = bob.plan(name, Options.DEFAULT).toString();
+      assertTrue(plan.contains("depends on a key with a lease"), plan);
+
+      bob.approve(name, "");
+      write("application/a.properties=other=1");
+      assertFalse(status().draft().needsApproval());
+      write("application/a.properties=limit=999999;host=999999");
+      assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
     }
   }
 

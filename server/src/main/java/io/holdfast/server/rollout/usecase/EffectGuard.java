@@ -216,11 +216,7 @@ final class EffectGuard implements WriteCheck {
         return anyBranch;
       }
       ChosenBranches chosen = ChosenBranches.of(write, reader.view());
-      for (Operation one : chosen.write().success()) {
-        if (one instanceof Command.Put put && put.leaseId() != 0 && !lessor.exists(put.leaseId())) {
-          throw EtcdError.LEASE_NOT_FOUND.asException();
-        }
-      }
+      chosen.write().success().forEach(one -> requireApplicable(one, reader.revision()));
       return decide(reader, chosen.write(), chosen.read());
     }
 
@@ -247,6 +243,19 @@ final class EffectGuard implements WriteCheck {
       return new Decision(Optional.empty(), steps.nothing(reader, null), read);
     }
 
+    /** Refuses now what would be refused when it is applied, after the rollback. */
+    private void requireApplicable(Operation one, long revision) {
+      if (one instanceof Command.Put put && put.leaseId() != 0 && !lessor.exists(put.leaseId())) {
+        throw EtcdError.LEASE_NOT_FOUND.asException();
+      }
+      long wanted = one instanceof Operation.Range read ? read.query().revision() : 0;
+      if (wanted > revision) {
+        throw EtcdError.FUTURE_REVISION.asException();
+      } else if (wanted > 0 && wanted < steps.member().store().compactRevision()) {
+        throw EtcdError.COMPACTED.asException();
+      }
+    }
+
     /** It names no key of another application. */
     private String reason(Rollout rollout, Operation assumed) {
       List<Key> keys =
@@ -261,7 +270,7 @@ final class EffectGuard implements WriteCheck {
               : "a write" + steps.permissions(request.caller()).by();
       return cause
           + (keys.isEmpty() ? " in another application" : " on " + Texts.keys(keys))
-          + " has altered its effect, so it needs a new approval";
+          + " would have altered its approved effect";
     }
 
     /** The write that completes a rollout also replaces its record. */

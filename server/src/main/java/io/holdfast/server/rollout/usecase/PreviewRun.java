@@ -23,7 +23,6 @@ import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -180,14 +179,6 @@ final class PreviewRun {
     boolean outdated = approval.isOutdated(draft);
     if (outdated) {
       preview.add(new Finding(Kind.OTHER, false, "", "", approval.whyOutdated(draft)));
-    }
-    Set<String> expiring = approval.effects().effectFor(permissions, draft, approval).expiring();
-    if (!expiring.isEmpty()) {
-      String cause =
-          "the new value of "
-              + Texts.keys(expiring.stream().map(Key::of).toList())
-              + " depends on a key with a lease, and changes without approval when that ends";
-      preview.add(new Finding(Kind.OTHER, false, "", "", cause));
     }
     if (outdated || approval.lacksApprover(permissions.auth(), draft)) {
       steps.gate().report(who, approval.rules(), true, preview);

@@ -19,6 +19,7 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
+import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Names;
@@ -31,6 +32,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases.Overlay;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -181,26 +183,35 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   /**
-   * A client reads the ID and the plan in two requests, so the plan says if the ID in its request
-   * stands for another effect.
+   * Adds what an approver must know. A client reads the ID and the plan in two requests, so the
+   * plan says if the ID in its request stands for another effect.
    */
   Plan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
     Plan plan = plan(rollout, plans, options);
-    Optional<String> given = name.reviewedId(rollout);
-    if (!rollout.canStart() || given.isEmpty()) {
+    if (!rollout.canStart()) {
       return plan;
     }
     Approval approval = approvalOf(reader.changes(rollout.draft()));
-    if (!review(rollout, approval).needsApproval() || !mayApprove(rollout, approval)) {
-      return plan;
+    List<String> notes = new ArrayList<>();
+    Set<String> expiring = approval.effects().effectFor(permissions, rollout, approval).expiring();
+    if (!expiring.isEmpty()) {
+      notes.add(
+          "the new value of "
+              + Texts.keys(expiring.stream().map(Key::of).toList())
+              + " depends on a key with a lease; when that ends, another stored value takes effect without approval");
     }
-    String current = approval.effects().reviewId(rollout, approval, permissions);
-    return current.equals(given.get())
-        ? plan
-        : plan.withNotes(
-            List.of(
-                "other changes have altered the effect; to approve this plan, use the ID "
-                    + current));
+    name.reviewedId(rollout)
+        .filter(given -> mayApprove(rollout, approval) && review(rollout, approval).needsApproval())
+        .flatMap(
+            given ->
+                Optional.of(approval.effects().reviewId(rollout, approval, permissions))
+                    .filter(current -> !current.equals(given)))
+        .ifPresent(
+            current ->
+                notes.add(
+                    "other changes have altered the effect; to approve this plan, use the ID "
+                        + current));
+    return plan.withNotes(notes);
   }
 
   /** A completed rollout is compared with the revision before the one that wrote it. */

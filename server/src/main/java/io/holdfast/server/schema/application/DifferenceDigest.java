@@ -3,17 +3,25 @@ package io.holdfast.server.schema.application;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.usecase.EffectModel.Difference;
 import io.holdfast.server.member.usecase.EffectModel.State;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A digest of what a plan would list for one list of profiles. It depends on the stored keys alone:
@@ -47,6 +55,7 @@ public final class DifferenceDigest {
   private int addAll(Side before, Side after) {
     SortedSet<String> names = new TreeSet<>(before.config.names());
     names.addAll(after.config.names());
+    List<String> leased = new ArrayList<>();
     int count = 0;
     for (String name : names) {
       Optional<Value> from = before.valueOf(name);
@@ -56,10 +65,43 @@ public final class DifferenceDigest {
         add(name);
         add(from);
         add(to);
-        to.filter(Value::leased).ifPresent(any -> expiring.add(name));
+        to.filter(Value::leased).ifPresent(any -> leased.add(name));
       }
     }
+    if (!leased.isEmpty()) {
+      expiring.addAll(leased);
+      addSuccessors(after, leased);
+    }
     return count;
+  }
+
+  /** Adds the hidden values that take over when leases end, and all to which those refer. */
+  private void addSuccessors(Side side, List<String> names) {
+    Dialect dialect = side.config.dialect();
+    Map<String, List<StoredClaim>> byRoot =
+        side.config.claims().stream()
+            .collect(Collectors.groupingBy(one -> dialect.root(one.name())));
+    Set<String> seen = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(names);
+    while (!open.isEmpty()) {
+      String root = dialect.root(open.remove());
+      if (!seen.add(root)) {
+        continue;
+      }
+      Dependencies references = new Dependencies();
+      for (StoredClaim claim :
+          byRoot.getOrDefault(root, List.of()).stream()
+              .sorted(StoredClaim.STRONGEST_FIRST)
+              .toList()) {
+        add(claim.name());
+        add(claim.property().value());
+        hasher.putBoolean(side.leasedKeys.contains(claim.property().key()));
+        references.scan(claim.property().value());
+      }
+      Set<String> next = new TreeSet<>(references.referenced().orElse(byRoot.keySet()));
+      next.forEach(name -> WorkMeter.spend(name.length()));
+      open.addAll(next);
+    }
   }
 
   private void add(String text) {
@@ -87,6 +129,7 @@ public final class DifferenceDigest {
 
   private record Side(
       EffectiveConfig config,
+      Set<String> leasedKeys,
       Predicate<String> leased,
       Function<String, Expansion.Result> expansion) {
     static Side of(State stored, Dialect dialect, List<String> profiles) {
@@ -99,7 +142,8 @@ public final class DifferenceDigest {
                       .filter(claim -> stored.leased().contains(claim.property().key()))
                       .isPresent();
       // An expansion tells whether it has used a marked property, which is a secret in a plan.
-      return new Side(config, leased, Expansion.partial(config, Optional.empty(), leased));
+      return new Side(
+          config, stored.leased(), leased, Expansion.partial(config, Optional.empty(), leased));
     }
 
     Optional<Value> valueOf(String name) {

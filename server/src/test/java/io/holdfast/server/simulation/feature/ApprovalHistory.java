@@ -135,7 +135,8 @@ final class ApprovalHistory {
       Map<String, String> others = Maps.filterKeys(layers, key -> !shared || !isOfShop(key));
       effects.add(List.of(effectAt(number, draft), LayerModel.effect(others, draft.changes)));
     }
-    if (effects.size() == 1) {
+    // With a lease, the values behind it count too.
+    if (effects.size() == 1 && !effects.toString().contains(LayerModel.LEASE)) {
       throw new SimulationFailure(STAYS_VALID, draft.name + " " + draft.changes);
     }
   }

@@ -337,7 +337,7 @@ final class ApprovalSimulation implements Cluster.Extension {
     if (rules.insist(member -> rollouts(member).list(as("root"), "", false)).body().stream()
         .map(RolloutUseCases.Status::rollout)
         .map(Rollout::reason)
-        .anyMatch(reason -> reason.contains("altered its effect"))) {
+        .anyMatch(reason -> reason.contains("altered its approved effect"))) {
       events.add(Event.ROLLED_BACK_BY_WRITE);
     }
   }
