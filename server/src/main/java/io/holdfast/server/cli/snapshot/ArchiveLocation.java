@@ -7,7 +7,9 @@ import io.holdfast.server.backupfile.archive.S3Login;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.member.opening.RestoredRevision;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -86,10 +88,11 @@ final class ArchiveLocation {
     return chains;
   }
 
-  /** Of all chains, whichever {@code --chain} selects. */
+  /** Of all chains, whichever {@code --chain} selects, each raised by its age. */
   long highestRevision() throws IOException {
+    Instant now = Instant.now();
     return Chain.allIn(place().open(new RealDisk()), "").stream()
-        .mapToLong(one -> one.end().revision())
+        .mapToLong(one -> RestoredRevision.aged(one.end().revision(), one.end().time(), now))
         .max()
         .orElse(0);
   }

@@ -221,11 +221,12 @@ public final class Restore {
   }
 
   /** Where the history is not the one that was read, or is to grow. */
-  private Result reopened(InitialCluster founding, BackupReader.Contents contents, Path file) {
+  private Result reopened(InitialCluster founding, BackupReader.Contents contents, Path file)
+      throws IOException {
     try (Backend backend = Backend.open(disk, file, BackendOptions.defaults())) {
       MvccStore store = MvccStore.open(backend, MvccOptions.defaults());
       if (plan.revisionBump() > 0) {
-        store.bumpAndCompact(bumped(store.currentRevision()));
+        store.bumpAndCompact(bumped(store.currentRevision(), contents));
         backend.commit(FIRST_INDEX, FIRST_TERM);
         backend.sync();
       }
@@ -274,7 +275,7 @@ public final class Restore {
     return new Lessor(backend.bucket(Applier.LEASE_BUCKET), LESSOR);
   }
 
-  private long bumped(long revision) {
+  private long bumped(long revision, BackupReader.Contents contents) throws IOException {
     if (plan.revisionBump() > Long.MAX_VALUE / 2 - revision) {
       throw new StartupException(
           "--bump-revision "
@@ -283,11 +284,14 @@ public final class Restore {
               + revision
               + ": use a smaller number");
     }
-    return revision
-        + (plan.byClockBeyond().isPresent()
-            ? RestoredRevision.bump(
-                revision, plan.byClockBeyond().getAsLong(), plan.revisionBump(), Instant.now())
-            : plan.revisionBump());
+    if (plan.byClockBeyond().isEmpty()) {
+      return revision + plan.revisionBump();
+    }
+    Instant now = Instant.now();
+    Instant created = RestoredRevision.timeOf(contents.about(), plan.backup());
+    long known =
+        Math.max(plan.byClockBeyond().getAsLong(), RestoredRevision.aged(revision, created, now));
+    return revision + RestoredRevision.bump(revision, known, plan.revisionBump(), now);
   }
 
   private void writeLog(InitialCluster founding, Path directory) {

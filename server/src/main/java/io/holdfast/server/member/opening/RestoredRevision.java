@@ -1,5 +1,9 @@
 package io.holdfast.server.member.opening;
 
+import io.holdfast.server.backupfile.BackupAbout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -27,6 +31,23 @@ public final class RestoredRevision {
     return Math.max(
         Math.max(0, highestKnown - revision) + leastBump,
         ChronoUnit.MICROS.between(EPOCH, now) - revision);
+  }
+
+  /**
+   * Raises a known revision by the time since it was current, so that a later restore is higher
+   * even while revisions are ahead of the clock. It grows at half the clock's rate, which lets the
+   * clock catch up, and is still faster than a cluster writes.
+   */
+  public static long aged(long revision, Instant then, Instant now) {
+    Instant since = then.isBefore(EPOCH) ? EPOCH : then;
+    return revision + (since.isBefore(now) ? ChronoUnit.MICROS.between(since, now) / 2 : 0);
+  }
+
+  /** The time of a backup. One in etcd's format has only that of its file. */
+  public static Instant timeOf(BackupAbout about, Path file) throws IOException {
+    return about.createdAtMillis() == 0
+        ? Files.getLastModifiedTime(file).toInstant()
+        : Instant.ofEpochMilli(about.createdAtMillis());
   }
 
   /** The latest time at which a restore can have been given this revision. */
