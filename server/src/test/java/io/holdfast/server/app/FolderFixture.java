@@ -5,16 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
+import io.holdfast.server.pem.PemFile;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** Runs commands on the folders of {@code holdfast init}, with directories in place of hosts. */
 final class FolderFixture {
@@ -78,6 +91,31 @@ final class FolderFixture {
     Files.delete(pair.certificate());
     Files.delete(pair.key());
     DevelopmentCa.in(directory.resolve(ca)).issueToMember(pair, "a", List.of("127.0.0.1"), days);
+  }
+
+  /** Signs a certificate again, as a computer would whose clock is ahead. */
+  void postpone(String file, String ca, Duration ahead) throws Exception {
+    Path path = directory.resolve(file);
+    Identity issuer =
+        Identity.read(
+            new KeyFiles(directory.resolve(ca + "/ca.pem"), directory.resolve(ca + "/ca.key")));
+    X509Certificate old = new PemFile("certificate", path).certificates().get(0);
+    X509CertificateHolder holder = new JcaX509CertificateHolder(old);
+    X509v3CertificateBuilder draft =
+        new X509v3CertificateBuilder(
+            holder.getIssuer(),
+            holder.getSerialNumber(),
+            Date.from(Instant.now().plus(ahead)),
+            holder.getNotAfter(),
+            holder.getSubject(),
+            holder.getSubjectPublicKeyInfo());
+    for (ASN1ObjectIdentifier id : holder.getExtensions().getExtensionOIDs()) {
+      draft.addExtension(holder.getExtension(id));
+    }
+    ContentSigner signer = new JcaContentSignerBuilder(old.getSigAlgName()).build(issuer.key());
+    Files.writeString(
+        path,
+        DevelopmentCa.pem(new JcaX509CertificateConverter().getCertificate(draft.build(signer))));
   }
 
   ServerOptions options(String host) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,64 @@ class InstallMemberTest {
     folders.install(0, "cluster/a", "host");
     folders.reissue("cluster/a/peer", "cluster/ca/peer", -1);
     contains(folders.install(1, "cluster/a", "host"), "peer.pem has expired");
+  }
+
+  @Test
+  void aKeyOfAnotherCertificateReplacesNoGoodOne() throws Exception {
+    folders.install(0, "cluster/a", "host");
+    folders.sh(0, "cp cluster/a/peer.key cluster/a/server.key");
+    contains(folders.install(1, "cluster/a", "host"), "server.pem does not match its key");
+    folders.sh(0, "rm cluster/a/server.pem");
+    contains(folders.install(1, "cluster/a", "host"), "server.pem does not match its key");
+
+    // A host without openssl checks nothing.
+    folders.sh(0, "mkdir bin; echo 'exit 127' >bin/openssl; chmod +x bin/openssl");
+    folders.sh(0, "tar -C cluster/a -cf - . | PATH=$PWD/bin:$PATH sh \"$0\" host");
+  }
+
+  @Test
+  void aCertificateFromAnotherCaReplacesNoGoodOne() throws Exception {
+    folders.install(0, "cluster/a", "host");
+    for (String name : List.of("server", "peer")) {
+      folders.reissue("cluster/a/" + name, "foreign", 90);
+      contains(folders.install(1, "cluster/a", "host"), name + ".pem is not signed by");
+      renew("cluster");
+      folders.install(0, "cluster/a", "host");
+    }
+  }
+
+  @Test
+  void anOwnCaWithAnIntermediateIsInstalled() throws Exception {
+    folders.install(0, "cluster/a", "host");
+    folders.sh(
+        0,
+        """
+        printf '[req]\\ndistinguished_name=dn\\n[dn]\\n[ca]\\nbasicConstraints=CA:true\\n' >cnf
+        request() { openssl req -config cnf -newkey rsa:2048 -nodes -subj /CN=$1 -keyout $1.key $2 $3 $4; }
+        sign() { openssl x509 -req -CA $1.pem -CAkey $1.key -set_serial 2 -extfile cnf -extensions ca; }
+        request root -x509 -extensions ca >root.pem
+        request middle | sign root >middle.pem
+        request leaf | sign middle >leaf.pem
+        for name in server peer; do
+          cat leaf.pem middle.pem >cluster/a/$name.pem; cp leaf.key cluster/a/$name.key
+        done
+        """);
+    contains(folders.install(1, "cluster/a", "host"), "peer.pem is not signed by");
+    folders.sh(0, "cp -Rp host other; cat root.pem >>cluster/a/peer-ca.pem");
+    folders.install(0, "cluster/a", "host");
+    folders.sh(0, "cat other/peer-ca.pem middle.pem >cluster/a/peer-ca.pem");
+    folders.install(0, "cluster/a", "other");
+  }
+
+  @Test
+  void aCertificateFromTheFutureIsRefusedUntilItIsRenewed() throws Exception {
+    folders.install(0, "cluster/a", "host");
+    folders.postpone("cluster/a/peer.pem", "cluster/ca/peer", Duration.ofDays(2));
+    contains(folders.install(1, "cluster/a", "host"), "peer.pem is not valid yet");
+    renew("cluster");
+    folders.install(0, "cluster/a", "host");
+    folders.postpone("cluster/a/peer.pem", "cluster/ca/peer", Duration.ofMinutes(5));
+    folders.install(0, "cluster/a", "host");
   }
 
   @Test
