@@ -212,7 +212,7 @@ class ClusterFolderTest {
     }
     Files.move(data, directory.resolve("lost"));
     contains(assertThrows(StartupException.class, () -> start("a")).getMessage(), "has run before");
-    assertEquals(revision + 1_000_000_000, restore(backup));
+    assertTrue(restore(backup) >= revision + 1_000_000_000);
   }
 
   @Test

@@ -47,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +314,107 @@ class RestoredClusterTest {
       seen = revision(member);
       stopAll();
     }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aLaterRestoreIsHigherWhileRevisionsAreAheadOfTheClock() throws Exception {
+    init("a");
+    restore(plainBackup("no users"));
+    copy("a");
+    String backup = save(start("a").get(0));
+    stopAll();
+
+    // First the backup has the highest known revision, and then the folder's record.
+    FolderFixture folders = new FolderFixture(directory);
+    for (int round = 0; round < 2; round++) {
+      folders.sh(0, "rm -rf older; cp -R cluster older");
+      long first = revisionIn(restore(backup));
+      long second = revisionIn(folders.holdfast(0, "older", "cluster restore " + backup));
+      assertTrue(second > first, second + " after " + first);
+    }
+  }
+
+  @Test
+  void aLaterRestoreByClockIsHigherWhileRevisionsAreAheadOfTheClock() throws Exception {
+    init("a");
+    restore(plainBackup("no users"));
+    copy("a");
+    String backup = save(start("a").get(0));
+    stopAll();
+
+    long seen = 0;
+    for (int round = 0; round < 2; round++) {
+      delete(host("a").resolve("data"));
+      run(
+          "snapshot",
+          "restore",
+          backup,
+          "--name=a",
+          "--data-dir=" + host("a").resolve("data"),
+          "--initial-advertise-peer-urls=" + options("a").initialCluster().get("a").get(0),
+          "--bump-revision=1000000000",
+          "--mark-compacted",
+          "--bump-by-clock");
+      long restored = revision(start("a").get(0));
+      stopAll();
+      assertTrue(restored > seen, restored + " after " + seen);
+      seen = restored;
+    }
+  }
+
+  private static long revisionIn(String plan) {
+    return Long.parseLong(plan.replaceAll("(?s).*as revision (\\d+).*", "$1"));
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aCancelledRestoreLeavesTheDataAndTheSettings() throws Exception {
+    FolderFixture folders = new FolderFixture(directory);
+    init("a");
+    folders.install(0, "cluster/a", "host-a");
+    String settings = Files.readString(host("a").resolve("holdfast.yaml"));
+    Member before = start("a").get(0);
+    String backup = save(before);
+    await(encryption(before).change(Caller.CLUSTER, List.of(), List.of(Key.of(""))));
+    stopAll();
+
+    String cancel = "cluster restore --cancel";
+    contains(restore(backup), cancel);
+    contains(folders.install(1, "cluster/a", "host-a"), cancel);
+    contains(refusal(begin("a")), cancel);
+    folders.holdfast(0, "cluster", cancel);
+    folders.install(0, "cluster/a", "host-a");
+
+    assertEquals(settings, Files.readString(host("a").resolve("holdfast.yaml")));
+    assertEquals("", folders.sh(0, "find cluster host-a -name 'restore-*.db'"));
+    Member after = start("a").get(0);
+    assertEquals(before.clusterId(), after.clusterId());
+    assertFalse(encryptsAll(after), "the change since the backup is kept");
+    stopAll();
+    contains(folders.holdfast(1, "cluster", cancel), "no prepared restore");
+
+    run("cluster", "restore", backup, "b=127.0.0.1:" + (PORT + 3), "--directory=" + cluster());
+    contains(folders.holdfast(1, "cluster", cancel), ".removed");
+    folders.sh(0, "rm -r cluster/b; mv cluster/.removed/a cluster");
+    folders.holdfast(0, "cluster", cancel);
+    folders.install(0, "cluster/a", "host-a");
+    assertEquals(before.clusterId(), start("a").get(0).clusterId());
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aSupersededRestoreLeavesTheHost() throws Exception {
+    FolderFixture folders = new FolderFixture(directory);
+    init("a");
+    for (int round = 0; round < 2; round++) {
+      restore(etcdSnapshot());
+      folders.install(0, "cluster/a", "host-a");
+      folders.sh(0, "touch host-a/restore-ours.db");
+    }
+    assertEquals(
+        restoreFile().getFileName() + "\nrestore-ours.db\n",
+        folders.sh(0, "cd host-a; ls restore-*"));
   }
 
   /** Rewrites the pending restore of member a. The last release had no time in its token. */

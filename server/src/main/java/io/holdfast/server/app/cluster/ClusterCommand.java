@@ -203,23 +203,43 @@ public final class ClusterCommand extends Group {
         "Examples:",
         "  holdfast cluster restore backup.db --dry-run    # only verify it",
         "  holdfast cluster restore backup.db",
-        "  holdfast cluster restore backup.db m1.example m2.example m3.example"
+        "  holdfast cluster restore backup.db m1.example m2.example m3.example",
+        "  holdfast cluster restore --cancel"
       })
   int restore(
       @Mixin FolderOptions options,
-      @Parameters(index = "0", paramLabel = "BACKUP", description = "The backup file.") Path backup,
+      @Option(
+              names = "--cancel",
+              description =
+                  "Cancel a prepared restore, so that the members start with the data that they have.")
+          boolean cancel,
+      @Parameters(
+              index = "0",
+              arity = "0..1",
+              paramLabel = "BACKUP",
+              description = "The backup file.")
+          Path backup,
       @Parameters(
               index = "1..*",
               arity = "0..*",
               paramLabel = "MEMBER",
               description = MEMBER + " The default is the folder's members.")
           List<String> members) {
+    if (cancel == (backup != null)) {
+      throw CommandFailure.usage("specify either a BACKUP or --cancel", "");
+    }
     return options.run(
         folder -> {
+          if (cancel) {
+            new FolderRestore(folder).cancel();
+            return "Where you have renamed a data directory, rename it back before the copy.\nStart the members; the deb's install-member starts them.\n"
+                + options.reloadEndpoints();
+          }
           new FolderRestore(folder)
               .prepare(
                   backup, parse(folder, members == null ? List.of() : members), options.isDryRun());
           return "Where a host still has a data directory, rename it before the copy.\nStart all members together; the deb's install-member starts them.\n"
+              + "To keep the present data instead, run: holdfast cluster restore --cancel\n"
               + options.reloadEndpoints();
         });
   }

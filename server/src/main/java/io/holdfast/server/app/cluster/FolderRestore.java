@@ -8,17 +8,28 @@ import io.holdfast.server.input.NamedUrls;
 import io.holdfast.server.member.opening.PreparedRestore;
 import io.holdfast.server.member.opening.RestoredRevision;
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Prepares the folders so that each member restores the same backup at its next start. */
 final class FolderRestore {
   /** A second restore must go beyond the revisions that clients have seen since the first. */
   private static final Path LAST_REVISION = Path.of("admin", "restored-revision");
+
+  /** The time of the last restore, and the settings that it replaced. */
+  private static final Path LAST_RESTORE = Path.of("admin", "last-restore.properties");
+
+  private static final String TOKEN = "initial-cluster-token";
+  private static final String STATE = "initial-cluster-state";
 
   private final ClusterFolder folder;
   private final FolderChange change;
@@ -49,6 +60,14 @@ final class FolderRestore {
             "Stop all members, or applications would see two clusters.");
       }
     }
+    long revision = status.hashKv().hashRevision();
+    Instant now = Instant.now();
+    Instant created = RestoredRevision.timeOf(status.contents().about(), backup);
+    long known =
+        Math.max(
+            RestoredRevision.aged(revision, created, now),
+            RestoredRevision.aged(lastRevision(), lastTime().orElse(now), now));
+    record(now);
     if (wanted.isEmpty()) {
       requireAllFolders();
     } else {
@@ -56,11 +75,8 @@ final class FolderRestore {
     }
     folder.listMembers("new", Set.of());
     certificates.renewExpiring();
-    long revision = status.hashKv().hashRevision();
-    Instant now = Instant.now();
     long restored =
-        revision
-            + RestoredRevision.bump(revision, lastRevision(), RestoredRevision.USUAL_BUMP, now);
+        revision + RestoredRevision.bump(revision, known, RestoredRevision.USUAL_BUMP, now);
     String token = PreparedRestore.newToken(now);
     String file = PreparedRestore.fileName(token);
     for (MemberFolder member : folder.members()) {
@@ -76,13 +92,93 @@ final class FolderRestore {
         change.copy(backup, Path.of(member.name(), file));
       }
       member.set("force-new-cluster", "");
-      member.set("initial-cluster-token", token);
+      member.set(TOKEN, token);
       member.set("initial-restore-file", "${config-dir}/" + file);
       member.set("initial-restore-bump-revision", Long.toString(restored - revision));
     }
     change.write(LAST_REVISION, restored + "\n");
     new BackupProtection(folder, status).plan();
     folder.plan("Let the restore expire in one hour, unless all members have started by then.");
+  }
+
+  /** Takes the restore out of the folders, so that the members start with the data they have. */
+  void cancel() throws IOException {
+    if (!isPrepared()) {
+      throw ClusterFolder.failure(
+          "the folder has no prepared restore", "If a host still has one, copy its folder again.");
+    }
+    Properties last = lastRestore();
+    String before = last.getProperty("members", addresses());
+    if (!before.equals(addresses())) {
+      throw ClusterFolder.failure(
+          "the restore has replaced the members " + before,
+          "Delete the folders that it wrote, move the earlier ones back from "
+              + folder.root().resolve(".removed")
+              + ", and run the command again.");
+    }
+    folder.plan("Cancel the restore, and delete the backup from the members' folders.");
+    boolean running = folder.members().stream().anyMatch(new FolderCertificates(folder)::isRunning);
+    folder.listMembers(running ? "existing" : last.getProperty(STATE, "existing"), Set.of());
+    for (MemberFolder member : folder.members()) {
+      member.set(TOKEN, last.getProperty(TOKEN, member.setting(TOKEN)));
+    }
+    if (last.remove("members") != null) {
+      save(last);
+    }
+  }
+
+  /** A restore that moved all members leaves no trace in the folders that were moved back. */
+  private boolean isPrepared() throws IOException {
+    return hasRestoreFile() || (lastRestore().containsKey("members") && hasEarlierToken());
+  }
+
+  private boolean hasEarlierToken() throws IOException {
+    return folder.members().get(0).setting(TOKEN).equals(lastRestore().getProperty(TOKEN));
+  }
+
+  private boolean hasRestoreFile() {
+    return folder.members().stream()
+        .anyMatch(one -> !one.setting("initial-restore-file").isEmpty());
+  }
+
+  private String addresses() {
+    return folder.members().stream()
+        .map(one -> one.name() + "=" + one.clientUrl().hostAndPort())
+        .collect(Collectors.joining(" "));
+  }
+
+  private void record(Instant now) throws IOException {
+    MemberFolder first = folder.members().get(0);
+    Properties last = new Properties();
+    last.setProperty("time", now.toString());
+    last.setProperty("members", addresses());
+    last.setProperty(TOKEN, first.setting(TOKEN));
+    // Without its backup, an earlier restore's state would let an empty host found an empty
+    // cluster.
+    last.setProperty(STATE, hasRestoreFile() ? "existing" : first.setting(STATE));
+    save(last);
+  }
+
+  private void save(Properties last) throws IOException {
+    StringWriter text = new StringWriter();
+    last.store(text, null);
+    change.write(LAST_RESTORE, text.toString());
+  }
+
+  private Properties lastRestore() throws IOException {
+    Properties last = new Properties();
+    if (change.exists(LAST_RESTORE)) {
+      last.load(new StringReader(change.read(LAST_RESTORE)));
+    }
+    return last;
+  }
+
+  private Optional<Instant> lastTime() throws IOException {
+    try {
+      return Optional.ofNullable(lastRestore().getProperty("time")).map(Instant::parse);
+    } catch (DateTimeParseException e) {
+      throw ClusterFolder.failure(LAST_RESTORE + " has an invalid time", "Delete that file.");
+    }
   }
 
   private BackupStatus verify(Path backup) throws IOException {

@@ -47,7 +47,9 @@ public final class InitialRestore {
                 + ", because the data of the previous cluster is still in "
                 + config.dataDirectory()
                 + config.walDirectory().map(wal -> " and " + wal).orElse("")
-                + ": move it away, and start the member again");
+                + ": move it away, and start the member again. To keep that data instead, run"
+                + " `holdfast cluster restore --cancel` and copy the folders again, or remove"
+                + " --initial-restore-file if you have set it yourself");
       }
       disk.open(done, Disk.Mode.CREATE).close();
       disk.syncDirectory(done.getParent());

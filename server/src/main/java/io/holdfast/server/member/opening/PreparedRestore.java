@@ -227,7 +227,7 @@ public final class PreparedRestore {
             + " cluster replace "
             + config.name()
             + "`, and copy its folder again. If it is the previous cluster, stop its members, and"
-            + " move their data away");
+            + " move their data away. To keep that cluster, run `holdfast cluster restore --cancel`");
   }
 
   private Outcome asConfigured() {
