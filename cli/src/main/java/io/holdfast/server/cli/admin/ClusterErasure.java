@@ -59,7 +59,9 @@ final class ClusterErasure {
                 "erased", erased, "remaining", remaining, "compacted_revision", compactedRevision),
             Optional.empty()));
     options.explain(
-        "Existing backups and WAL archives are unchanged; delete those that have the values.\n");
+        "Existing backups and WAL archives are unchanged; delete those that have the values.\n"
+            + "So are the restore-*.db files of `holdfast cluster restore`: to delete them, run"
+            + " `holdfast cluster renew`, and copy the folders.\n");
     return remaining.isEmpty() ? 0 : ExitCodes.FAILED;
   }
 
