@@ -14,6 +14,8 @@ import io.holdfast.server.ops.WorkTimings;
 import io.holdfast.server.pem.PemFile;
 import io.holdfast.server.tls.TestAuthority;
 import io.holdfast.server.transport.MemberInquiry;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -183,6 +185,57 @@ class RunningFolderTest {
     folders.sh(0, "rm -r cluster/b");
     contains(cluster(0, "cluster", "cluster renew"), "Write the folder b");
     copy();
+  }
+
+  @Test
+  void aRebuildFromTheMiddleOfARotationTrustsNoRetiredCa() throws Exception {
+    start();
+    rotate("trust", "issue");
+    folders.sh(0, "cp -Rp cluster stale");
+    rotate("finish");
+    folders.sh(0, "mv cluster lost; mv stale cluster");
+    export("a");
+    export("b");
+
+    String output = cluster(0, "cluster", REBUILD);
+    copy();
+    folders.sh(
+        0,
+        """
+        cmp lost/admin/ca.pem cluster/admin/ca.pem
+        cmp lost/admin/ca.pem a/client-port-ca.pem
+        cmp lost/b/peer-ca.pem b/peer-ca.pem
+        """);
+    assertFalse(output.contains("rotate-ca finish"), output);
+  }
+
+  @Test
+  void aFolderWithOtherCasIsToldToUseTheLatestCopy() throws Exception {
+    start();
+    folders.holdfast(0, "stale", "init a=127.0.0.1:25490 b=127.0.0.1:25493");
+    contains(folders.holdfast(4, "stale", "cluster rotate-key"), "use the latest copy");
+  }
+
+  @Test
+  void anErasureNamesTheCopiesOfARestoredBackup() throws Exception {
+    start();
+    String[] words = {
+      "defrag",
+      "--erase",
+      "--endpoints=https://127.0.0.1:25490",
+      "--cacert=" + directory.resolve("cluster/admin/ca.pem"),
+      "--user=root",
+      "--password-file=" + directory.resolve("cluster/admin/root-password"),
+      "--dial-timeout=60s",
+      "--timeout=60s"
+    };
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    assertEquals(
+        0,
+        CommandLineRunner.commandLine(words).setOut(out).setErr(out).execute(words),
+        text::toString);
+    contains(text.toString(), "restore-*.db");
   }
 
   @Test

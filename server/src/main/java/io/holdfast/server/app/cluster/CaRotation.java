@@ -5,6 +5,7 @@ import io.holdfast.server.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -135,6 +136,23 @@ final class CaRotation {
 
   private void finish(int days) throws IOException {
     requireInstalled();
+    dropPrevious();
+    // By these, the commands recognize a copy of the folder that still trusts the old CAs.
+    certificates.renewClientPorts(days);
+  }
+
+  /** Completes the last step in a copy of the folder from before it, if a host has had it. */
+  void catchUpWithHosts() throws IOException {
+    if (change.exists(previousCas(Side.PEER)) && certificates.areFromCurrentCa(Side.PEER)) {
+      List<X509Certificate> old = certificates.read(previousCas(Side.PEER));
+      if (certificates.trustFiles(Side.PEER).stream()
+          .anyMatch(file -> Collections.disjoint(certificates.read(file), old))) {
+        dropPrevious();
+      }
+    }
+  }
+
+  private void dropPrevious() throws IOException {
     folder.plan("Stop trusting the old CAs.");
     for (Side side : Side.values()) {
       List<X509Certificate> old = certificates.read(previousCas(side));
@@ -144,8 +162,6 @@ final class CaRotation {
       }
     }
     change.delete(PREVIOUS);
-    // By these, the commands recognize a copy of the folder that still trusts the old CAs.
-    certificates.renewClientPorts(days);
   }
 
   private void requireInstalled() {

@@ -2,6 +2,7 @@ package io.holdfast.server.app.cluster;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.certificate.Generation;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.pem.Identity;
@@ -322,7 +323,7 @@ final class FolderCertificates {
   }
 
   /** A copy of the folder from before a CA rotation must not bring the old CAs back. */
-  void requireKnownCa() {
+  void requireKnownCa(int exitCode) {
     boolean unknown = false;
     for (MemberFolder member : folder.members()) {
       try {
@@ -333,7 +334,8 @@ final class FolderCertificates {
       }
     }
     if (unknown) {
-      throw ClusterFolder.failure(
+      throw new CommandFailure(
+          exitCode,
           "the members present certificates from a CA that this folder does not know",
           "If the CAs were rotated, use the latest copy of the folder, or see `holdfast cluster rebuild --help`. If the members got"
               + " certificates from another CA by mistake, pass that CA as --cacert, or stop them.");

@@ -125,6 +125,18 @@ final class FolderOptions {
    */
   void withCluster(
       ClusterFolder folder, ConnectionOptions connection, Set<String> leaving, ClusterTask task) {
+    try {
+      connect(folder, connection, leaving, task);
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() == ExitCodes.UNREACHED) {
+        new FolderCertificates(folder).requireKnownCa(failure.exitCode());
+      }
+      throw failure;
+    }
+  }
+
+  private void connect(
+      ClusterFolder folder, ConnectionOptions connection, Set<String> leaving, ClusterTask task) {
     if (folder.endpoints(leaving).isEmpty()) {
       throw ClusterFolder.failure(
           "the only member cannot be removed or replaced",
@@ -160,14 +172,14 @@ final class FolderOptions {
    */
   int withClusterIfPossible(ClusterFolder folder, ConnectionOptions connection, ClusterTask task) {
     try {
-      withCluster(folder, connection, Set.of(), task);
+      connect(folder, connection, Set.of(), task);
       return 0;
     } catch (CommandFailure failure) {
       if (failure.exitCode() != ExitCodes.UNREACHED && failure.exitCode() != ExitCodes.REFUSED) {
         throw failure;
       }
       FolderCertificates certificates = new FolderCertificates(folder);
-      certificates.requireKnownCa();
+      certificates.requireKnownCa(ExitCodes.FAILED);
       certificates.requireLatest(Set.of());
       folder.warn(
           "the folder's members and keys were not compared with the cluster: "

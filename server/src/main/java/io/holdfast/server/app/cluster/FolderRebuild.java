@@ -52,6 +52,7 @@ final class FolderRebuild {
       if (!change.exists(ClusterFolder.CLIENT_TRUST)) {
         change.write(ClusterFolder.CLIENT_TRUST, change.read(CaRotation.currentCa(Side.SERVER)));
       }
+      new CaRotation(folder).catchUpWithHosts();
     }
     folder.plan("Collect the members' encryption keys.");
     new FolderKeys(folder).require("the folder", Set.of(), "");
