@@ -4,9 +4,13 @@ import static io.holdfast.server.member.TestCluster.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.app.ServerOptionsReader;
+import io.holdfast.server.app.diagnosis.DataDirectoryChecks;
+import io.holdfast.server.app.flag.FlagValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -46,11 +50,19 @@ class OutdatedDataTest {
       assertTrue(message.contains("holdfast cluster replace m" + outdated), message);
 
       cluster.stopMember(outdated);
+      assertTrue(doctor(data).contains("WRONG data: the member stopped"), doctor(data));
       Files.move(data, directory.resolve("earlier"));
       Files.move(directory.resolve("latest"), data);
+      Files.createFile(data.resolve("member/outdated"));
       cluster.startMember(outdated);
       cluster.awaitJoined();
+      assertFalse(doctor(data).contains("the member stopped"), "a start forgets the last stop");
     }
+  }
+
+  private static String doctor(Path data) {
+    FlagValues flags = FlagValues.of(Map.of("data-dir", data.toString()), Map.of());
+    return new DataDirectoryChecks(ServerOptionsReader.read(flags)).findings().toString();
   }
 
   @Test

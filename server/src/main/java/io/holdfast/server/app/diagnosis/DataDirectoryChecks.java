@@ -6,6 +6,7 @@ import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.disk.EtcdFiles;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.disk.SpacePlan;
+import io.holdfast.server.member.replica.OutdatedData;
 import io.holdfast.server.wal.LogCheck;
 import java.io.File;
 import java.io.IOException;
@@ -144,6 +145,14 @@ public final class DataDirectoryChecks {
     }
     if (Files.exists(data.member().resolve("snap/db.condemned"))) {
       add(Weight.WRONG, "the member has marked its store as corrupt" + REPAIR);
+    }
+    if (Files.exists(options.dataDir().resolve(OutdatedData.MARKER))) {
+      add(
+          Weight.WRONG,
+          "the member stopped because it lacks writes that it has acknowledged, so "
+              + options.dataDir()
+              + " is an earlier copy, or its disk has lost writes: put the latest directory back, or"
+              + " replace the member");
     }
     if (LogCheck.hasSegments(new RealDisk(), data.log()) && !isInUse()) {
       LogCheck.damage(new RealDisk(), data.log())

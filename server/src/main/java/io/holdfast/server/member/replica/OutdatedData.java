@@ -1,12 +1,32 @@
 package io.holdfast.server.member.replica;
 
+import io.holdfast.server.disk.Disk;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.node.port.FatalHandler;
 import io.holdfast.server.raft.RaftInvariantError;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /** Explains the Raft invariants that break when an earlier copy of a data directory is used. */
-record OutdatedData(MemberConfig config, FatalHandler exit) implements FatalHandler {
+public record OutdatedData(MemberConfig config, Disk disk, FatalHandler exit)
+    implements FatalHandler {
+  /** This empty file in the data directory tells {@code doctor} why the member last stopped. */
+  public static final String MARKER = "member/outdated";
+
+  /** Forgets an earlier stop, because under another leader the member may catch up. */
+  static OutdatedData atStart(MemberConfig config, Disk disk, FatalHandler exit) {
+    Path marker = config.dataDirectory().resolve(MARKER);
+    try {
+      if (disk.exists(marker)) {
+        disk.delete(marker);
+      }
+    } catch (IOException e) {
+      throw new StartupException("cannot delete " + marker + " (" + e + "): check the disk", e);
+    }
+    return new OutdatedData(config, disk, exit);
+  }
+
   @Override
   public void fail(Throwable cause) {
     exit.fail(cause instanceof RaftInvariantError broken ? explain(broken) : cause);
@@ -14,11 +34,21 @@ record OutdatedData(MemberConfig config, FatalHandler exit) implements FatalHand
 
   private Throwable explain(RaftInvariantError broken) {
     return switch (broken.invariant()) {
-      case "durability of acknowledged entries" -> new StartupException(ofThisMember(broken));
+      case "durability of acknowledged entries" ->
+          marked(new StartupException(ofThisMember(broken)));
       case "log matching", "state machine safety", "election safety" ->
           new StartupException(ofAMajority(broken));
       default -> broken;
     };
+  }
+
+  private Throwable marked(Throwable failure) {
+    try {
+      disk.open(config.dataDirectory().resolve(MARKER), Disk.Mode.CREATE).close();
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+    return failure;
   }
 
   private String ofThisMember(RaftInvariantError broken) {

@@ -206,7 +206,7 @@ public final class Replica {
             new MeasuredState(applier, config.timings()::backendCommit, damage::found),
             peers,
             environment.clock(),
-            new OutdatedData(config, environment.fatalHandler()),
+            OutdatedData.atStart(config, environment.disk(), environment.fatalHandler()),
             environment.runners()),
         new RaftCore(raftConfig(storage, random), storage.recovered().restored()),
         "holdfast-" + config.name(),
