@@ -6,6 +6,7 @@ import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StatusCode;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MemberConfig;
@@ -57,15 +58,6 @@ final class ApprovalSimulation implements Cluster.Extension {
   private static final long SECONDS = 40;
   private static final long LEASE_SECONDS = 2;
   private static final String STAY_ALLOWED = "writes that no rule covers stay allowed";
-
-  /** What only a fault of the cluster causes. */
-  private static final Set<EtcdError> OUTAGES =
-      EnumSet.of(
-          EtcdError.NO_LEADER,
-          EtcdError.LEADER_CHANGED,
-          EtcdError.SERVER_STOPPED,
-          EtcdError.TIMEOUT,
-          EtcdError.LEASE_NOT_FOUND);
 
   /** What a run must reach now and then. */
   enum Event {
@@ -216,7 +208,7 @@ final class ApprovalSimulation implements Cluster.Extension {
     requests.send(
         member -> member.keyValues().as(rules.as(Rules.USER)).txn(write),
         (response, failure) -> {
-          Optional<EtcdError> refusal = errorOf(failure).filter(one -> !OUTAGES.contains(one));
+          Optional<EtcdError> refusal = errorOf(failure).filter(one -> !isOutage(one));
           if (refusal.filter(one -> !nearRule || one != EtcdError.APPROVAL_REQUIRED).isPresent()) {
             throw new SimulationFailure(STAY_ALLOWED, layer + ": " + failure.getMessage());
           }
@@ -366,6 +358,11 @@ final class ApprovalSimulation implements Cluster.Extension {
     return failure != null && Causes.unwrap(failure) instanceof StoreException refusal
         ? Optional.of(refusal.error())
         : Optional.empty();
+  }
+
+  /** Messages are lost in any run, so a member can lag, and a lease can expire before its put. */
+  private static boolean isOutage(EtcdError error) {
+    return error.code() == StatusCode.UNAVAILABLE || error == EtcdError.LEASE_NOT_FOUND;
   }
 
   private static boolean says(Throwable failure, String text) {
