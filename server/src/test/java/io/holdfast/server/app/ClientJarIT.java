@@ -39,7 +39,7 @@ class ClientJarIT {
   /** The commands that the launcher's client.sh gives the server's class path. */
   private static final Pattern WITH_SERVER_JARS =
       Pattern.compile(
-          ".*\\.app\\.(ServerProcess|DoctorCommand|DebugCommand).*|.*\\.cli\\.(demo|rehearsal)\\..*");
+          ".*\\.app\\.(ServerProcess|DoctorCommand|DebugCommand|cluster\\.).*|.*\\.cli\\.(demo|rehearsal)\\..*");
 
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +(\\S+) +-> (\\S+) +(.*)$");
 
