@@ -1,5 +1,6 @@
 package io.holdfast.server.audit;
 
+import io.holdfast.server.logfile.LogSnapshot.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -24,17 +25,14 @@ final class AuditEnd {
    *
    * @param files the oldest first
    */
-  static AuditEnd of(List<Path> files) throws IOException {
+  static AuditEnd of(List<Part> files) throws IOException {
     AuditEnd end = new AuditEnd();
     for (int place = files.size() - 1; place >= 0 && end.revision == UNKNOWN; place--) {
-      // A pipe or device has no past. A rotated file may have been compressed and renamed by now.
-      if (place < files.size() - 1 || Files.isRegularFile(files.get(place))) {
-        AuditEnd ofFile = new AuditEnd();
-        // A torn line does not count: its entry is replayed.
-        AuditSearch.lines(files.get(place), line -> AuditLine.parse(line).ifPresent(ofFile::pass));
-        end.index = end.index == UNKNOWN ? ofFile.index : end.index;
-        end.revision = ofFile.revision;
-      }
+      AuditEnd ofFile = new AuditEnd();
+      // A torn line does not count: its entry is replayed.
+      AuditSearch.lines(files.get(place), line -> AuditLine.parse(line).ifPresent(ofFile::pass));
+      end.index = end.index == UNKNOWN ? ofFile.index : end.index;
+      end.revision = ofFile.revision;
     }
     return end;
   }

@@ -4,6 +4,7 @@ import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.logfile.LogRotation;
+import io.holdfast.server.logfile.LogSnapshot;
 import io.holdfast.server.logfile.RotatingFile;
 import io.holdfast.server.member.config.AuditOptions;
 import io.holdfast.server.memory.MemoryPlan;
@@ -86,7 +87,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     this.clock = clock;
     this.file =
         new RotatingFile(path, rotation, clock, tidying, line -> LOGGER.log(Level.WARNING, line));
-    this.end = AuditEnd.of(file.all());
+    try (LogSnapshot files = file.snapshot()) {
+      this.end = AuditEnd.of(files.parts());
+    }
     this.writer = daemon(this::write, "holdfast-audit");
     writer.start();
   }
@@ -185,8 +188,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   @Override
   public AuditPage read(AuditQuery query) {
     awaitWritten(false);
-    try {
-      return AuditSearch.find(file.all(), query);
+    try (LogSnapshot files = file.snapshot()) {
+      return AuditSearch.find(files.parts(), query);
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read the audit log", unreadable);
     }
@@ -195,8 +198,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   @Override
   public Map<Long, Author> authors(KeyRange key, long fromRevision, long toRevision) {
     awaitWritten(false);
-    try {
-      return AuditSearch.authors(file.all(), key, fromRevision, toRevision);
+    try (LogSnapshot files = file.snapshot()) {
+      return AuditSearch.authors(files.parts(), key, fromRevision, toRevision);
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read the audit log", unreadable);
     }
@@ -221,9 +224,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     return lost.get();
   }
 
-  /** All files there are, the oldest first. */
-  List<Path> files() throws IOException {
-    return file.all();
+  LogSnapshot files() throws IOException {
+    return file.snapshot();
   }
 
   private void write() {

@@ -1,14 +1,11 @@
 package io.holdfast.server.audit;
 
+import io.holdfast.server.logfile.LogSnapshot.Part;
 import io.holdfast.server.mvcc.KeyRange;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,12 +15,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /** Reads the audit's files. */
 final class AuditSearch {
   private static final Pattern REVISION = Pattern.compile(",\"revision\":(\\d{1,18})");
-  private static final String COMPRESSED = ".gz";
 
   /** A page ends with the record that exceeds this. */
   private static final long PAGE_BYTES_MAX = 2 << 20;
@@ -42,9 +37,9 @@ final class AuditSearch {
   /**
    * @param files the oldest first
    */
-  static AuditPage find(List<Path> files, AuditQuery query) throws IOException {
+  static AuditPage find(List<Part> files, AuditQuery query) throws IOException {
     AuditSearch search = new AuditSearch(query);
-    for (Path file : files) {
+    for (Part file : files) {
       if (!search.more && !search.isOlder(file)) {
         lines(file, line -> AuditLine.parse(line).ifPresent(search::look));
       }
@@ -53,8 +48,8 @@ final class AuditSearch {
   }
 
   /** Nothing was written to it after the time that matters. */
-  private boolean isOlder(Path file) throws IOException {
-    return Files.exists(file) && Files.getLastModifiedTime(file).toMillis() < query.sinceMillis();
+  private boolean isOlder(Part file) {
+    return file.modifiedMillis() < query.sinceMillis();
   }
 
   private void look(AuditRecord record) {
@@ -98,7 +93,7 @@ final class AuditSearch {
    * @param files the oldest first
    */
   static Map<Long, Author> authors(
-      List<Path> files, KeyRange key, long fromRevision, long toRevision) throws IOException {
+      List<Part> files, KeyRange key, long fromRevision, long toRevision) throws IOException {
     Map<Long, Author> users = new HashMap<>();
     for (int i = 0; i < files.size(); i++) {
       boolean endsBefore = i + 1 < files.size() && firstRevision(files.get(i + 1)) <= fromRevision;
@@ -126,7 +121,7 @@ final class AuditSearch {
   }
 
   /** Of a file without any, one that nobody asks for. */
-  private static long firstRevision(Path file) throws IOException {
+  private static long firstRevision(Part file) throws IOException {
     try (BufferedReader lines = reader(file)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         for (String text : AuditLine.split(line)) {
@@ -141,7 +136,7 @@ final class AuditSearch {
   }
 
   /** Gives the text of every record of a file, compressed or not. */
-  static void lines(Path file, Consumer<String> reader) throws IOException {
+  static void lines(Part file, Consumer<String> reader) throws IOException {
     try (BufferedReader lines = reader(file)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         AuditLine.split(line).forEach(reader);
@@ -149,20 +144,7 @@ final class AuditSearch {
     }
   }
 
-  private static BufferedReader reader(Path file) throws IOException {
-    return new BufferedReader(new InputStreamReader(open(file), StandardCharsets.UTF_8));
-  }
-
-  /** What was set aside may be compressed at this moment. */
-  private static InputStream open(Path file) throws IOException {
-    if (file.toString().endsWith(COMPRESSED)) {
-      return new GZIPInputStream(Files.newInputStream(file));
-    }
-    try {
-      return Files.newInputStream(file);
-    } catch (NoSuchFileException gone) {
-      return new GZIPInputStream(
-          Files.newInputStream(file.resolveSibling(file.getFileName() + COMPRESSED)));
-    }
+  private static BufferedReader reader(Part file) throws IOException {
+    return new BufferedReader(new InputStreamReader(file.content().open(), StandardCharsets.UTF_8));
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,7 +38,7 @@ import java.util.zip.GZIPOutputStream;
 public final class RotatingFile extends OutputStream {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS");
-  private static final String COMPRESSED = ".gz";
+  static final String COMPRESSED = ".gz";
   private static final String UNFINISHED = ".part";
 
   private final Path file;
@@ -48,6 +49,10 @@ public final class RotatingFile extends OutputStream {
   private final ZoneId zone;
   private final String stem;
   private final String suffix;
+
+  /** Held while a file is renamed or deleted, and while a snapshot is taken. */
+  private final Object names = new Object();
+
   private FileChannel channel;
   private OutputStream out;
   private long bytes;
@@ -112,8 +117,14 @@ public final class RotatingFile extends OutputStream {
     try {
       sync();
       String time = TIME.format(clock.instant().atZone(zone));
-      Path aside = Files.move(file, file.resolveSibling(stem + time + suffix));
-      PlatformFiles.createFileLike(aside, file);
+      Path compressed = file.resolveSibling(stem + time + suffix + COMPRESSED);
+      synchronized (names) {
+        if (Files.exists(compressed)) {
+          throw new FileAlreadyExistsException(compressed.toString());
+        }
+        Path aside = Files.move(file, file.resolveSibling(stem + time + suffix));
+        PlatformFiles.createFileLike(aside, file);
+      }
       open();
       full.close();
       troubled = false;
@@ -139,7 +150,9 @@ public final class RotatingFile extends OutputStream {
         Backup backup = backups.get(i);
         boolean surplus = rotation.backups() > 0 && i >= rotation.backups();
         if (surplus || backup.time().isBefore(oldest)) {
-          Files.delete(backup.path());
+          synchronized (names) {
+            Files.delete(backup.path());
+          }
         } else if (rotation.compressed() && !backup.path().toString().endsWith(COMPRESSED)) {
           compress(backup.path());
         }
@@ -149,18 +162,19 @@ public final class RotatingFile extends OutputStream {
     }
   }
 
-  /** The file and what was set aside of it, the oldest first. Any thread. */
-  public List<Path> all() throws IOException {
-    List<Path> all = new ArrayList<>();
-    Set<Instant> times = new HashSet<>();
-    for (Backup backup : backups()) {
-      // One that has just been compressed is there twice for a moment.
-      if (times.add(backup.time())) {
-        all.add(0, backup.path());
+  /** The file and its rotated files. Any thread. */
+  public LogSnapshot snapshot() throws IOException {
+    synchronized (names) {
+      List<Path> rotated = new ArrayList<>();
+      Set<Instant> times = new HashSet<>();
+      for (Backup backup : backups()) {
+        // A crash during the compression leaves a file twice.
+        if (times.add(backup.time())) {
+          rotated.add(0, backup.path());
+        }
       }
+      return new LogSnapshot(rotated, file);
     }
-    all.add(file);
-    return all;
   }
 
   /** The newest first. */
@@ -194,18 +208,20 @@ public final class RotatingFile extends OutputStream {
     }
   }
 
-  private static void compress(Path path) throws IOException {
+  private void compress(Path path) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + COMPRESSED + UNFINISHED);
     Files.deleteIfExists(unfinished);
     PlatformFiles.createFileLike(path, unfinished);
     try (OutputStream packed = new GZIPOutputStream(Files.newOutputStream(unfinished))) {
       Files.copy(path, packed);
     }
-    Files.move(
-        unfinished,
-        path.resolveSibling(path.getFileName() + COMPRESSED),
-        StandardCopyOption.REPLACE_EXISTING);
-    Files.delete(path);
+    synchronized (names) {
+      Files.move(
+          unfinished,
+          path.resolveSibling(path.getFileName() + COMPRESSED),
+          StandardCopyOption.REPLACE_EXISTING);
+      Files.delete(path);
+    }
   }
 
   @Override

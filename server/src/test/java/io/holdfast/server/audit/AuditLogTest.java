@@ -9,6 +9,7 @@ import io.holdfast.server.audit.AuditRecord.Deed;
 import io.holdfast.server.audit.AuditRecord.Touched;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.logfile.LogRotation;
+import io.holdfast.server.logfile.LogSnapshot;
 import io.holdfast.server.mvcc.KeyRange;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
 class AuditLogTest {
@@ -100,9 +103,10 @@ class AuditLogTest {
       }
     }
     List<String> lines = new ArrayList<>();
-    try (AuditLog log = AuditLog.open(file, SMALL)) {
-      assertTrue(log.files().size() > 2, () -> "only " + directory.toFile().list().length);
-      for (Path part : log.files()) {
+    try (AuditLog log = AuditLog.open(file, SMALL);
+        LogSnapshot files = log.files()) {
+      assertTrue(files.parts().size() > 2, () -> "only " + directory.toFile().list().length);
+      for (LogSnapshot.Part part : files.parts()) {
         AuditSearch.lines(part, lines::add);
       }
     }
@@ -187,6 +191,34 @@ class AuditLogTest {
       AuditPage refused =
           log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, true, 0, 30));
       assertEquals(List.of("ben"), refused.records().stream().map(AuditRecord::user).toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void aSearchHasNoGapWhileFilesAreRotatedCompressedAndDeleted(int backups) throws Exception {
+    LogRotation rotation = new LogRotation(500, backups, Duration.ZERO, false, true);
+    try (AuditLog log = AuditLog.open(directory.resolve("audit.log"), rotation)) {
+      CompletableFuture<Void> writer =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int index = 1; index <= 300; index++) {
+                  log.note(put(index));
+                  log.sync();
+                }
+              },
+              work -> new Thread(work).start());
+      while (!writer.isDone()) {
+        long written = log.writtenTotal();
+        List<AuditRecord> found =
+            log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, 0, 1_000))
+                .records();
+        if (written > 0 && backups == 0) {
+          assertTrue(found.size() >= written, "found " + found.size() + " of " + written);
+          assertEquals(found.size(), found.get(found.size() - 1).index());
+        }
+      }
+      writer.get();
     }
   }
 
