@@ -68,11 +68,13 @@
     <grpc.version>1.79.0</grpc.version>
     <protobuf.version>4.32.1</protobuf.version>
 
-    <!-- Each test carries its kind as a tag. "mvnw test", the quick lane, leaves these out. -->
+    <!-- Each test carries its kind as a tag. "mvnw test", the quick suite, leaves these out. -->
     <excludedGroups>process,client,soak,thorough,alone,slow</excludedGroups>
     <!-- The modules with long simulations set it to false. -->
     <holdfast.simulations.skip>true</holdfast.simulations.skip>
     <tests.slow>process,client</tests.slow>
+    <!-- .ci/run adds the tags of the platforms whose turn it is not. -->
+    <tests.slow.excluded>soak</tests.slow.excluded>
     <!-- Quarkus adds what it needs. -->
     <argLine/>
     <!-- No test JVM runs long enough to gain from the C2 compiler. Without it the code cache is small by default, and
@@ -83,8 +85,11 @@
     <tests.slow.forks>4</tests.slow.forks>
     <!-- A test that hangs fails after this time. Long runs by hand set more. -->
     <tests.slow.timeout>15m</tests.slow.timeout>
-    <!-- Seconds after which the quick lane counts as hung; "check" has no such limit. -->
+    <!-- Seconds after which the quick suite counts as hung; "check" has no such limit. -->
     <surefire.timeout>1800</surefire.timeout>
+
+    <!-- The quick suite needs none of the Spring tests, and their Kotlin beans compile slowly. -->
+    <spring.tests.compile.phase>prepare-package</spring.tests.compile.phase>
 
     <!-- Parsing every file takes a minute, which "mvnw test" does not wait for. -->
     <format.check.phase>verify</format.check.phase>
@@ -359,11 +364,22 @@
                 <goal>verify</goal>
               </goals>
             </execution>
+            <!-- The tests with the tag "etcd" once more, with etcd as their RealStore. A module adds the goal. -->
+            <execution>
+              <id>etcd</id>
+              <configuration>
+                <groups>etcd</groups>
+                <reportNameSuffix>etcd</reportNameSuffix>
+                <systemPropertyVariables>
+                  <holdfast.flavor>etcd</holdfast.flavor>
+                </systemPropertyVariables>
+              </configuration>
+            </execution>
           </executions>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tests.slow}</groups>
-            <excludedGroups>soak</excludedGroups>
+            <excludedGroups>${tests.slow.excluded}</excludedGroups>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*IT.java</include>
@@ -379,8 +395,10 @@
               <!-- In a thread of its own, for what reads from a process or a socket heeds no interruption. -->
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <jqwik.database>target/jqwik-database</jqwik.database>
+              <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             </systemPropertyVariables>
             <environmentVariables>
+              <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
               <!-- For the members that tests start, hundreds of them: compiling the methods of the training run early
                    would take a third of their CPU time. -->
               <JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTCompileEagerly -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=7</JAVA_OPTS>
@@ -618,6 +636,7 @@
         <!-- A regular expression for names, each with its last folder. -->
         <lint.files>.*</lint.files>
         <format.check.phase>validate</format.check.phase>
+        <spring.tests.compile.phase>test-compile</spring.tests.compile.phase>
       </properties>
       <build>
         <plugins>

@@ -16,8 +16,8 @@
     <!-- Whoever only runs the programs need not wait for the relocated jar. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
     <shaded.package>io.holdfast.config.shaded</shaded.package>
-    <!-- The command of the server that tests run against; empty: etcd, if it is on the path. -->
-    <holdfast.test.server/>
+    <!-- Each fork starts and warms up its own store. -->
+    <tests.slow.forks>3</tests.slow.forks>
   </properties>
 
   <dependencies>
@@ -98,6 +98,12 @@
       <artifactId>holdfast-driver</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-harness</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- A container with portable extensions, as Open Liberty and WildFly have it. -->
@@ -266,10 +272,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>io.quarkus:quarkus-core</classpathDependencyExcludes>
-          <!-- A plain JVM here: nothing of the server's logging is on the class path. -->
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
@@ -290,10 +292,15 @@
           <classpathDependencyExcludes>io.quarkus:quarkus-core</classpathDependencyExcludes>
           <!-- Shading has made the folder of its reduced pom the module's own. -->
           <workingDirectory>${maven.multiModuleProjectDirectory}/config-source</workingDirectory>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>etcd</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -13,8 +13,8 @@
   <name>Holdfast driver in applications</name>
 
   <properties>
-    <!-- The command of the server that tests run against; empty: etcd, if it is on the path. -->
-    <holdfast.test.server/>
+    <!-- Each fork starts and warms up its own store. -->
+    <tests.slow.forks>1</tests.slow.forks>
   </properties>
 
   <dependencies>
@@ -41,9 +41,8 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
+      <artifactId>holdfast-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <!-- A container as Open Liberty and WildFly have it, and the Config of most runtimes. -->
@@ -113,23 +112,17 @@
           </fileSets>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- A plain JVM here: nothing of the server's logging is on the class path. -->
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <!-- The tests with a real store. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
-        </configuration>
+        <executions>
+          <execution>
+            <id>etcd</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

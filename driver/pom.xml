@@ -15,13 +15,10 @@
   <properties>
     <!-- Overrides the release profile: other modules depend on the test jar. -->
     <maven.test.skip>false</maven.test.skip>
-    <!-- The command of the server that tests run against; empty: etcd, if it is on the path. -->
-    <holdfast.test.server/>
     <!-- Whoever only runs the programs need not wait for the relocated jar. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
     <holdfast.driver.relocated.skip>${holdfast.relocated.skip}</holdfast.driver.relocated.skip>
     <!-- They wait for outages and time limits, longer than the tests of other modules. -->
-    <tests.slow.forks>6</tests.slow.forks>
     <tests.quick.forks>4</tests.quick.forks>
   </properties>
 
@@ -71,11 +68,6 @@
       <artifactId>yasson</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -103,8 +95,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- Real servers in processes of their own, for the tests of other modules too, and the
-               driver's tests on a real store, which run once more on Holdfast. -->
+          <!-- Helpers for the tests of other modules. -->
           <execution>
             <id>testing</id>
             <goals>
@@ -113,7 +104,7 @@
             <configuration>
               <includes>
                 <include>io/holdfast/driver/testing/**</include>
-                <include>io/holdfast/driver/**/Real*</include>
+                <include>io/holdfast/driver/packed/NativeImageFiles.class</include>
               </includes>
             </configuration>
           </execution>
@@ -247,21 +238,18 @@
         <configuration>
           <!-- BatchedRenewalsTest waits longest, so it has to start early. -->
           <runOrder>alphabetical</runOrder>
-          <!-- A plain JVM here: nothing of the server's logging is on the class path. -->
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>slow</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
-      <!-- The tests with a real store. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-            <holdfast.driver.packed>${project.build.directory}/${project.build.finalName}-all.jar</holdfast.driver.packed>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -13,10 +13,16 @@
   <name>Holdfast integration tests</name>
   <packaging>pom</packaging>
 
+  <properties>
+    <!-- A release builds the harness, because the tests of some libraries use it. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <modules>
     <module>manual</module>
     <module>demo</module>
     <module>harness</module>
+    <module>driver</module>
     <module>scenarios</module>
     <module>compatibility</module>
     <module>clients</module>

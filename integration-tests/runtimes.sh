@@ -3,13 +3,12 @@
 # leaves out: other servers, as their makers package them, and other versions of Quarkus. Open Liberty, WildFly
 # and Payara also get an EAR, and deployments that fail.
 #
-#   integration-tests/runtimes.sh [--packaged] [liberty] [wildfly] [helidon] [payara] [next]
+#   integration-tests/runtimes.sh [--packaged] [liberty] [wildfly] [helidon] [payara]
 #                                 [quarkus-3.15] [quarkus-3.20] [quarkus-3.27]
 #
 #   --packaged   uses the server that the last build packaged; must come first
-#   next         the one that .ci/turn chooses; quarkus-3.15 takes no turn
 #
-# Without a name all that take turns, some hundred megabytes each. Helidon needs a Java 21 beside the one in use:
+# Without a name all but quarkus-3.15, some hundred megabytes each. Helidon needs a Java 21 beside the one in use:
 # without it Helidon is skipped, and the last line says so.
 set -euo pipefail
 
@@ -26,7 +25,6 @@ for name in "${@:-all}"; do
   case $name in
     liberty | wildfly | helidon | payara | quarkus-3.15 | quarkus-3.20 | quarkus-3.27) names+=("$name") ;;
     all) names=("${all[@]}") ;;
-    next) turn=$(cd "$root" && printf '%s\n' "${all[@]}" | .ci/turn); names+=("$turn") ;;
     *) sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
@@ -44,32 +42,33 @@ verify() {
     -Dit.test="$1" -Dfailsafe.failIfNoSpecifiedTests=false 2>&1 | tee -a "$log"
 }
 
-# Classes that were compiled against one version of Quarkus must not be packaged with another.
-on_quarkus() {
-  local status=0
-  rm -rf "$module/quarkus/target"
-  verify '*Quarkus*IT' "-Druntimes.quarkus.version=$1" || status=$?
-  rm -rf "$module/quarkus/target"
-  return "$status"
-}
-
-on_server() {
-  local profile=("-P$1")
-  rm -rf "${module:?}/target/$1" "$module/target/dependency-maven-plugin-markers"
-  if [ "$1" = helidon ]; then
-    profile=()
-    ./mvnw -B -ntp package -f "$module/helidon"
-  fi
-  verify "*On${1^}IT" -Druntimes.quarkus.skip ${profile[@]+"${profile[@]}"}
-}
-
+# Each Maven run packages everything again, so the servers share one with the first version of Quarkus.
+tests=() options=() versions=()
 for name in "${names[@]}"; do
   case $name in
-    quarkus-3.15) on_quarkus 3.15.3 ;;
-    quarkus-3.20) on_quarkus 3.20.3 ;;
-    quarkus-3.27) on_quarkus 3.27.2 ;;
-    *) on_server "$name" ;;
+    quarkus-3.15) versions+=(3.15.3) ;;
+    quarkus-3.20) versions+=(3.20.3) ;;
+    quarkus-3.27) versions+=(3.27.2) ;;
+    *)
+      rm -rf "${module:?}/target/$name" "$module/target/dependency-maven-plugin-markers"
+      if [ "$name" = helidon ]; then ./mvnw -B -ntp package -f "$module/helidon"; else options+=("-P$name"); fi
+      tests+=("*On${name^}IT")
+      ;;
   esac
+done
+list() { local IFS=,; echo "$*"; }
+
+if [ "${#versions[@]}" = 0 ]; then
+  verify "$(list "${tests[@]}")" -Druntimes.quarkus.skip ${options[@]+"${options[@]}"}
+fi
+for version in ${versions[@]+"${versions[@]}"}; do
+  # Classes that were compiled against one version of Quarkus must not be packaged with another.
+  status=0
+  rm -rf "$module/quarkus/target"
+  verify "$(list '*Quarkus*IT' ${tests[@]+"${tests[@]}"})" "-Druntimes.quarkus.version=$version" ${options[@]+"${options[@]}"} || status=$?
+  rm -rf "$module/quarkus/target"
+  [ "$status" = 0 ] || exit "$status"
+  tests=() options=()
 done
 # Once more at the end, where it is seen.
 grep -o 'SKIPPED: .*' "$log" | sort -u >&2 || true

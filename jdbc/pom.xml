@@ -13,12 +13,12 @@
   <name>Holdfast JDBC driver</name>
 
   <properties>
-    <!-- The command of the server that tests run against; empty: etcd, if it is on the path. -->
-    <holdfast.test.server/>
     <!-- Whoever only runs the programs need not wait for the jar for tools. -->
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
     <!-- The last line of the open-source edition that runs on JDK 17. -->
     <jooq.version>3.19.40</jooq.version>
+    <!-- Each fork starts and warms up its own store. -->
+    <tests.slow.forks>2</tests.slow.forks>
   </properties>
 
   <dependencies>
@@ -35,9 +35,8 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
+      <artifactId>holdfast-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -220,24 +219,22 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- A plain JVM here: nothing of the server's logging is on the class path. -->
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <!-- The tests with a real store, and of the jar for tools. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
+          <systemPropertyVariables>
             <holdfast.jdbc.jar>${project.build.directory}/${project.build.finalName}-all.jar</holdfast.jdbc.jar>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>etcd</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

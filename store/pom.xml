@@ -91,6 +91,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
+            <id>slow</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+          </execution>
+          <execution>
             <id>every-seed</id>
             <goals>
               <goal>test</goal>

@@ -68,14 +68,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>
@@ -88,6 +80,14 @@
         <dependency>
           <groupId>io.holdfast</groupId>
           <artifactId>holdfast-compatibility</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.holdfast</groupId>
+          <artifactId>holdfast-driver-tests</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

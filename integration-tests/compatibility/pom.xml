@@ -51,13 +51,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <holdfast.differential.operations>${holdfast.differential.operations}</holdfast.differential.operations>
             <holdfast.differential.pairs>${holdfast.differential.pairs}</holdfast.differential.pairs>
           </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -101,15 +101,13 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Apart from holdfast.root and HOLDFAST_BUILD, these are the values that the TCK requires. -->
+          <!-- These are the values that the TCK requires. -->
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <mp.tck.prop.dummy>dummy</mp.tck.prop.dummy>
             <customer.hobby>Tennis</customer.hobby>
             <config_ordinal>120</config_ordinal>
           </systemPropertyVariables>
           <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
             <MP_TCK_ENV_DUMMY>dummy</MP_TCK_ENV_DUMMY>
             <my_int_property>45</my_int_property>
             <MY_BOOLEAN_PROPERTY>true</MY_BOOLEAN_PROPERTY>

@@ -13,11 +13,6 @@
   <artifactId>holdfast-demo</artifactId>
   <name>Holdfast demo application</name>
 
-  <properties>
-    <!-- The command of the store that the tests run against; empty: the etcd on the path. -->
-    <holdfast.test.server>${maven.multiModuleProjectDirectory}/holdfast server</holdfast.test.server>
-  </properties>
-
   <dependencies>
     <!-- All that an application needs for live configuration. -->
     <dependency>
@@ -61,9 +56,8 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
+      <artifactId>holdfast-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -98,11 +92,7 @@
         <configuration>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
           </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -77,7 +77,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <holdfast.maven.repository>${settings.localRepository}</holdfast.maven.repository>
           </systemPropertyVariables>
         </configuration>

@@ -132,7 +132,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <holdfast.version>${project.version}</holdfast.version>
           </systemPropertyVariables>
         </configuration>

@@ -219,7 +219,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <holdfast.maven.repository>${settings.localRepository}</holdfast.maven.repository>
             <holdfast.dependency-plugin.version>${dependency-plugin.version}</holdfast.dependency-plugin.version>
           </systemPropertyVariables>

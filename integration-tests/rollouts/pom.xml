@@ -30,13 +30,6 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-harness</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -69,15 +62,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
-            <holdfast.test.server>${maven.multiModuleProjectDirectory}/holdfast server</holdfast.test.server>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

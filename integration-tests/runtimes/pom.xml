@@ -17,8 +17,6 @@
     <liberty.version>26.0.0.3</liberty.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
     <payara.version>6.2025.10</payara.version>
-    <!-- The command of the store that the tests run against; empty: the etcd on the path. -->
-    <holdfast.test.server>${maven.multiModuleProjectDirectory}/holdfast server</holdfast.test.server>
     <!-- Each class runs a store and an application. -->
     <tests.slow.forks>2</tests.slow.forks>
   </properties>
@@ -165,12 +163,6 @@
             <exclude>**/OnHelidonIT.java</exclude>
             <exclude>**/*OnPayaraIT.java</exclude>
           </excludes>
-          <systemPropertyVariables>
-            <holdfast.test.server>${holdfast.test.server}</holdfast.test.server>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

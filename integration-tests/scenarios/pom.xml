@@ -53,23 +53,12 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The driver's own tests against a real store, run here against Holdfast as well. -->
+    <!-- The driver's test helpers. -->
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-driver</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <!-- Where those tests look at what the driver tells of itself. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Parses the responses of the JSON gateway and the REST API. -->
@@ -89,15 +78,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
-            <holdfast.test.server>${maven.multiModuleProjectDirectory}/holdfast server</holdfast.test.server>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -31,9 +31,8 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-driver</artifactId>
+      <artifactId>holdfast-harness</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <!-- Its commands run in the test's JVM. -->
@@ -112,14 +111,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables combine.self="override">
-            <holdfast.test.server>${maven.multiModuleProjectDirectory}/holdfast server</holdfast.test.server>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -170,15 +170,20 @@
     </testResources>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>${spring.tests.compile.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
             <tested.boot>${tested.boot}</tested.boot>
           </systemPropertyVariables>
-          <environmentVariables>
-            <HOLDFAST_BUILD>never</HOLDFAST_BUILD>
-          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

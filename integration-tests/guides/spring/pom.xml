@@ -108,11 +108,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -15,6 +15,8 @@
   <properties>
     <tested.boot>${spring-boot-3.version}</tested.boot>
     <tested.cloud>4.3.3</tested.cloud>
+    <!-- The whole suite runs on Boot 4. -Dtests.slow=process runs it here too. -->
+    <tests.slow>contract</tests.slow>
   </properties>
 
   <dependencies>

@@ -55,6 +55,7 @@
         </configuration>
         <executions>
           <execution>
+            <phase>${spring.tests.compile.phase}</phase>
             <goals>
               <goal>compile</goal>
             </goals>

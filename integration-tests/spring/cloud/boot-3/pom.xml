@@ -17,5 +17,7 @@
     <tested.cloud>4.3.3</tested.cloud>
     <tested.train>2025.0.3</tested.train>
     <tested.config>4.3.1</tested.config>
+    <!-- The whole suite runs on Boot 4. -Dtests.slow=process runs it here too. -->
+    <tests.slow>contract</tests.slow>
   </properties>
 </project>

@@ -36,7 +36,8 @@ build() {
   : > "$stamp.next"
   # Formatting, tests and the relocated jar are the business of ./mvnw verify.
   if [ "$command" = demo ]; then
-    modules=api,formats,driver,config-core,config-source,common,raft,store,support,cli,server,integration-tests/demo tests=-DskipTests
+    modules=api,formats,driver,config-core,config-source,common,raft,store,support,cli,server,integration-tests/harness,integration-tests/demo
+    tests=-DskipTests
   else
     modules=api,formats,driver,common,raft,store,support,cli,server tests=-Dmaven.test.skip=true
   fi

@@ -11,7 +11,7 @@ import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an application does when its store is wiped, restored, emptied or confused with another. */
 @Tag("process")
+@Tag("etcd")
 class AccidentsTest extends ApplicationWithStore {
   private static final String MISSING = "(missing)";
   private static final String NAME_KEY = "config/application/holdfast-store-name";
@@ -190,11 +191,18 @@ class AccidentsTest extends ApplicationWithStore {
 
   @Test
   void onlyAPinnedApplicationIgnoresAnotherClusterInItsUrl() throws Exception {
-    try (StoreProcess staging = StoreProcess.start();
+    try (RealStore staging = RealStore.borrow();
         Connection other = Drivers.connect(staging.url())) {
       connection.put(NAME_KEY, "production");
       other.put(NAME_KEY, "staging");
       other.put("config/demo/db/password", "canary-staging");
+      // Neither cluster can serve a read at the other's revision.
+      long ahead = connection.put("unrelated", "").revision() + 20;
+      long revision;
+      do {
+        revision = other.put("unrelated", "").revision();
+      } while (revision < ahead);
+      other.compact(revision);
       String productionId = clusterId(connection);
       String stagingId = clusterId(other);
       set("holdfast.config.saved-values", "");

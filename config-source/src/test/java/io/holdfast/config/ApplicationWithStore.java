@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.net.URI;
@@ -38,7 +38,7 @@ abstract class ApplicationWithStore {
   /** What the source has logged in this test. */
   final List<LogRecord> log = new CopyOnWriteArrayList<>();
 
-  StoreProcess store;
+  RealStore store;
   Connection connection;
 
   private final List<SmallRyeConfig> configs = new ArrayList<>();
@@ -58,7 +58,7 @@ abstract class ApplicationWithStore {
 
   @BeforeEach
   void start() {
-    store = takeStore();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url());
     set("holdfast.config.url", store.url());
     set("holdfast.config.application", "demo");
@@ -78,16 +78,8 @@ abstract class ApplicationWithStore {
     settings.keySet().forEach(System::clearProperty);
     if (store != null) {
       connection.close();
-      giveBack(store);
+      store.close();
     }
-  }
-
-  StoreProcess takeStore() {
-    return StoreProcess.start();
-  }
-
-  void giveBack(StoreProcess used) {
-    used.close();
   }
 
   void set(String key, String value) {

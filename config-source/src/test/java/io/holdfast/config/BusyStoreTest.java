@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.testing.Relay;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.net.URI;
@@ -57,7 +57,7 @@ class BusyStoreTest extends ApplicationWithStore {
 
   @Test
   void aRefusedConnectionIsNoProgress() {
-    set("holdfast.config.url", "etcd://127.0.0.1:" + StoreProcess.freePort());
+    set("holdfast.config.url", "etcd://127.0.0.1:" + Ports.free());
     String message = assertThrows(IllegalStateException.class, this::config).getMessage();
     assertTrue(message.contains("Start the store"), message);
   }

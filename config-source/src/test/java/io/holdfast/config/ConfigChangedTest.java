@@ -8,7 +8,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import io.smallrye.config.SmallRyeConfig;
 import java.util.HashSet;
 import java.util.List;
@@ -104,7 +104,7 @@ class ConfigChangedTest extends ApplicationWithStore {
 
   @Test
   void twoStoresAreFollowedSideBySide() throws Exception {
-    try (StoreProcess other = StoreProcess.start();
+    try (RealStore other = RealStore.borrow();
         Connection toOther = Drivers.connect(other.url())) {
       set("holdfast.config.more", "team");
       set("holdfast.config.more.team.url", other.url());

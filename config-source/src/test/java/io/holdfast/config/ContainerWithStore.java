@@ -1,53 +1,18 @@
 package io.holdfast.config;
 
-import io.holdfast.driver.DeleteRequest;
-import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
 import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.enterprise.inject.se.SeContainerInitializer;
 import java.util.Map;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 
-/** An application in a CDI container. The tests of a class share a store, and find it empty. */
+/** An application in a CDI container. */
 abstract class ContainerWithStore extends ApplicationWithStore {
-  private static StoreProcess shared;
-
   SeContainer container;
-
-  @BeforeAll
-  static void startStore() {
-    shared = StoreProcess.start();
-  }
-
-  @AfterAll
-  static void stopStore() {
-    if (shared != null) {
-      shared.close();
-    }
-  }
-
-  @Override
-  StoreProcess takeStore() {
-    return shared;
-  }
-
-  @Override
-  void giveBack(StoreProcess used) {
-    // The next test takes it.
-  }
-
-  @BeforeEach
-  void emptyStore() {
-    connection.delete(DeleteRequest.of(KeyRange.prefix("config/")));
-  }
 
   void startContainer(Class<?>... beans) {
     container = SeContainerInitializer.newInstance().addBeanClasses(beans).initialize();

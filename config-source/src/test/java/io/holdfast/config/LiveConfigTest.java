@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What an application sees through SmallRye Config while a real store changes, dies and returns.
  */
 @Tag("process")
+@Tag("etcd")
 class LiveConfigTest extends ApplicationWithStore {
   @Test
   void valuesFollowTheStore() throws Exception {

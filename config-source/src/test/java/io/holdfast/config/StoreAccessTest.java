@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A name and a password for the store, and that no message shows the password. */
 @Tag("process")
+@Tag("etcd")
 class StoreAccessTest extends ApplicationWithStore {
   private static final String PASSWORD = "s3cret";
 

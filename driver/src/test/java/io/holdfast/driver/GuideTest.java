@@ -74,7 +74,7 @@ class GuideTest {
   }
 
   private static Path sourceOf(String testClass) throws IOException {
-    for (String module : List.of("driver", "driver-cdi", "jdbc")) {
+    for (String module : List.of("integration-tests/driver", "driver-cdi", "jdbc")) {
       try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/test/java"))) {
         List<Path> sources = files.filter(file -> file.endsWith(testClass + ".java")).toList();
         if (!sources.isEmpty()) {

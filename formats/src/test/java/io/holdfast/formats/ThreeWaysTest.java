@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * importing an export is a fixed point. {@code -Dholdfast.seed=N} runs one seed.
  */
 @Tag("unit")
+@Tag("slow")
 class ThreeWaysTest {
   private static final int SEEDS = Integer.getInteger("holdfast.files", 200);
   private static final List<List<String>> PROFILES =

@@ -7,7 +7,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -59,7 +59,7 @@ class RealConditionsTest {
   @Test
   void conditionsMeanTheSameAsInJava() throws SQLException {
     System.out.println("seed " + seed);
-    try (StoreProcess server = StoreProcess.start();
+    try (RealStore server = RealStore.borrow();
         io.holdfast.driver.Connection store = Drivers.connect(server.url())) {
       TreeSet<String> keys = new TreeSet<>(ORDER);
       while (keys.size() < KEYS) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,11 +35,11 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class RealLibrariesTest {
   private static final int KEYS = 200;
-  private static StoreProcess server;
+  private static RealStore server;
 
   @BeforeAll
   static void start() {
-    server = StoreProcess.start();
+    server = RealStore.borrow();
     try (io.holdfast.driver.Connection store = Drivers.connect(server.url())) {
       for (int key = 0; key < KEYS; key++) {
         store.put(String.format("config/%03d", key), Integer.toString(key));
@@ -94,7 +94,7 @@ class RealLibrariesTest {
     HikariConfig config = pool();
     config.setMaximumPoolSize(1);
     config.setConnectionTestQuery("SELECT 1 FROM members");
-    try (StoreProcess own = StoreProcess.start()) {
+    try (RealStore own = RealStore.borrow()) {
       config.setJdbcUrl("jdbc:" + own.url() + "?requestTimeout=1s");
       try (HikariDataSource pool = new HikariDataSource(config)) {
         assertEquals(0, count(pool, "SELECT count(*) FROM kv"));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ class RealOneJarTest {
     try (InputStream compiled = getClass().getClassLoader().getResourceAsStream(file)) {
       Files.copy(compiled, classes.resolve(file));
     }
-    try (StoreProcess store = StoreProcess.start();
+    try (RealStore store = RealStore.borrow();
         io.holdfast.driver.Connection connection = Drivers.connect(store.url())) {
       connection.put("config/a", "1");
       connection.put("other", "2");

@@ -3,7 +3,7 @@ package io.holdfast.jdbc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RealQueryExamplesTest {
   @Test
   void theReportPrintsWhatIsThere() throws SQLException {
-    try (StoreProcess server = StoreProcess.start();
+    try (RealStore server = RealStore.borrow();
         io.holdfast.driver.Connection store = Drivers.connect(server.url())) {
       store.put("config/a", "1");
       store.put("config/b", "2");

@@ -14,7 +14,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.PutRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -35,14 +35,15 @@ import org.junit.jupiter.api.Test;
 
 /** What queries answer, against a real member. */
 @Tag("process")
+@Tag("etcd")
 class RealQueryTest {
-  private static StoreProcess server;
+  private static RealStore server;
   private static io.holdfast.driver.Connection store;
   private Connection jdbc;
 
   @BeforeAll
   static void start() {
-    server = StoreProcess.start();
+    server = RealStore.borrow();
     store = Drivers.connect(server.url());
   }
 

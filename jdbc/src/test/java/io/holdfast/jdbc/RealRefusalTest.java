@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Drivers;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nothing but the store's tables can be reached, and nothing can be written. */
 @Tag("process")
 class RealRefusalTest {
-  private static StoreProcess store;
+  private static RealStore store;
   @TempDir private Path folder;
   private Connection jdbc;
 
   @BeforeAll
   static void start() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     try (io.holdfast.driver.Connection connection = Drivers.connect(store.url())) {
       connection.put("a", "1");
     }

@@ -11,7 +11,8 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
+import io.holdfast.harness.RealStore;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
@@ -37,13 +38,13 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class RealToolsTest {
   private static final int KEYS = 100;
-  private static StoreProcess server;
+  private static RealStore server;
   private Connection jdbc;
   private DatabaseMetaData metaData;
 
   @BeforeAll
   static void start() {
-    server = StoreProcess.start();
+    server = RealStore.borrow();
     try (io.holdfast.driver.Connection store = Drivers.connect(server.url())) {
       store.txn(
           TxnRequest.of(
@@ -260,7 +261,7 @@ class RealToolsTest {
 
   @Test
   void connectingTellsWhatIsWrong() throws SQLException {
-    String nobody = "jdbc:etcd://127.0.0.1:" + StoreProcess.freePort() + "?requestTimeout=500ms";
+    String nobody = "jdbc:etcd://127.0.0.1:" + Ports.free() + "?requestTimeout=500ms";
     SQLException unreachable =
         assertThrows(
             SQLTransientConnectionException.class, () -> DriverManager.getConnection(nobody));
@@ -283,7 +284,7 @@ class RealToolsTest {
 
   @Test
   void usersSignInAndSeeWhatTheyMay() throws SQLException {
-    try (StoreProcess guarded = StoreProcess.start();
+    try (RealStore guarded = RealStore.borrow();
         io.holdfast.driver.Connection store = Drivers.connect(guarded.url())) {
       store.put("open/a", "1");
       store.put("shut/a", "2");

@@ -20,6 +20,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** The JUnit extension and the saved-values file on a Windows JVM. */
 @Tag("process")
+@Tag("wine")
 class WindowsExtensionIT {
   @TempDir Path directory;
 

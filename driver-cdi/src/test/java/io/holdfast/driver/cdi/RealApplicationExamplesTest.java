@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.KeyValue;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -36,7 +36,7 @@ class RealApplicationExamplesTest {
 
   @Test
   void theInjectedConnectionIsUsed() {
-    try (StoreProcess store = StoreProcess.start()) {
+    try (RealStore store = RealStore.borrow()) {
       ConfigProviderResolver resolver = ConfigProviderResolver.instance();
       resolver.registerConfig(
           new SmallRyeConfigBuilder()

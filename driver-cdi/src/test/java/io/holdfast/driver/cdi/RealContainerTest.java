@@ -10,7 +10,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.lock.Locks;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import io.smallrye.health.SmallRyeHealthReporter;
@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Test;
 /** Applications on Weld with connections injected, and a real store. */
 @Tag("process")
 class RealContainerTest {
-  private static StoreProcess store;
+  private static RealStore store;
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
   }
 
   @AfterAll
@@ -299,7 +299,7 @@ class RealContainerTest {
 
   @Test
   void readinessFollowsTheOpenConnections() {
-    StoreProcess other = StoreProcess.start();
+    RealStore other = RealStore.borrow();
     Map<String, String> properties =
         Map.of(
             "holdfast.url", store.url(),

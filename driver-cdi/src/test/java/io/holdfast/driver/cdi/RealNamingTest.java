@@ -10,7 +10,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.util.Map;
 import java.util.Properties;
 import javax.naming.CompositeName;
@@ -25,12 +25,13 @@ import org.junit.jupiter.api.Test;
 
 /** Connections as servers bind them in JNDI, and a real store. */
 @Tag("process")
+@Tag("etcd")
 class RealNamingTest {
-  private static StoreProcess store;
+  private static RealStore store;
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
   }
 
   @AfterAll

@@ -18,8 +18,8 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.testing.FreePort;
 import io.holdfast.driver.testing.RecordingListener;
-import io.holdfast.driver.testing.StoreProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -136,7 +136,7 @@ class BadUseTest {
 
   @Test
   void halfOfTheMembersAreEnough() throws Exception {
-    String dead = "127.0.0.1:" + StoreProcess.freePort() + ",127.0.0.1:" + StoreProcess.freePort();
+    String dead = "127.0.0.1:" + FreePort.next() + ",127.0.0.1:" + FreePort.next();
     try (Connection connection =
         Drivers.connect("etcd://" + dead + "," + one.endpoint() + "," + two.endpoint())) {
       for (int request = 0; request < 100; request++) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The properties {@code batchRenewals} and {@code stickyHost}, with two scripted members. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class BatchedRenewalsTest {
   private static final Duration TTL = Duration.ofSeconds(10);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Members that accept a connection, and have no time for its handshake yet. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class BusyMembersTest {
   private static final int QUIET_MILLIS = 1000;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is tried again, what is not, and what is said about it. */
 @Tag("unit")
+@Tag("slow")
 class FailoverTest {
   private FakeStore one;
   private FakeStore two;

@@ -24,7 +24,7 @@ import io.holdfast.api.etcdserverpb.RangeResponse;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.StatusResponse;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.driver.testing.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A member over real sockets that answers reads, and tells of itself and others what it is told.
  */
 final class FakeMember implements AutoCloseable {
-  final int port = StoreProcess.freePort();
+  final int port = FreePort.next();
   final AtomicInteger ranges = new AtomicInteger();
   final AtomicInteger statuses = new AtomicInteger();
   volatile long leader;

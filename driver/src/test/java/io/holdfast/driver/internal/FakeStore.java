@@ -33,7 +33,7 @@ import io.holdfast.api.holdfastpb.SchemaCheckRequest;
 import io.holdfast.api.holdfastpb.SchemaCheckResponse;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.mvccpb.KeyValue;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.driver.testing.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,7 +106,7 @@ final class FakeStore implements AutoCloseable {
   }
 
   static FakeStore start() throws IOException {
-    FakeStore store = new FakeStore(StoreProcess.freePort());
+    FakeStore store = new FakeStore(FreePort.next());
     store.restart();
     return store;
   }

@@ -11,7 +11,7 @@ import io.holdfast.driver.internal.channel.OkHttpChannels;
 import io.holdfast.driver.internal.settings.ConnectionUrl;
 import io.holdfast.driver.internal.settings.MemberAddresses;
 import io.holdfast.driver.internal.settings.Settings;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.driver.testing.FreePort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Addresses that come and go with the members of the store. */
 @Tag("unit")
+@Tag("slow")
 class FollowMembersTest {
   private final List<FakeMember> members = new ArrayList<>();
 
@@ -103,7 +104,7 @@ class FollowMembersTest {
   /** As behind a proxy: whoever tried the members' own addresses would wait for each in vain. */
   @Test
   void triesAddressesBeforeRequestsDo() throws Exception {
-    int nobody = StoreProcess.freePort();
+    int nobody = FreePort.next();
     tell(Member.newBuilder().addClientURLs("http://127.0.0.1:" + nobody).build());
     Settings settings =
         ConnectionUrl.parse(

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Names of hosts, with a system that knows them or does not. */
 @Tag("unit")
+@Tag("slow")
 class HostResolverTest {
   private FakeStore store;
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code stickyHost}, connected members that are slow to respond get no additional work. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class SlowMembersTest {
   private record SignIn(FakeStore member, StreamObserver<AuthenticateResponse> response) {

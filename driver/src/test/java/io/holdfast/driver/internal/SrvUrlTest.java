@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores found by SRV records, of a name service that runs here. */
 @Tag("unit")
+@Tag("slow")
 class SrvUrlTest {
   private static final String PLAIN = "_etcd-client._tcp.example.com";
   private static final String SECURE = "_etcd-client-ssl._tcp.example.com";

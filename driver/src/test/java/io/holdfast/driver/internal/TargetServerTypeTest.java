@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which members are asked, by the part that they have. */
 @Tag("unit")
+@Tag("slow")
 class TargetServerTypeTest {
   private static final int REQUESTS = 12;
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tokens are refused on the transport's thread while other threads sign in. */
 @Tag("unit")
+@Tag("slow")
 class TokenRenewalTest {
   private static final int THREADS = 8;
   private static final int REQUESTS = 150;

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,12 +27,21 @@ public final class TalkingProcess implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 60;
   private static final String ENDED = "(its output ended)";
 
+  /** Killed when the JVM exits, also if the tests are cut short. */
+  private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
+
+  static {
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> RUNNING.forEach(Process::destroyForcibly)));
+  }
+
   private final Process process;
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
   private TalkingProcess(Process process) {
     this.process = process;
-    StoreProcess.endWithTheTests(process);
+    RUNNING.add(process);
+    process.onExit().thenAccept(RUNNING::remove);
     read("output", process.inputReader(StandardCharsets.UTF_8), lines::add);
     read("errors", process.errorReader(StandardCharsets.UTF_8), System.err::println);
   }

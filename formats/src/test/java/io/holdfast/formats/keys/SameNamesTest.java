@@ -32,6 +32,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
  * -Dholdfast.seed=N} generates other names.
  */
 @Tag("unit")
+@Tag("slow")
 class SameNamesTest {
   private static final long SEED = Long.getLong("holdfast.seed", 1);
   private static final List<String> NAMES =

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("unit")
+@Tag("slow")
 class LayerUpdateTest {
   private static final List<List<String>> PROFILES =
       List.of(List.of(), List.of("dev"), List.of("prod"), List.of("dev", "prod"));

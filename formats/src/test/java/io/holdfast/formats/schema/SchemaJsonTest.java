@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JSON form of a schema, its ID and its keys. */
 @Tag("unit")
+@Tag("slow")
 class SchemaJsonTest {
   private static final String START = "{\"holdfastSchema\": 1, \"application\": \"shop\",\n";
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * write the results into, such as {@code docs/reference/compatibility.md}).
  */
 @Tag("client")
+@Tag("other-languages")
 class ClientsIT {
   @TempDir static Path directory;
 

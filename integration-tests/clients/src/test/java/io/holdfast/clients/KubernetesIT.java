@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * objects with the versions that they had, and tells watchers what has happened since an old one.
  */
 @Tag("client")
+@Tag("kubernetes")
 class KubernetesIT {
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
   private static final Pattern VERSION = Pattern.compile("\"resourceVersion\":\"([0-9]+)\"");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the primary is killed, takes the old primary back, and changes it on request.
  */
 @Tag("client")
+@Tag("patroni")
 class PatroniIT {
   /** Patroni's own times are 20 s for a lost primary, and as much again for one that comes back. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);

@@ -44,7 +44,23 @@ class RollingRestartIT {
   @Test
   void clientsWatchAndLockThroughARollingRestart() throws IOException {
     assumeTrue(Client.GO.isAvailable());
-    Map<String, List<String>> commands = commands(Client.GO.command());
+    assertUndisturbedByRestarts(goAndJava());
+  }
+
+  @Test
+  @Tag("other-languages")
+  void soDoTheClientsOfOtherLanguages() throws IOException {
+    assumeTrue(Client.GO.isAvailable());
+    Map<String, List<String>> commands = goAndJava();
+    for (Client client : List.of(Client.PYTHON_ETCD3, Client.NODE, Client.RUST)) {
+      if (client.isAvailable()) {
+        client.prepared().ifPresent(command -> commands.put(client.titleWithVersion(), command));
+      }
+    }
+    assertUndisturbedByRestarts(commands);
+  }
+
+  private void assertUndisturbedByRestarts(Map<String, List<String>> commands) throws IOException {
     try (RollingStore tested =
         new RollingStore("Holdfast", Flavor.underTest(), directory("tested"), commands)) {
       if (BESIDE_ETCD) {
@@ -81,9 +97,9 @@ class RollingRestartIT {
     }
   }
 
-  private static Map<String, List<String>> commands(List<String> go) {
+  private static Map<String, List<String>> goAndJava() {
     Map<String, List<String>> commands = new LinkedHashMap<>();
-    commands.put(Client.GO.titleWithVersion(), go);
+    commands.put(Client.GO.titleWithVersion(), Client.GO.command());
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String path = System.getProperty("java.class.path");
     commands.put(
@@ -96,11 +112,6 @@ class RollingRestartIT {
             "-cp",
             path,
             Staying.class.getName()));
-    for (Client client : List.of(Client.PYTHON_ETCD3, Client.NODE, Client.RUST)) {
-      if (client.isAvailable()) {
-        client.prepared().ifPresent(command -> commands.put(client.titleWithVersion(), command));
-      }
-    }
     return commands;
   }
 

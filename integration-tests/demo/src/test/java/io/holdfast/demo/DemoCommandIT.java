@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -24,13 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code ./holdfast demo}, as the README tells a newcomer to run it. */
 @Tag("process")
 class DemoCommandIT {
-  private static final String LAUNCHER =
-      System.getProperty("holdfast.test.server").replaceFirst(" .*", "");
+  private static final String LAUNCHER = Flavor.launcher().toString();
   private static final long SECONDS_MAX = 120;
 
   @TempDir private Path folder;
 
-  private final int httpPort = StoreProcess.freePort();
+  private final int httpPort = Ports.free();
   private Path output;
   private Process demo;
 
@@ -44,11 +44,7 @@ class DemoCommandIT {
     // In a session of its own, as under a terminal: what is sent to its group reaches all of it.
     ProcessBuilder command =
         new ProcessBuilder(
-            "setsid",
-            LAUNCHER,
-            "demo",
-            "--client-port=" + StoreProcess.freePort(),
-            "--http-port=" + httpPort);
+            "setsid", LAUNCHER, "demo", "--client-port=" + Ports.free(), "--http-port=" + httpPort);
     command.command().addAll(List.of(options));
     command.environment().put("HOLDFAST_OPTS", "-Djava.io.tmpdir=" + folder);
     demo = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();

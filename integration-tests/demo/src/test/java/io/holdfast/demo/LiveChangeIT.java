@@ -8,7 +8,8 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
+import io.holdfast.harness.RealStore;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.io.StringReader;
@@ -28,12 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class LiveChangeIT {
   @TempDir private Path directory;
-  private StoreProcess store;
+  private RealStore store;
   private Connection connection;
 
   @BeforeEach
   void start() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url());
   }
 
@@ -48,7 +49,7 @@ class LiveChangeIT {
   @Test
   void theGreetingFollowsTheStoreThroughItsDeath() throws Exception {
     try (DemoProcess demo =
-        DemoProcess.launch(StoreProcess.freePort(), "-Dholdfast.config.url=" + store.url())) {
+        DemoProcess.launch(Ports.free(), "-Dholdfast.config.url=" + store.url())) {
       demo.awaitReady();
       assertEquals("Nobody has greeted yet.\n", demo.get("text/plain"));
       long revision = connection.put("config/demo/greeting", "Hello, harbour").revision();
@@ -129,7 +130,7 @@ class LiveChangeIT {
 
   private DemoProcess launch(String... options) throws Exception {
     return DemoProcess.launch(
-        StoreProcess.freePort(),
+        Ports.free(),
         Stream.concat(Stream.of("-Dholdfast.config.url=" + store.url()), Stream.of(options))
             .toArray(String[]::new));
   }
@@ -156,7 +157,7 @@ class LiveChangeIT {
     connection.put("config/demo/greeting", "plain");
     connection.put("config/demo,prod/greeting", "production");
     try (DemoProcess demo =
-        DemoProcess.launch(StoreProcess.freePort(), "-Dholdfast.config.url=" + store.url())) {
+        DemoProcess.launch(Ports.free(), "-Dholdfast.config.url=" + store.url())) {
       demo.awaitReady();
       assertEquals("production\n", demo.get("text/plain"));
       connection.delete("config/demo,prod/greeting");
@@ -169,7 +170,7 @@ class LiveChangeIT {
     store.kill();
     try (DemoProcess demo =
         DemoProcess.launch(
-            StoreProcess.freePort(),
+            Ports.free(),
             "-Dholdfast.config.url=" + store.url(),
             "-Dholdfast.config.startup-timeout=3s")) {
       assertNotEquals(0, demo.awaitExit());
@@ -189,7 +190,7 @@ class LiveChangeIT {
     store.kill();
     try (DemoProcess demo =
         DemoProcess.launch(
-            StoreProcess.freePort(),
+            Ports.free(),
             "-Dholdfast.config.url=" + store.url(),
             "-Dholdfast.config.on-absent=start-empty",
             "-Dholdfast.config.startup-timeout=500ms")) {
@@ -220,7 +221,7 @@ class LiveChangeIT {
     connection.put("config/demo/greeting", "old");
     connection.put("config/demo/harbour/name", "old");
     try (DemoProcess demo =
-        DemoProcess.launch(StoreProcess.freePort(), "-Dholdfast.config.url=" + store.url())) {
+        DemoProcess.launch(Ports.free(), "-Dholdfast.config.url=" + store.url())) {
       demo.awaitReady();
       assertEquals("old\n", demo.get("text/plain"));
       store.kill();

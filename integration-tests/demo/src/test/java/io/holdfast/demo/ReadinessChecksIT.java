@@ -12,7 +12,8 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
+import io.holdfast.harness.RealStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +29,11 @@ class ReadinessChecksIT {
 
   @Test
   void anAsynchronousCheckRollsBackAndADisabledOneDoesNot() throws Exception {
-    try (StoreProcess store = StoreProcess.start();
+    try (RealStore store = RealStore.borrow();
         Connection connection = Drivers.connect(store.url() + "?requestTimeout=1m");
         DemoProcess demo =
             DemoProcess.launch(
-                StoreProcess.freePort(),
+                Ports.free(),
                 "-Dholdfast.config.url=" + store.url(),
                 "-Dholdfast.config.report=true",
                 "-Dholdfast.config.startup-timeout=2m",
@@ -67,13 +68,13 @@ class ReadinessChecksIT {
   }
 
   /** Quarkus opens its port after the startup event, when all checks are already up. */
-  private static void aPortInUseRollsBack(StoreProcess store, Rollouts rollouts) throws Exception {
+  private static void aPortInUseRollsBack(RealStore store, Rollouts rollouts) throws Exception {
     String taken = store.endpoint().replaceFirst(".*:", "");
     rollouts.create(Draft.of("port", "config/demo/", "", KeyChange.put("config/demo/port", taken)));
     rollouts.start("port", new Plan("1", Duration.ZERO, PATIENCE).withRestart(PATIENCE));
     try (DemoProcess demo =
         DemoProcess.launch(
-            StoreProcess.freePort(),
+            Ports.free(),
             "-Dquarkus.http.port=${port}",
             "-Dholdfast.config.url=" + store.url(),
             "-Dholdfast.config.report=true",

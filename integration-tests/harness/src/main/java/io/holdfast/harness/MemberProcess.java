@@ -25,6 +25,8 @@ public final class MemberProcess implements AutoCloseable {
   /** A member that has just started needs several milliseconds of a processor for an answer. */
   static final long PAUSE_BETWEEN_QUESTIONS_MILLIS = 100;
 
+  private static final Duration RESPONSE_WITHIN = Duration.ofSeconds(2);
+
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
@@ -238,26 +240,30 @@ public final class MemberProcess implements AutoCloseable {
 
   /** The body of a 200 answer to GET. */
   public Optional<String> get(String path) {
-    return send(HttpRequest.newBuilder(uri(path)).GET());
+    return send(HttpRequest.newBuilder(uri(path)).GET(), RESPONSE_WITHIN);
   }
 
   /** The body of a 200 answer to a JSON POST. */
   public Optional<String> post(String path, String json) {
+    return post(path, json, RESPONSE_WITHIN);
+  }
+
+  Optional<String> post(String path, String json, Duration timeout) {
     return send(
         HttpRequest.newBuilder(uri(path))
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(json)));
+            .POST(HttpRequest.BodyPublishers.ofString(json)),
+        timeout);
   }
 
   private URI uri(String path) {
     return URI.create("http://" + endpoint() + path);
   }
 
-  private static Optional<String> send(HttpRequest.Builder request) {
+  private static Optional<String> send(HttpRequest.Builder request, Duration timeout) {
     try {
       HttpResponse<String> response =
-          HTTP.send(
-              request.timeout(Duration.ofSeconds(2)).build(), HttpResponse.BodyHandlers.ofString());
+          HTTP.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
       return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();

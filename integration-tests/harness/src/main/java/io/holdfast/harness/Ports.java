@@ -24,6 +24,11 @@ public final class Ports {
 
   private Ports() {}
 
+  /** One port that nobody listens on now, and that was not given before. */
+  public static int free() {
+    return free(1).get(0);
+  }
+
   /** {@code count} different ports that nobody listens on now, and that were not given before. */
   public static synchronized List<Integer> free(int count) {
     List<Integer> ports = new ArrayList<>();

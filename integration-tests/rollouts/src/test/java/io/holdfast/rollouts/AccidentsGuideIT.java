@@ -9,10 +9,10 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.PageExample;
 import io.holdfast.harness.Programs;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class AccidentsGuideIT {
     List<PageExample> examples =
         PageExample.allOf(Files.readString(ROOT.resolve("docs/operations/accidents.md")));
     assertEquals(5, examples.size());
-    try (StoreProcess store = StoreProcess.start();
+    try (RealStore store = RealStore.borrow();
         Connection connection = Drivers.connect(store.url() + "?requestTimeout=2m")) {
       connection.put("config/shop/mode", "normal");
       check(store, examples.get(0));
@@ -63,7 +63,7 @@ class AccidentsGuideIT {
     }
   }
 
-  private void keysReturnAsTheyWere(StoreProcess store, Connection connection) throws IOException {
+  private void keysReturnAsTheyWere(RealStore store, Connection connection) throws IOException {
     connection.txn(
         TxnRequest.of(
             PutRequest.of("config/application/holdfast-store-name", "production"),
@@ -87,7 +87,7 @@ class AccidentsGuideIT {
         .toList();
   }
 
-  private ShopProcess start(StoreProcess store) throws IOException {
+  private ShopProcess start(RealStore store) throws IOException {
     // MODE is a default below the store, so that the state after the deletion is usable and saved.
     ShopProcess shop =
         new ShopProcess(
@@ -112,7 +112,7 @@ class AccidentsGuideIT {
     Await.until(condition, PATIENCE, shop::log);
   }
 
-  private void check(StoreProcess store, PageExample example) {
+  private void check(RealStore store, PageExample example) {
     Programs.Outcome outcome = run(store, example.command());
     assertEquals(example.output(), outcome.out(), example.command() + "\n" + outcome.err());
   }
@@ -122,7 +122,7 @@ class AccidentsGuideIT {
     assertTrue(outcome.err().contains(reason), outcome.err());
   }
 
-  private Programs.Outcome run(StoreProcess store, String command) {
+  private Programs.Outcome run(RealStore store, String command) {
     Map<String, String> environment =
         Map.of(
             "PATH",

@@ -17,8 +17,8 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.harness.Await;
+import io.holdfast.harness.RealStore;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -62,7 +62,7 @@ class OneInstanceIT {
   private static final Plan PLAN = new Plan("100%", Duration.ofHours(1), PATIENCE);
   private static final String REPORTS = "holdfast/instances/";
 
-  private static StoreProcess store;
+  private static RealStore store;
 
   @TempDir private Path folder;
 
@@ -132,7 +132,7 @@ class OneInstanceIT {
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
   }
 
   @AfterAll

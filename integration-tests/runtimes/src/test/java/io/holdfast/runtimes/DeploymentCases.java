@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ abstract class DeploymentCases {
   private static final int UNDEPLOYS = Order.DEFAULT + 1;
 
   private final EnterpriseServer kind;
-  private StoreProcess store;
+  private RealStore store;
   private Connection connection;
   private RunningApplication server;
   private Path directory;
@@ -50,7 +50,7 @@ abstract class DeploymentCases {
   @BeforeAll
   void start(@TempDir Path temporary) throws IOException {
     directory = temporary;
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url() + "?requestTimeout=60s");
     deploy("monitor.war", Archive.war("monitor"));
     server = RunningApplication.launch(kind, directory, List.of());

@@ -1,6 +1,6 @@
 package io.holdfast.runtimes;
 
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ enum EnterpriseServer implements Launcher {
                   <phone-home-runtime-configuration enabled="false"/>
                   <hazelcast-config-specific-configuration enabled="false">
                   """
-                      .formatted(StoreProcess.freePort()))
+                      .formatted(Ports.free()))
               .replace(
                   ">-server<", ">" + String.join("</jvm-options><jvm-options>", options) + "<"));
       return Launcher.java(

@@ -13,7 +13,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +62,7 @@ class QuarkusRolloutsIT {
 
   @TempDir private Path directory;
 
-  private StoreProcess store;
+  private RealStore store;
   private Connection connection;
   private Rollouts rollouts;
 
@@ -70,7 +70,7 @@ class QuarkusRolloutsIT {
   void aChangeCompletesOnlyIfANewInstanceStartsWithIt() throws IOException {
     long seed = Long.getLong("holdfast.seed", 1);
     Random random = new Random(seed);
-    try (StoreProcess started = StoreProcess.start();
+    try (RealStore started = RealStore.borrow();
         Connection opened = Drivers.connect(started.url() + "?requestTimeout=60s")) {
       store = started;
       connection = opened;

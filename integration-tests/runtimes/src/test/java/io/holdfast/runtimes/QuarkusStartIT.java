@@ -8,7 +8,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.testing.FakeNames;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which store, layers and settings each kind of Quarkus build starts with. */
 @Tag("process")
 class QuarkusStartIT {
-  private static StoreProcess store;
+  private static RealStore store;
   private static Connection connection;
 
   @TempDir private Path directory;
 
   @BeforeAll
   static void startStore() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url() + "?requestTimeout=60s");
     for (String layer : List.of("config/ways/", "config/ways,prod/", "config/ways,staging/")) {
       connection.put(layer + "region", layer);

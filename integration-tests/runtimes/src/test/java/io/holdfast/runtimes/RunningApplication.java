@@ -3,7 +3,7 @@ package io.holdfast.runtimes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.Ports;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
@@ -63,7 +63,7 @@ final class RunningApplication implements AutoCloseable {
   /** Starts the process, without waiting for it to serve. */
   static RunningApplication launch(Launcher launcher, Path own, List<String> given)
       throws IOException {
-    Launcher.Ports ports = new Launcher.Ports(StoreProcess.freePort(), StoreProcess.freePort());
+    Launcher.Ports ports = new Launcher.Ports(Ports.free(), Ports.free());
     List<String> options = Stream.concat(JVM_OPTIONS.stream(), given.stream()).toList();
     Files.createDirectories(own);
     Path log = Files.createDirectories(LOGS).resolve(launcher + "-" + ports.http() + ".log");

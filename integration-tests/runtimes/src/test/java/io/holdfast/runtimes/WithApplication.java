@@ -10,7 +10,7 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import java.io.IOException;
@@ -40,7 +40,7 @@ abstract class WithApplication {
   static final String RESTART_REQUIRED = "restart-required";
 
   final ServerRuntime runtime;
-  StoreProcess store;
+  RealStore store;
   Connection connection;
   RunningApplication application;
 
@@ -60,7 +60,7 @@ abstract class WithApplication {
   void startStoreAndApplication(@TempDir Path temporary) throws IOException {
     runtime.requireJava();
     directory = temporary;
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url() + "?requestTimeout=60s");
     put(firstKeys());
     startApplication();

@@ -3,8 +3,8 @@ package io.holdfast.runtimes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.harness.Ports;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class WithoutConcurrentOnLibertyIT {
             return EnterpriseServer.LIBERTY.environment(own, options);
           }
         };
-    try (StoreProcess store = StoreProcess.start();
+    try (RealStore store = RealStore.borrow();
         Connection connection = Drivers.connect(store.url() + "?requestTimeout=60s")) {
       String settings =
           "holdfast.config.application=shop\nholdfast.config.report=true\nholdfast.config.url="

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members and {@code holdfast.cmd} on a Windows JVM under Wine, in paths with spaces. */
 @Tag("process")
+@Tag("wine")
 class WindowsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final int KEYS = 60;

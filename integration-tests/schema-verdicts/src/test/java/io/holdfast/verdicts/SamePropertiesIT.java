@@ -12,8 +12,9 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
-import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.formats.parse.Section;
+import io.holdfast.harness.Flavor;
+import io.holdfast.harness.RealStore;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.admin.EncryptionCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
@@ -64,7 +65,7 @@ class SamePropertiesIT {
   /** Held, so that its level stays. */
   private static final Logger LOGGER = Logger.getLogger("io.holdfast.config");
 
-  private static StoreProcess process;
+  private static RealStore process;
   private static Connection store;
 
   @TempDir Path directory;
@@ -74,7 +75,7 @@ class SamePropertiesIT {
   @BeforeAll
   static void startStore() {
     LOGGER.setLevel(Level.SEVERE);
-    process = StoreProcess.start();
+    process = RealStore.borrow();
     store = Drivers.connect(process.url() + "?requestTimeout=60s");
   }
 
@@ -241,7 +242,7 @@ class SamePropertiesIT {
   }
 
   private void mirror(String destination, String... more) throws IOException {
-    List<String> command = new ArrayList<>(StoreProcess.requireServer().subList(0, 1));
+    List<String> command = new ArrayList<>(List.of(Flavor.launcher().toString()));
     command.addAll(
         List.of(
             "make-mirror",

@@ -11,13 +11,13 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.schema.ValueType;
+import io.holdfast.harness.RealStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -61,7 +61,7 @@ class SameVerdictIT {
   /** Held, so that its level stays: each rejection is a warning. */
   private static final Logger LOGGER = Logger.getLogger("io.holdfast.config");
 
-  private static StoreProcess store;
+  private static RealStore store;
   private static Connection connection;
 
   private final Map<String, String> keys = new TreeMap<>();
@@ -74,7 +74,7 @@ class SameVerdictIT {
   @BeforeAll
   static void startStore() {
     LOGGER.setLevel(Level.SEVERE);
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url() + "?requestTimeout=60s");
   }
 

@@ -22,6 +22,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** An application behaves the same after Spring's AOT processing. */
 @Tag("process")
+@Tag("contract")
 class AotIT extends WithStore {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final String EXPECTED =

@@ -16,6 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The beans that come from the Java driver and the JDBC driver. */
 @Tag("process")
+@Tag("contract")
 class DriverBeansIT extends WithStore {
   @Test
   void theDataSourceOfTheManualQueriesKeys() throws IOException {

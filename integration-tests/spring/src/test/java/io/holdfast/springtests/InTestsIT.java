@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** An application's own tests use a real store only if they ask to. */
 @Tag("process")
+@Tag("contract")
 class InTestsIT extends WithStore {
   @Test
   void aTestNeitherReadsNorWritesTheStore() {

@@ -42,6 +42,7 @@ import org.springframework.core.env.Environment;
 
 /** Each way of reading a value follows a change, or says that it cannot. */
 @Tag("process")
+@Tag("contract")
 class LiveBeansIT extends WithStore {
   static class Client {
     final List<Object> events = new CopyOnWriteArrayList<>();

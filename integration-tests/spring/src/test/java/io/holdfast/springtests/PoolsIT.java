@@ -32,6 +32,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** The ways to define a HikariCP pool, and what a change does to each. */
 @Tag("process")
+@Tag("contract")
 class PoolsIT extends WithPools {
   private final String url = "jdbc:h2:mem:" + name;
 

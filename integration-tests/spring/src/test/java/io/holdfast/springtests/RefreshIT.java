@@ -38,6 +38,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** What Spring Cloud's refresh updates is updated by a change in the store. */
 @Tag("process")
+@Tag("contract")
 class RefreshIT extends WithStore {
   private void assertCurrent() {
     assertEquals(Map.of(), config().rejected());

@@ -27,6 +27,7 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 
 /** Spring's parser confirms that an accepted value adds no code to the application's expression. */
 @Tag("process")
+@Tag("contract")
 class SpelTextIT {
   private static final List<String> PIECES =
       List.of(

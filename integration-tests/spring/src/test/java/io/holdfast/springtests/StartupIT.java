@@ -38,6 +38,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** The import, its settings, and what Actuator and Spring Cloud see of it. */
 @Tag("process")
+@Tag("contract")
 class StartupIT extends WithStore {
   @Test
   void layersFollowTheProfilesWhateverTheSpelling() {

@@ -57,6 +57,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Stored text is never run, and a literal value arrives as it was written. */
 @Tag("process")
+@Tag("contract")
 public class StoredTextIT extends WithStore {
   private static final String ALLOW = "holdfast.config.allow-expressions";
   static final String CALL = "T(" + StoredTextIT.class.getName() + ").payload()";

@@ -13,6 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 /** With one instance for the class, Spring loads the context before any callback of JUnit. */
 @Tag("process")
+@Tag("contract")
 @SpringBootTest(
     classes = {WithStore.Minimal.class, Greeter.class, RolloutIT.Pool.class},
     properties = {"spring.config.import=holdfast:not-a-url", "holdfast.config.startup-timeout=2m"})

@@ -8,14 +8,9 @@ import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.harness.Await;
-import io.holdfast.harness.Cluster;
-import io.holdfast.harness.Flavor;
+import io.holdfast.harness.RealStore;
 import io.holdfast.spring.HoldfastAutoConfiguration;
 import io.holdfast.spring.HoldfastConfig;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,14 +31,13 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.util.FileSystemUtils;
 
 /**
  * Runs applications in this JVM against one real server. Each test has its own application name.
  */
 abstract class WithStore {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
-  static final String URL = startServer();
+  static final String URL = RealStore.start().url();
   static final Connection STORE = Drivers.connect(URL + "?requestTimeout=1m");
   private static final AtomicInteger NUMBER = new AtomicInteger();
 
@@ -81,23 +75,6 @@ abstract class WithStore {
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class Complete {}
-
-  private static String startServer() {
-    try {
-      Path folder = Files.createTempDirectory("holdfast-spring");
-      Cluster cluster = Cluster.start(Flavor.HOLDFAST, 1, folder);
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(
-                  () -> {
-                    cluster.close();
-                    FileSystemUtils.deleteRecursively(folder.toFile());
-                  }));
-      return "etcd://" + cluster.endpoints();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
-  }
 
   @BeforeEach
   void ignoreTheStoreOfOtherTests() {

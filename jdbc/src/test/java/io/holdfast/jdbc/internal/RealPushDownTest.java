@@ -12,7 +12,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.harness.RealStore;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -35,17 +35,18 @@ import org.junit.jupiter.api.Test;
 
 /** How much of a store a query reads. */
 @Tag("process")
+@Tag("etcd")
 class RealPushDownTest {
   private static final int KEYS = 3000;
   private static final int VALUE_LENGTH = 100;
-  private static StoreProcess store;
+  private static RealStore store;
   private static io.holdfast.driver.Connection connection;
   private WatchedStore watched;
   private Connection jdbc;
 
   @BeforeAll
   static void fill() {
-    store = StoreProcess.start();
+    store = RealStore.borrow();
     connection = Drivers.connect(store.url());
     for (int from = 0; from < KEYS; from += 100) {
       List<Operation> puts = new ArrayList<>();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("unit")
+@Tag("slow")
 class DoctorChecksTest {
   private static final String ANY_PORT = "http://127.0.0.1:0";
 

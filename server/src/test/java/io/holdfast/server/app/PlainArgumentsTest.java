@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 @Tag("unit")
+@Tag("slow")
 class PlainArgumentsTest {
   @ParameterizedTest
   @ValueSource(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users, tokens and permissions on three members. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class AuthClusterTest {
   private static final String PASSWORD = "a password";

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Damage that shows while members run: who notices, who goes on, and how it ends. */
 @Tag("unit")
+@Tag("slow")
 class CorruptionClusterTest {
   private static final int FIRST_PORT = 27430;
   private static final int KEYS = 200;

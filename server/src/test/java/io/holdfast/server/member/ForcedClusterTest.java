@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The way out when a majority is lost: one member goes on alone with all its data. */
 @Tag("unit")
+@Tag("slow")
 class ForcedClusterTest {
   @TempDir Path directory;
 

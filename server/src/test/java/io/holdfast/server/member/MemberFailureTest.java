@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log that refuses at some call: the member ends, and what it acknowledged is found again. */
 @Tag("unit")
+@Tag("slow")
 class MemberFailureTest {
   private static final int WRITES = 400;
 

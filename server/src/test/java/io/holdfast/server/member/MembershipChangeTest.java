@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come and go while the cluster works, with real logs, stores and connections. */
 @Tag("unit")
+@Tag("slow")
 class MembershipChangeTest {
   @TempDir Path directory;
 

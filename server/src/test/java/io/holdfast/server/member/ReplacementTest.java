@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who gets a vote without being asked for, among real members. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class ReplacementTest {
   private static final Duration PATIENCE = Duration.ofSeconds(1);

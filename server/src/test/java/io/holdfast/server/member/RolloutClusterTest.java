@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rollouts in a cluster whose members are upgraded, stopped and out of space. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class RolloutClusterTest {
   private static final Requester NOBODY = Requester.of(Caller.ANONYMOUS);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Schemas in a cluster whose members are upgraded, stopped and brought up to date. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class SchemaClusterTest {
   private static final Caller NOBODY = Caller.ANONYMOUS;

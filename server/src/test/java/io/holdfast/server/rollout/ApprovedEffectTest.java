@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code shop} and a rule for its profile {@code prod}.
  */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class ApprovedEffectTest {
   private static final String ENDED = "the approval by bob has ended";

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An approver needs permission on what the rules protect, and on nothing else. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class ApproversTest {
   @TempDir static Path directory;

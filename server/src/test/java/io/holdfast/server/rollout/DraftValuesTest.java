@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Permission on the reserved keys does not reveal the values of drafts. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class DraftValuesTest {
   private static final String SECRET = "hunter2";

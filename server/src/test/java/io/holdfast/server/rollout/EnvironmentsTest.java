@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Names, locks, history and limits belong to one application and environment. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class EnvironmentsTest {
 

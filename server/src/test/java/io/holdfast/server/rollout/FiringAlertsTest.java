@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A firing alert blocks the staged rollouts that it would abort, and no others. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class FiringAlertsTest {
   private static final String SENDER = "alertmanager";

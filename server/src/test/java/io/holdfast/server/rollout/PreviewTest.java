@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Previews of writes and drafts. Each test has its own root in one store. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(300)
 class PreviewTest {
   private static final String PORT = "'name':'port','type':'int'";

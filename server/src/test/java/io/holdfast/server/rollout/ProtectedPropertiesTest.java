@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rule protects properties, however a key or a document spells them. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class ProtectedPropertiesTest {
   private static final String REQUIRED = "approval required";

@@ -28,6 +28,7 @@ import picocli.CommandLine;
 
 /** Rollouts and undo in a store that is full, or was restored. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class RecoveryTest {
   private static final String KEY = "config/shop/size";

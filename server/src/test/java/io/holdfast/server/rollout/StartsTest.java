@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store's records of starts, for users that have only the role of an instance. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class StartsTest {
   private static final AtomicLong IDS = new AtomicLong();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Equal runtime settings are cached once, and different ones count against the cache's size. */
 @Tag("unit")
+@Tag("slow")
 class SchemaCacheTest {
   private static final int SCHEMAS = 50;
   private static final String TREE = "{port=int}" + " ".repeat(40_000);

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The store follows each runtime. {@code PortableVerdicts} compares it with the real ones. */
 @Tag("unit")
+@Tag("slow")
 class ValueRulesTest {
   private static final List<String> RULES = List.of("smallrye", "helidon", "payara");
   private static SchemaStore store;

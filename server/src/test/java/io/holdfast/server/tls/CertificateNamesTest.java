@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("unit")
+@Tag("slow")
 class CertificateNamesTest {
   @TempDir Path directory;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Proposals for a peer whose process comes and goes, between two real transports on loopback. */
 @Tag("unit")
+@Tag("slow")
 class UnsentProposalsTest {
   private static final long CLUSTER = 0xc2;
   private static final long FOLLOWER = 1;

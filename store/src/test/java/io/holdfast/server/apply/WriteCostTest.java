@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is refused before it is logged, and what applying does with it when it is logged anyway. */
 @Tag("unit")
+@Tag("slow")
 class WriteCostTest {
   private static final int VALUE_BYTES = 1 << 20;
 

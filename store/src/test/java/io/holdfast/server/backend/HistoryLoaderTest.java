@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A history large enough for several parts, read by several threads. */
 @Tag("unit")
+@Tag("slow")
 class HistoryLoaderTest {
   private static final int RECORDS = 70_000;
   private static final BackendOptions OPTIONS = BackendOptions.defaults().withLoadThreads(3);

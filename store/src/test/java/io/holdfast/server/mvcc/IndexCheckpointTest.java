@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a checkpoint is used, what it saves, and everything that must keep it from being used. */
 @Tag("unit")
+@Tag("slow")
 class IndexCheckpointTest {
   private static final int KEYS = 400;
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
+@Tag("slow")
 class UndoLogTest {
   private static final UndoBounds SMALL = new UndoBounds(6, 2_000, 5, 5_000);
   private static final String PROD = "config/shop,prod/";

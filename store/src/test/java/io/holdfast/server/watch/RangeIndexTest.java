@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The tree of ranges against a list that is searched from end to end. */
 @Tag("unit")
+@Tag("slow")
 class RangeIndexTest {
   @Property(tries = 300)
   void findsWhatAListFinds(@ForAll long seed) {

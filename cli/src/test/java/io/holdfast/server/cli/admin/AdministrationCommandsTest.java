@@ -49,6 +49,7 @@ import picocli.CommandLine;
 
 /** What the commands of administration ask a store, and what they make of its answers. */
 @Tag("unit")
+@Tag("slow")
 class AdministrationCommandsTest {
   private static final Member STARTED =
       Member.newBuilder()

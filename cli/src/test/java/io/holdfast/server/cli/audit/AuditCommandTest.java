@@ -27,6 +27,7 @@ import picocli.CommandLine;
 
 /** What members are asked for, and how their answers are put together. */
 @Tag("unit")
+@Tag("slow")
 class AuditCommandTest {
   private final PrintStream originalOut = System.out;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -42,6 +42,7 @@ import picocli.CommandLine;
 
 /** The load generator against a server that counts what it is asked. */
 @Tag("unit")
+@Tag("slow")
 class BenchCommandTest {
   private final AtomicInteger puts = new AtomicInteger();
   private final AtomicInteger ranges = new AtomicInteger();

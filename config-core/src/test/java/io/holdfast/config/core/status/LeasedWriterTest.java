@@ -6,7 +6,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.testing.StoreProcess;
+import io.holdfast.driver.testing.FreePort;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +23,7 @@ class LeasedWriterTest {
           throw new HoldfastException(ErrorState.NO_LEADER, "no leader");
         };
     CountDownLatch taken = new CountDownLatch(1);
-    try (Connection unused = Drivers.connect("etcd://127.0.0.1:" + StoreProcess.freePort());
+    try (Connection unused = Drivers.connect("etcd://127.0.0.1:" + FreePort.next());
         LeasedWriter writer = new LeasedWriter(unused, "writer")) {
       // As many as make it skip its turns for a minute.
       CountDownLatch failed = new CountDownLatch(60);

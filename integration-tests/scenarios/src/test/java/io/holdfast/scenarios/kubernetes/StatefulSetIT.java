@@ -15,6 +15,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * StatefulSetSoak} has all situations, and the kustomize base.
  */
 @Tag("process")
+@Tag("kubernetes")
 @Isolated
 class StatefulSetIT {
   @TempDir Path directory;

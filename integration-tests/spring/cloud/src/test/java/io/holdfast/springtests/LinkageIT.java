@@ -25,6 +25,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  * one.
  */
 @Tag("process")
+@Tag("contract")
 class LinkageIT {
   @Test
   void everyCallOfSpringLinks() throws IOException, ClassNotFoundException {

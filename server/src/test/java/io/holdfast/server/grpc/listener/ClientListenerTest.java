@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Many protocols, and none, on one port. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(180)
 class ClientListenerTest {
   private static final String HTTP = "/tmp/holdfast-listener-test";

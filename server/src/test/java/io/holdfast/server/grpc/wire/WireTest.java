@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients may do wrong on the wire: each is told so, and the next call is served. */
 @Tag("unit")
+@Tag("slow")
 @Timeout(120)
 class WireTest {
   private static final String RANGE = "/etcdserverpb.KV/Range";

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a real member, and the members that are made of them. */
 @Tag("unit")
+@Tag("slow")
 class RestoreTest {
   private static final long LEASE = 77;
 

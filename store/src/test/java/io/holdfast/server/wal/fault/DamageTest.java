@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is cut and what is refused, byte by byte and bit by bit. */
 @Tag("unit")
+@Tag("slow")
 class DamageTest {
   private static final Path ROOT = Path.of("/simulated");
   private static final Path DIRECTORY = ROOT.resolve("wal");

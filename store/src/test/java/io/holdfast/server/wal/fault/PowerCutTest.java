@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * it only a prefix of what was under way.
  */
 @Tag("unit")
+@Tag("slow")
 class PowerCutTest {
   private static final Path ROOT = Path.of("/simulated");
   private static final Path DIRECTORY = ROOT.resolve("wal");

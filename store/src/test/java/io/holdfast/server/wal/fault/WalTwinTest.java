@@ -18,6 +18,7 @@ import net.jqwik.api.Tag;
 
 /** Any sequence of calls, with reopenings anywhere, leaves what the naive twin holds. */
 @Tag("unit")
+@Tag("slow")
 class WalTwinTest {
   private static final WalIdentity SELF = new WalIdentity(7, 9);
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Good histories pass; the same ones, falsified in one answer, do not. */
 @Tag("unit")
+@Tag("slow")
 class HistoryCheckersTest {
   private static final int SEEDS = 5;
   private static final int FORGERIES = 20;

@@ -1,7 +1,0 @@
-package io.holdfast.driver;
-
-import org.junit.jupiter.api.Tag;
-
-/** The driver's own test of its watches on a real store, here on Holdfast. */
-@Tag("process")
-class RealWatchOnHoldfastIT extends RealWatchTest {}
