@@ -229,12 +229,13 @@ final class ManagedWatch implements Watch {
   /** A compaction, a lagging member or another cluster between two pages is no outage. */
   private void listingFailed(HoldfastException failure, int retries) {
     ErrorState state = failure.errorState();
+    // Another cluster may have compacted the revision of the first page, or not have reached it.
+    boolean lacksRevision = state == ErrorState.COMPACTED || state == ErrorState.FUTURE_REVISION;
     if (retries < LISTING_RETRIES
         && listener instanceof ClusterListener
-        && (state == ErrorState.STORE_REPLACED || state == ErrorState.FUTURE_REVISION)) {
+        && (state == ErrorState.STORE_REPLACED || lacksRevision)) {
       requests.learnClusters(request.range(), () -> post(() -> list(retries + 1)));
-    } else if (retries < LISTING_RETRIES
-        && (state == ErrorState.COMPACTED || state == ErrorState.FUTURE_REVISION)) {
+    } else if (retries < LISTING_RETRIES && lacksRevision) {
       list(retries + 1);
     } else {
       failed(failure, this::list);
