@@ -268,8 +268,10 @@ final class EffectGuard implements WriteCheck {
           request.command() instanceof Command.LeaseRevoke
               ? "the end of a lease"
               : "a write" + steps.permissions(request.caller()).by();
-      return cause
-          + (keys.isEmpty() ? " in another application" : " on " + Texts.keys(keys))
+      // Scripts match the first words, which a rollout without an approval has too.
+      return (keys.isEmpty()
+              ? cause + " in another application"
+              : Texts.keys(keys) + " changed during the rollout: " + cause)
           + " would have altered its approved effect";
     }
 
