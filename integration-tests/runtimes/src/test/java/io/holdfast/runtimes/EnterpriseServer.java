@@ -1,6 +1,5 @@
 package io.holdfast.runtimes;
 
-import io.holdfast.harness.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +121,7 @@ enum EnterpriseServer implements Launcher {
                   <phone-home-runtime-configuration enabled="false"/>
                   <hazelcast-config-specific-configuration enabled="false">
                   """
-                      .formatted(Ports.free()))
+                      .formatted(io.holdfast.harness.Ports.free()))
               .replace(
                   ">-server<", ">" + String.join("</jvm-options><jvm-options>", options) + "<"));
       return Launcher.java(

@@ -1,7 +1,6 @@
 package io.holdfast.runtimes;
 
 import io.holdfast.harness.JavaHomes;
-import io.holdfast.harness.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -101,7 +100,7 @@ enum ServerRuntime implements Launcher {
           "127.0.0.1",
           "-Djboss.server.base.dir=" + own,
           "-Djboss.http.port=" + ports.http(),
-          "-Djboss.https.port=" + Ports.free(),
+          "-Djboss.https.port=" + io.holdfast.harness.Ports.free(),
           "-Djboss.management.http.port=" + ports.management());
     }
 
