@@ -59,6 +59,8 @@ quota_alert() {
 row 'with 80 % of the quota used, the usual alert compares 80 %, and puts are refused at 100 %' quota_alert
 
 sign_in() {
+  # At the default cost, hashing a password can take longer than etcdctl waits on a busy machine.
+  export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
   start_member h --warning-unary-request-duration 20ms
   ctl user add root:secret
   ctl user grant-role root root
