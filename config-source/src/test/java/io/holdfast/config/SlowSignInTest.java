@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A start with a local cache and a slow sign-in. It is not tagged {@code process}, because those
  * tests run with the packaged jar, which relocates {@link CredentialsProvider}.
  */
-@Tag("unit")
-@Tag("slow")
+@Tag("process")
 class SlowSignInTest extends ApplicationWithStore {
   @TempDir Path directory;
 
