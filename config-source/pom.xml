@@ -273,17 +273,6 @@
         <configuration>
           <classpathDependencyExcludes>io.quarkus:quarkus-core</classpathDependencyExcludes>
         </configuration>
-        <executions>
-          <execution>
-            <id>slow</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <workingDirectory>${maven.multiModuleProjectDirectory}/config-source</workingDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- The tests with a real store. -->
       <plugin>

@@ -1,8 +1,8 @@
 # What an application meets that uses the driver.
 
-unit_row 'another store at the same address is read again as a whole' driver RealReplacedStoreTest#anotherValueAtTheSameRevisionIsNoticed
-unit_row 'a store that has passed the old revision is not mixed with the old one' driver RealReplacedStoreTest#aStoreThatHasPassedTheOldRevisionIsNoticed
-unit_row 'a lease that the new store does not know is told as lost' driver RealReplacedStoreTest#aLeaseOfTheOldStoreIsLostAtOnce
+unit_row 'another store at the same address is read again as a whole' integration-tests/driver RealReplacedStoreTest#anotherValueAtTheSameRevisionIsNoticed
+unit_row 'a store that has passed the old revision is not mixed with the old one' integration-tests/driver RealReplacedStoreTest#aStoreThatHasPassedTheOldRevisionIsNoticed
+unit_row 'a lease that the new store does not know is told as lost' integration-tests/driver RealReplacedStoreTest#aLeaseOfTheOldStoreIsLostAtOnce
 
 start_tls_member() { # start_tls_member NAME-OF-HOST FLAG...: sets url; cert.pem is its certificate and authority
   local host=$1 port
@@ -37,12 +37,12 @@ host_names() {
 }
 row 'a host name may have an underscore, and an unknown one is named' host_names
 
-unit_row 'a learner among the addresses never fails a request' driver RealChangingClusterTest#aLearnerAmongTheAddressesIsPassedOver
-unit_row 'writes go on while the leadership moves' driver RealChangingClusterTest#writesGoOnWhileTheLeadershipMoves
+unit_row 'a learner among the addresses never fails a request' integration-tests/driver RealChangingClusterTest#aLearnerAmongTheAddressesIsPassedOver
+unit_row 'writes go on while the leadership moves' integration-tests/driver RealChangingClusterTest#writesGoOnWhileTheLeadershipMoves
 unit_row 'what was refused or never logged is sent again, also a write' driver FailureTableTest#writesThatWereNeverLoggedAreSentAgain
 unit_row 'the page on failures tells what the driver does' driver FailureTableTest#thePageShowsTheTable
-unit_row 'a put that is too large is refused with a known outcome' driver RealFailureTest#aWriteThatIsTooLargeIsKnownNotToBeExecuted
-unit_row 'a transaction that reads more than the server compares names the limit' driver RealFailureTest#aTransactionThatReadsTooMuchNamesTheLimit
-unit_row 'a name and password do no harm while users are switched off' driver RealAuthTest#signsInOnlyOnceUsersAreSwitchedOn
-unit_row 'a renewed certificate, key or authority is used by new connections' driver RealTlsTest#newConnectionsUseRenewedFiles
+unit_row 'a put that is too large is refused with a known outcome' integration-tests/driver RealFailureTest#aWriteThatIsTooLargeIsKnownNotToBeExecuted
+unit_row 'a transaction that reads more than the server compares names the limit' integration-tests/driver RealFailureTest#aTransactionThatReadsTooMuchNamesTheLimit
+unit_row 'a name and password do no harm while users are switched off' integration-tests/driver RealAuthTest#signsInOnlyOnceUsersAreSwitchedOn
+unit_row 'a renewed certificate, key or authority is used by new connections' integration-tests/driver RealTlsTest#newConnectionsUseRenewedFiles
 unit_row 'certificates count in whatever encoding they were saved' driver PemFileTest#everyCertificateCounts

@@ -114,7 +114,7 @@ run_unit_rows() {
     selection=$(printf '%s\n' "${unit_rows[@]}" | awk -F'|' -v m="$module" '$3 == m { print $4 }' | sort -u | paste -sd,)
     rm -f "$root/$module"/target/surefire-reports/TEST-*.xml
     output=$(cd "$root" && ./mvnw -B -ntp -q -pl "$module" -am test -Dtest="$selection" -DexcludedGroups=soak -Dtests.separate.phase=test -DtrimStackTrace=true \
-      -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true 2>&1) || true
+      -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true -Dholdfast.root="$root" 2>&1) || true
     for entry in "${unit_rows[@]}"; do
       IFS='|' read -r group title _ test <<<"$entry"
       [[ $entry == *"|$module|"* ]] || continue

@@ -8,9 +8,11 @@ import io.smallrye.config.SmallRyeConfigBuilder;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On Helidon, the name of an injected map is the prefix of its properties. */
+@Tag("unit")
 class HelidonMapsTest {
   @Test
   void aMapHasThePropertiesWithItsPrefix() {

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Each status is written as "STATE CHOSEN NAME/ID/HEALTH ...", and lasts for ten seconds. */
+@Tag("unit")
 class RestarterTest {
   private static final String TWO = "RUNNING 0 a/1/WAITING b/2/WAITING";
   private static final int POLLS_EACH = 10;

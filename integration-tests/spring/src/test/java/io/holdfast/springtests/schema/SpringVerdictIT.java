@@ -45,6 +45,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * their number.
  */
 @Tag("process")
+@Tag("contract")
 class SpringVerdictIT {
   private static final String LAYER = "config/shop/";
   private static final Map<String, String> REQUIRED =
