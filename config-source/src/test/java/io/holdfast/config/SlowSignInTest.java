@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A start with a local cache and a slow sign-in. It is not tagged {@code process}, because those
- * tests run with the packaged jar, which relocates {@link CredentialsProvider}.
- */
+/** A start with a local cache and a slow sign-in. */
 @Tag("process")
 class SlowSignInTest extends ApplicationWithStore {
   @TempDir Path directory;

@@ -10,9 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,11 +29,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("unit")
 class TestTagsTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final Pattern TAG =
-      Pattern.compile("(?m)^ *@(?:[\\w.]+[.])?(?:Arch)?Tag[(]\"([^\"]*)\"[)]");
+  private static final String ANNOTATION = "@(?:[\\w.]+[.])?(?:Arch)?Tag[(]\"?([\\w.-]+)\"?[)]";
+  private static final Pattern TAG = Pattern.compile(ANNOTATION);
+  private static final Pattern CLASS_TAG = Pattern.compile("(?m)^" + ANNOTATION);
+  private static final Pattern TEST_METHOD =
+      Pattern.compile("(?m)^  @(Test|ParameterizedTest|TestFactory|RepeatedTest|Property)\\b");
   private static final Pattern SUPERCLASS =
       Pattern.compile("(?m)^(?:\\w+ )*class \\w+ extends (\\w+)");
-  private static final Pattern ABSTRACT = Pattern.compile("(?m)^(?:public )?abstract class");
+
+  /** Tools in the form of a test, which a script runs by name. */
+  private static final Set<String> RUN_BY_HAND = Set.of("ReleaseRecorder");
 
   private static final Set<String> KINDS =
       Set.of("unit", "simulation", "process", "client", "soak");
@@ -52,7 +58,10 @@ class TestTagsTest {
       if (path.startsWith("integration-tests/spring/")) {
         pom += Files.readString(ROOT.resolve("integration-tests/spring/pom.xml"));
       }
-      if (!ABSTRACT.matcher(Files.readString(file)).find()) {
+      String source = Files.readString(file);
+      String name = file.getFileName().toString().replace(".java", "");
+      boolean isTest = name.matches(".*(Test|IT)") || TEST_METHOD.matcher(source).find();
+      if (isTest && !RUN_BY_HAND.contains(name) && !source.contains("abstract class " + name)) {
         problems(path, withSuperclasses(file), pom).forEach(one -> problems.add(path + " " + one));
       }
     }
@@ -61,9 +70,11 @@ class TestTagsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "a/OneTest.java, '', '', has no tag for its kind",
+    "a/OneTest.java, '', '', needs exactly one tag for its kind",
+    "a/OneTest.java, unit soak, '', needs exactly one tag for its kind",
+    "a/OneCheck.java, unit, '', needs a name that ends in Test or IT",
     "a/OneTest.java, unit proces, '', has the unknown tag proces",
-    "a/OneIT.java, unit, '', 'is named like a process test, but has neither the tag process nor client'",
+    "a/OneIT.java, unit, '', needs the tag process or client",
     "a/OneIT.java, process, '', needs the Failsafe plugin in its module",
     "a/OneTest.java, unit slow, '', needs the execution slow in its module",
     "a/OneTest.java, unit wine, '', 'has the tag wine, which is only for process and client tests'",
@@ -73,24 +84,15 @@ class TestTagsTest {
     "a/OneTest.java, unit quarkus, <id>quarkus</id>, 'has the tag quarkus, but is not in rest or grpc'"
   })
   void findsAClassThatWouldNotRun(String path, String tags, String pom, String problem) {
-    String source = tags.replaceAll("(\\S+)", "@Tag(\"$1\")\n");
+    String source = tags.replaceAll("(\\S+) ?", "@Tag(\"$1\")\n");
     assertEquals(List.of(problem), problems(path, source, pom));
   }
 
   private static List<String> problems(String path, String source, String pom) {
-    Set<String> tags =
-        TAG.matcher(source).results().map(tag -> tag.group(1)).collect(Collectors.toSet());
+    Set<String> tags = tags(TAG, source);
     boolean process = tags.contains("process") || tags.contains("client");
     List<String> problems = new ArrayList<>();
-    if (Collections.disjoint(tags, KINDS)) {
-      problems.add("has no tag for its kind");
-    } else if (!process && !tags.contains("soak") && path.endsWith("IT.java")) {
-      problems.add("is named like a process test, but has neither the tag process nor client");
-    } else if (!process
-        && !tags.contains("soak")
-        && source.contains("import io.holdfast.harness." + "RealStore;")) {
-      problems.add("starts a store, so it needs the tag process");
-    }
+    problemOfKind(path, source).ifPresent(problems::add);
     if (process && !pom.contains("maven-failsafe-plugin")) {
       problems.add("needs the Failsafe plugin in its module");
     }
@@ -121,6 +123,34 @@ class TestTagsTest {
     return problems;
   }
 
+  /** A tag on one method does not select the others, so only those of the class count. */
+  private static Optional<String> problemOfKind(String path, String source) {
+    Set<String> kinds = tags(CLASS_TAG, source);
+    kinds.retainAll(KINDS);
+    if (kinds.size() != 1) {
+      return Optional.of("needs exactly one tag for its kind");
+    } else if (kinds.contains("soak")) {
+      return Optional.empty();
+    } else if (!path.matches(".*(Test|IT)[.]java")) {
+      return Optional.of("needs a name that ends in Test or IT");
+    }
+    boolean needsProcess =
+        path.endsWith("IT.java")
+            || path.startsWith("integration-tests/spring/")
+            || source.contains("import io.holdfast.harness." + "RealStore;");
+    return needsProcess && !kinds.contains("process") && !kinds.contains("client")
+        ? Optional.of("needs the tag process or client")
+        : Optional.empty();
+  }
+
+  private static Set<String> tags(Pattern pattern, String source) {
+    return pattern
+        .matcher(source)
+        .results()
+        .map(tag -> tag.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /** The source of a class and of its superclasses in the same package, whose tags it inherits. */
   private static String withSuperclasses(Path file) throws IOException {
     String source = Files.readString(file);
@@ -149,7 +179,7 @@ class TestTagsTest {
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (file.toString().replace('\\', '/').matches(".*/src/test/java/.*(Test|IT)[.]java")) {
+            if (file.toString().replace('\\', '/').matches(".*/src/test/java/.*[.]java")) {
               classes.add(file);
             }
             return FileVisitResult.CONTINUE;
