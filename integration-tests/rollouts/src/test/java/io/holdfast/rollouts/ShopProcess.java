@@ -1,5 +1,6 @@
 package io.holdfast.rollouts;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +31,10 @@ final class ShopProcess implements AutoCloseable {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx64m",
             "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1");
-    command.command().addAll(ShopClassCache.options(folder));
-    command.command().add(main.getName());
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path") + File.pathSeparator + folder,
+            main.getName());
     command
         .environment()
         .putAll(
@@ -71,9 +73,6 @@ final class ShopProcess implements AutoCloseable {
   /** Every mode that it has had, in order. */
   List<String> modes() {
     String log = log();
-    if (log.contains(Shop.MODE_LINE)) {
-      ShopClassCache.learnFrom(folder);
-    }
     return log.substring(0, log.lastIndexOf('\n') + 1)
         .lines()
         .filter(line -> line.startsWith(Shop.MODE_LINE))
