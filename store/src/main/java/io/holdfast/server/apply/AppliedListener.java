@@ -22,6 +22,9 @@ public interface AppliedListener {
    */
   default void compacting() {}
 
+  /** A command is about to be executed, or refused. Other threads can read its effect at once. */
+  default void executing(Command command) {}
+
   /** One entry has been applied, and has left the store at this revision. */
   default void entryApplied(Entry entry, long revision) {}
 

@@ -460,6 +460,7 @@ public final class Applier implements StateMachine {
             : List.of();
     long start = nanoTime.getAsLong();
     executing = data;
+    listeners.forEach(listener -> listener.executing(command));
     try {
       checkPermission(data, command);
       AlarmGate.check(alarms, command, format, data);

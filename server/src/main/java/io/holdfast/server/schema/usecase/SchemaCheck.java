@@ -82,6 +82,7 @@ public final class SchemaCheck implements WriteCheck {
     if (!(request.command() instanceof Operation write)) {
       return next.proceed(request);
     }
+    updates.includeCurrentBatch();
     List<Write> writes = Write.outcomesOf(write, cache.index()::concerns);
     if (writes.isEmpty()) {
       return next.proceed(request);

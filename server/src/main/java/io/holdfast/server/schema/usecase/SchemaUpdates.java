@@ -2,6 +2,7 @@ package io.holdfast.server.schema.usecase;
 
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
@@ -9,17 +10,23 @@ import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Event;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.schema.Catalog;
 import io.holdfast.server.schema.SchemaCache;
 import io.holdfast.server.schema.Write;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** Keeps the index of schemas current. Applied changes are reported on the loop thread. */
 final class SchemaUpdates implements AppliedListener {
   private final MemberContext member;
   private final SchemaCache cache;
+
+  /** The keys under the schemas' prefix that the current batch writes. */
+  private final Queue<byte[]> unreported = new ConcurrentLinkedQueue<>();
 
   SchemaUpdates(MemberContext member, SchemaCache cache) {
     this.member = member;
@@ -49,8 +56,42 @@ final class SchemaUpdates implements AppliedListener {
     targets.forEach(this::reload);
   }
 
+  /** Clients can read a schema before its batch ends, and then expect it to be in effect. */
+  void includeCurrentBatch() {
+    for (byte[] key : unreported) {
+      cache
+          .index()
+          .written(key, new byte[0], member.store().currentRevision())
+          .ifPresent(this::reload);
+    }
+  }
+
+  @Override
+  public void executing(Command command) {
+    if (command instanceof Operation operation) {
+      noteSchemaKeys(operation);
+    }
+  }
+
+  private void noteSchemaKeys(Operation operation) {
+    if (operation instanceof Command.Txn txn) {
+      txn.success().forEach(this::noteSchemaKeys);
+      txn.failure().forEach(this::noteSchemaKeys);
+    } else if (operation instanceof Command.Put put && Catalog.KEYS.contains(put.key())) {
+      unreported.add(put.key().bytes());
+    } else if (operation instanceof Command.DeleteRange delete
+        && Catalog.KEYS.containsAll(delete.range())) {
+      unreported.add(delete.range().start());
+    }
+  }
+
   @Override
   public void batchApplied(List<CommittedRevision> committed) {
+    update(committed);
+    unreported.clear();
+  }
+
+  private void update(List<CommittedRevision> committed) {
     Set<String> targets = new HashSet<>();
     for (CommittedRevision revision : committed) {
       if (revision.isLarge()) {
