@@ -185,8 +185,9 @@ public final class RealStore implements AutoCloseable {
     awaitReady();
   }
 
-  /** Starts the killed member without data: a new store at the same address. */
+  /** Kills the member if it runs, and starts a new store at the same address. */
   public void replace() {
+    member.close();
     deleteAll(directory.resolve("data"));
     restart();
   }
