@@ -73,7 +73,7 @@
     <!-- The modules with long simulations set it to false. -->
     <holdfast.simulations.skip>true</holdfast.simulations.skip>
     <tests.slow>process,client</tests.slow>
-    <!-- .ci/run adds the tags of the platforms whose turn it is not. -->
+    <!-- .ci/run adds the tags whose turn it is not. -->
     <tests.slow.excluded>soak</tests.slow.excluded>
     <!-- Quarkus adds what it needs. -->
     <argLine/>

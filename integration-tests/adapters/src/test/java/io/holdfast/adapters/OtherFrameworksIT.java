@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the shop on copies of its framework in which one private part has another name. */
 @Tag("process")
+@Tag("monitoring-and-frameworks")
 class OtherFrameworksIT extends WithStore {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./holdfast demo}, as the README tells a newcomer to run it. */
 @Tag("process")
+@Tag("application-guides")
 class DemoCommandIT {
   private static final String LAUNCHER = Flavor.launcher().toString();
   private static final long SECONDS_MAX = 120;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The readiness checks that only Quarkus and SmallRye Health have, and its start and stop. */
 @Tag("process")
+@Tag("monitoring-and-frameworks")
 class ReadinessChecksIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

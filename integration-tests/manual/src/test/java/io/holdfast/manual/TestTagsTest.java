@@ -44,7 +44,19 @@ class TestTagsTest {
       Set.of("unit", "simulation", "process", "client", "soak");
   private static final Set<String> WITH_OWN_EXECUTION = Set.of("slow", "alone", "quarkus", "etcd");
   private static final Set<String> FOR_PROCESSES =
-      Set.of("etcd", "contract", "wine", "kubernetes", "patroni", "other-languages");
+      Set.of(
+          "etcd",
+          "contract",
+          "wine",
+          "kubernetes",
+          "patroni",
+          "other-languages",
+          "operations-guides",
+          "application-guides",
+          "everyday",
+          "everyday-commands",
+          "monitoring-and-frameworks",
+          "long-rollouts");
   private static final Set<String> FOR_SIMULATIONS = Set.of("thorough", "once");
 
   @Test

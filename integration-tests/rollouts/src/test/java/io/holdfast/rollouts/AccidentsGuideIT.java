@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/operations/accidents.md beside a pinned application. */
 @Tag("process")
+@Tag("application-guides")
 class AccidentsGuideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Path ROOT = Path.of(System.getProperty("holdfast.root"));

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The settings of {@code application create} in an outage, in dev mode and in a job. */
 @Tag("process")
+@Tag("long-rollouts")
 class AdoptionIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   @TempDir private Path folder;

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The last good start undoes no change that a job depends on, or that has already started. */
 @Tag("process")
+@Tag("long-rollouts")
 class DeliberateChangesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final AtomicInteger NUMBER = new AtomicInteger();

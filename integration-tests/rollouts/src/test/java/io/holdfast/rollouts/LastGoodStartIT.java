@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every instance is a new process with a new name, and is killed at its end. */
 @Tag("process")
+@Tag("long-rollouts")
 class LastGoodStartIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands of the guide to rollouts print what it shows, for an editor and four real instances.
  */
 @Tag("process")
+@Tag("application-guides")
 class RolloutGuideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(8);
   private static final Path ROOT = Path.of(System.getProperty("holdfast.root"));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the recipes of the manual, whose code has to be that of the application. */
 @Tag("process")
+@Tag("application-guides")
 class QuarkusRecipesIT extends WithApplication {
   private static final Path PAGE = Path.of("../../docs/java/config-recipes.md");
   private static final Path SOURCES = Path.of("quarkus/src/main");

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stand there against the packaged server: every command must print what the page says.
  */
 @Tag("process")
+@Tag("operations-guides")
 class ClientApiGuideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Path ROOT =

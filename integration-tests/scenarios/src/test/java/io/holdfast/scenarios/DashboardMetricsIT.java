@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the labels they group by and a value that can be true.
  */
 @Tag("process")
+@Tag("monitoring-and-frameworks")
 @Timeout(180)
 class DashboardMetricsIT {
   private static final DoublePredicate POSITIVE = value -> value > 0;

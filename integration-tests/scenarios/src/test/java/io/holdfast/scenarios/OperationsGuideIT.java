@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's pages, walked as they stand among the docs, with the real etcdctl. */
 @Tag("process")
+@Tag("operations-guides")
 class OperationsGuideIT {
   private static final int KEYS = 50;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

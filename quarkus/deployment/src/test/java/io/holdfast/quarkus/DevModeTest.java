@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Development: the application follows its store, and a restart for new code leaves nothing. */
 @Tag("process")
+@Tag("application-guides")
 class DevModeTest {
   private static final int PORT = freePort();
 

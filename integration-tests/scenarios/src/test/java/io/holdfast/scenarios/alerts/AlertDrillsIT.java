@@ -60,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tagged soak.
  */
 @Tag("process")
+@Tag("monitoring-and-frameworks")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AlertDrillsIT {
   private static final String USED_BYTES = "etcd_mvcc_db_total_size_in_use_in_bytes";

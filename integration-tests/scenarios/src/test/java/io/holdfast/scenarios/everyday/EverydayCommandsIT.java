@@ -11,6 +11,7 @@ import org.junit.jupiter.api.TestFactory;
  * EverydayIT}, and so begin beside them.
  */
 @Tag("process")
+@Tag("everyday-commands")
 @Order(1)
 class EverydayCommandsIT {
   @TestFactory

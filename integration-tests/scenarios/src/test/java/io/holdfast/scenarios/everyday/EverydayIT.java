@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestFactory;
  * EverydayCommandsIT}.
  */
 @Tag("process")
+@Tag("everyday")
 @Order(1)
 class EverydayIT {
   @TestFactory

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and the store.
  */
 @Tag("process")
+@Tag("application-guides")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class QuarkusGuidesIT {
   private static final String PASSWORD = "only-for-this-test";

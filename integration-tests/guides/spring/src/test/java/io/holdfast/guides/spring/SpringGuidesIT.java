@@ -44,6 +44,7 @@ import org.springframework.web.client.RestClient;
  * the store.
  */
 @Tag("process")
+@Tag("application-guides")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SpringGuidesIT {
   private static Cluster cluster;
