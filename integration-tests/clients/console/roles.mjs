@@ -1,6 +1,7 @@
 // Among 300 applications, an editor changes prod, an approver approves it and a viewer watches, each with the least privilege.
 // The member runs the write check of CONTRIBUTING.md.
 import assert from 'node:assert/strict';
+import {setTimeout as pause} from 'node:timers/promises';
 import {
   DESK, PHONE, addUser, button, code, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
   turnUsersOn, type,
@@ -28,6 +29,11 @@ const replace = (part, text) => page.locator('.CodeMirror').evaluate(({CodeMirro
   const start = editor.getValue().indexOf(old);
   editor.replaceRange(fresh, editor.posFromIndex(start), editor.posFromIndex(start + old.length));
 }, [part, text]);
+
+const delayResponses = url => page.route(url, async route => {
+  await pause(2000);
+  await route.continue();
+});
 
 await play({
   async 'root pages through 300 applications and finds one'() {
@@ -128,20 +134,24 @@ await play({
     await open('rollout/inherit');
     await see('10', main.locator('.plan'));
     await button('Approve').click();
+    await delayResponses(/[/]preview$/);
     await write({'config/invoices/pool/size': '999999'});
     await button('Approve', dialog).click();
     await see('review it again', dialog);
     await button('Cancel', dialog).click();
     await see('Review its properties again', main);
-    await see('999999', main.locator('.plan'));
+    assert.match(await main.locator('.plan').innerText(), /999999/, 'Approve is offered for an effect that is not shown');
+    await page.unrouteAll({behavior: 'wait'});
     await lookAtBothSizes('roles-effect-changed');
     await button('Approve').click();
     await confirm('Approve');
     await see('Approved by', main);
 
+    await delayResponses(/[/]rollouts[/][^/]+$/);
     await write({'config/invoices/pool/size': '10'});
     await see('the approval by approver has ended', findings);
     assert.doesNotMatch(await main.innerText(), /Approved by/);
+    await page.unrouteAll({behavior: 'wait'});
     await lookAtBothSizes('roles-approval-ended');
     await send('DELETE', '/api/v1/rollouts/inherit');
   },

@@ -51,24 +51,33 @@ export function every(millis, work, signal) {
   signal?.addEventListener('abort', () => clearInterval(timer));
 }
 
-/** A part of a page that is rendered again when a key that concerns it changes, or by its `refresh()`. */
-export function livePart(signal, concerns, render) {
+/** A part of a page whose `show(content)` replaces its content at once, unless that is unchanged. */
+export function replaceablePart() {
   const part = element('div', {tabindex: '-1'}, note('Loading …'));
   let shown;
+  part.show = content => {
+    const fresh = element('div', {}, content);
+    if (!fresh.isEqualNode(shown)) {
+      shown = fresh.cloneNode(true);
+      replaceKeepingPlace(part, fresh);
+    }
+  };
+  return part;
+}
+
+/** A part of a page that is rendered again when a key that concerns it changes, or by its `refresh()`. */
+export function livePart(signal, concerns, render) {
+  const part = replaceablePart();
   part.refresh = throttled(async () => {
     if (signal.aborted) {
       return;
     }
-    const fresh = element('div', {}, await render().catch(failure => {
+    part.show(await render().catch(failure => {
       if (failure.isPassing) {
         setTimeout(part.refresh, PAUSE_MILLIS);
       }
       return problem(failure.message);
     }));
-    if (!fresh.isEqualNode(shown)) {
-      shown = fresh.cloneNode(true);
-      replaceKeepingPlace(part, fresh);
-    }
   });
   onChange(key => (key === undefined || concerns(key)) && part.refresh(), signal);
   part.refresh();

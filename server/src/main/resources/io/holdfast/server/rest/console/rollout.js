@@ -3,7 +3,7 @@ import * as api from './api.js';
 import {difference} from './diff.js';
 import {address, badge, bar, button, count, duration, element, facts, note, problem, table, time} from './dom.js';
 import {evidenceTable, remarks} from './evidence.js';
-import {every, livePart, onChange, throttled} from './live.js';
+import {every, livePart, onChange, replaceablePart, throttled} from './live.js';
 import {addressOf, concerns, placeOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
@@ -34,48 +34,83 @@ const INSTANCE_STATES = {
   ineligible: ['cannot be chosen'],
 };
 
+const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval']
+  .some(fact => JSON.stringify(one[fact]) !== JSON.stringify(other[fact]));
+
 /**
  * The page stays with the draft that it was opened with, so that nobody approves or starts changes that they have not seen.
  * Its parts are rendered separately: the progress changes every second, and must not replace a button under the pointer.
+ * The summary and the plan change together, because the summary's buttons approve the effect that the plan shows.
  */
 export async function rolloutPage(name, signal) {
   let rollout = await api.get(`rollouts/${encodeURIComponent(name)}`);
   const path = `rollouts/${encodeURIComponent(referenceOf(rollout))}`;
   const openedId = rollout.draftId;
-  let trouble;
+  const [title, plan] = [replaceablePart(), replaceablePart()];
+  let planIsOutdated = true;
+  let hasPlan = false;
   const poll = throttled(async () => {
+    if (signal.aborted) {
+      return;
+    }
     const before = rollout;
+    let trouble;
     try {
-      rollout = await api.get(path);
-      trouble = undefined;
+      const current = await api.get(path);
+      if (planIsOutdated || differs(current, before)) {
+        planIsOutdated = false;
+        const preview = await previewOf(current).catch(failure => {
+          planIsOutdated ||= failure.isPassing;
+          return problem(failure.message);
+        });
+        if (differs(await api.get(path), current)) {
+          planIsOutdated = true;
+          poll();
+          return;
+        }
+        plan.show(preview);
+        hasPlan = true;
+      }
+      rollout = current;
     } catch (failure) {
+      planIsOutdated = true;
+      if (!hasPlan) {
+        plan.show([]);
+      }
       trouble = failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`;
     }
-    [...head, instances].forEach(one => one.refresh());
-    if (['state', 'conflicts', 'rejection', 'draftId', 'needsApproval'].some(fact => JSON.stringify(rollout[fact]) !== JSON.stringify(before[fact]))) {
+    title.show(summary(rollout, trouble, poll, openedId));
+    [...progress, instances].forEach(one => one.refresh());
+    if (differs(rollout, before)) {
       changes.reload();
-      plan.refresh();
       arrange();
     }
   });
   const part = render => livePart(signal, () => false, async () => render());
-  const head = [part(() => summary(rollout, trouble, poll, openedId)), part(() => stages(rollout)), part(() => evidenceTable(rollout))];
+  const progress = [part(() => stages(rollout)), part(() => evidenceTable(rollout))];
   const alerts = alertsPart(signal, rollout.layers, () => rollout.state !== 'completed');
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
-  const plan = livePart(signal, concerns(placeOf(rollout.target)), () => previewOf(rollout));
   const body = element('div');
   // A draft is opened for its diff, and a rollout for its instances.
   const arrange = () => body.append(...(rollout.state === 'draft' ? [plan, changes, instances] : [instances, plan, changes]));
   arrange();
   let ticks = 0;
   every(POLL_MILLIS, () => (isActive(rollout) || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
-  onChange(key => (key === undefined || key.startsWith(RECORDS + rollout.name) || concerns(placeOf(rollout.target))(key)) && poll(), signal);
   const place = placeOf(rollout.target);
+  onChange(key => {
+    const changesLayers = key === undefined || concerns(place)(key);
+    planIsOutdated ||= changesLayers;
+    if (changesLayers || key.startsWith(RECORDS + rollout.name)) {
+      poll();
+    }
+  }, signal);
+  title.show(summary(rollout, undefined, poll, openedId));
+  poll();
   return [
     element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: address('rollouts')}, 'All rollouts'),
       element('a', {href: addressOf('rollouts-of', place)}, shownName(place.application))),
-    head, alerts, body,
+    title, progress, alerts, body,
   ];
 }
 
