@@ -11,9 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmType;
+import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Joining;
@@ -82,6 +85,29 @@ class RolloutClusterTest {
                 .handle((status, failure) -> failure == null && status.body().chosen().equals(ids))
                 .toCompletableFuture()
                 .join());
+  }
+
+  @Test
+  void anApprovalRuleThatCanBeReadIsInEffect() throws Exception {
+    MemberConfig config =
+        MemberConfig.builder("default", directory).electionTimeoutMillis(20_000).build();
+    try (Member member = Member.start(config)) {
+      await(member.joined());
+      awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
+      await(member.auth().userAdd(Caller.ANONYMOUS, "root", "", true));
+      await(member.auth().userGrantRole(Caller.ANONYMOUS, "root", "root"));
+      await(member.auth().enable(Caller.ANONYMOUS));
+      Caller root = member.context().applier().auth().certified("root");
+      Command.Put put = Command.Put.of(Key.of("config/shop/size"), bytes("1"));
+      await(member.keyValues().as(root).put(put));
+      CompletionStage<?> unapproved =
+          PausedBatch.after(
+              member,
+              () -> rollouts(member).changeRule(root, "config/shop/", Optional.of("")),
+              () -> member.keyValues().as(root).put(put));
+      StoreException refusal = assertThrows(StoreException.class, () -> await(unapproved));
+      assertEquals(EtcdError.APPROVAL_REQUIRED, refusal.error());
+    }
   }
 
   @Test

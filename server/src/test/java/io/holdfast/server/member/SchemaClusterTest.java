@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.Caller;
@@ -15,9 +14,7 @@ import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.MemberConfig;
-import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.schema.SchemaStore;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import java.nio.file.Path;
@@ -25,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -115,39 +111,14 @@ class SchemaClusterTest {
     try (Member member = Member.start(config)) {
       await(member.joined());
       awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
-      long before =
-          await(member.keyValues().put(Command.Put.of(Key.of(SIZE), bytes("1"))))
-              .header()
-              .revision();
-      CompletableFuture<Void> readable = new CompletableFuture<>();
-      CompletableFuture<Void> resumed = new CompletableFuture<>();
-      // Stops the member between the commit of the schema and the end of the batch.
-      member
-          .context()
-          .applier()
-          .addListener(
-              new AppliedListener() {
-                @Override
-                public void entryApplied(Entry entry, long revision) {
-                  if (revision > before) {
-                    readable.complete(null);
-                    resumed.join();
-                  }
-                }
-
-                @Override
-                public void batchApplied(List<CommittedRevision> committed) {}
-              });
-      CompletionStage<?> invalid;
-      try {
-        Key key = Key.of("holdfast/schemas/config/shop/@application/1");
-        byte[] schema = bytes(SchemaStore.shop("", "'name':'size','type':'int'"));
-        new Thread(() -> member.keyValues().put(Command.Put.of(key, schema))).start();
-        await(readable);
-        invalid = member.keyValues().put(Command.Put.of(Key.of(SIZE), bytes("ten")));
-      } finally {
-        resumed.complete(null);
-      }
+      await(member.keyValues().put(Command.Put.of(Key.of(SIZE), bytes("1"))));
+      Key key = Key.of("holdfast/schemas/config/shop/@application/1");
+      byte[] schema = bytes(SchemaStore.shop("", "'name':'size','type':'int'"));
+      CompletionStage<?> invalid =
+          PausedBatch.after(
+              member,
+              () -> member.keyValues().put(Command.Put.of(key, schema)),
+              () -> member.keyValues().put(Command.Put.of(Key.of(SIZE), bytes("ten"))));
       refusal(EtcdError.SCHEMA_VIOLATION, () -> await(invalid));
     }
   }

@@ -49,6 +49,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /**
  * Refuses direct writes to keys that require approval, and to the keys that hold drafts and rules,
@@ -69,6 +70,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   private final ClientWork work;
   private volatile ApprovalRules rules;
 
+  /** Whether the current batch may change a rule, which clients can read before the batch ends. */
+  private volatile boolean rulesChanging;
+
   public ApprovalCheck(Replica replica) {
     this.replica = replica;
     this.member = replica.context();
@@ -79,7 +83,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   /** Throws, or fails with, APPROVAL_REQUIRED, RESERVED_KEY or EMERGENCY_DENIED. */
   @Override
   public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
-    ApprovalRules all = rules;
+    ApprovalRules all = rules();
     Caller caller = request.caller();
     if (request.command() instanceof Command.LeaseRevoke revoke && !all.all().isEmpty()) {
       return replica
@@ -262,12 +266,12 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   ApprovalRules rules() {
-    return rules;
+    return rulesChanging ? readRules(member.store()) : rules;
   }
 
   /** For the keys of a lease that is to be revoked, such as that of a tenant's default TTL. */
   private CompletionStage<Void> checkDeletion(Caller caller, List<Key> keys) {
-    ApprovalRules all = rules;
+    ApprovalRules all = rules();
     List<Operation> deletes =
         keys.stream()
             .<Operation>map(key -> new Command.DeleteRange(KeyRange.single(key), false))
@@ -302,17 +306,20 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   private static boolean concerns(ApprovalRules all, Operation write) {
+    return writesAny(write, keys -> RESERVED.overlaps(keys) || all.concerns(keys));
+  }
+
+  private static boolean writesAny(Operation write, Predicate<KeyRange> matches) {
     if (write instanceof Command.Txn txn) {
       for (List<Operation> branch : List.of(txn.success(), txn.failure())) {
         for (Operation inner : branch) {
-          if (concerns(all, inner)) {
+          if (writesAny(inner, matches)) {
             return true;
           }
         }
       }
     } else if (write instanceof Command.Put || write instanceof Command.DeleteRange) {
-      KeyRange keys = keysOf(write);
-      return RESERVED.overlaps(keys) || all.concerns(keys);
+      return matches.test(keysOf(write));
     }
     return false;
   }
@@ -381,13 +388,21 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   @Override
+  public void executing(Command command) {
+    if (command instanceof Operation write && writesAny(write, RULES::overlaps)) {
+      rulesChanging = true;
+    }
+  }
+
+  @Override
   public void batchApplied(List<CommittedRevision> committed) {
     for (CommittedRevision revision : committed) {
       if (revision.isLarge() || changesRules(revision.events())) {
         stateReplaced(member.store());
-        return;
+        break;
       }
     }
+    rulesChanging = false;
   }
 
   private static boolean changesRules(List<Event> events) {
@@ -400,12 +415,15 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   @Override
-  public synchronized void stateReplaced(MvccStore store) {
-    rules =
-        PinnedView.retrying(
-            () -> {
-              RolloutReader reader = new RolloutReader(PinnedView.of(store));
-              return new ApprovalRules(reader.rules(), reader.revision());
-            });
+  public void stateReplaced(MvccStore store) {
+    rules = readRules(store);
+  }
+
+  private static ApprovalRules readRules(MvccStore store) {
+    return PinnedView.retrying(
+        () -> {
+          RolloutReader reader = new RolloutReader(PinnedView.of(store));
+          return new ApprovalRules(reader.rules(), reader.revision());
+        });
   }
 }

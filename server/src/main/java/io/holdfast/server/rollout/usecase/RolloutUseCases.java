@@ -374,12 +374,7 @@ public final class RolloutUseCases {
                 steps.approved(
                     Requester.of(caller),
                     new Command.Txn(List.of(), List.of(change.body()), List.of())))
-        .thenCompose(
-            written -> {
-              // A caller gets its response before the listeners run.
-              gate.stateReplaced(member.store());
-              return others.awaitCurrent();
-            })
+        .thenCompose(written -> others.awaitCurrent())
         .thenCompose(current -> rules(caller));
   }
 
