@@ -13,7 +13,8 @@ public final class FreePort {
   /** Below the harness's ports and the ephemeral ports, so a stopped fake finds its port free. */
   private static final int FIRST = 20_000;
 
-  private static final int END = 26_000;
+  /** The fixed ports of the server's unit tests begin here. */
+  private static final int END = 25_000;
 
   /** The UDP port of the same number stays bound, which keeps other test JVMs from choosing it. */
   private static final Set<DatagramSocket> RESERVED = ConcurrentHashMap.newKeySet();

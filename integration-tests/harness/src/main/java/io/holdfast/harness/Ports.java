@@ -16,7 +16,9 @@ import java.util.stream.IntStream;
  * was killed finds its own port free when it starts again.
  */
 public final class Ports {
-  private static final int FIRST = 26_000;
+  /** The server's unit tests run at the same time, with fixed ports below and above this range. */
+  private static final int FIRST = 28_000;
+
   private static final int END = 31_000;
   private static final int TRIES = 1_000;
 
