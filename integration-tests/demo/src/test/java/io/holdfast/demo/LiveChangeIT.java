@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged application follows a real store, also one that dies and comes back. */
 @Tag("process")
-@Tag("application-guides")
 class LiveChangeIT {
   @TempDir private Path directory;
   private RealStore store;

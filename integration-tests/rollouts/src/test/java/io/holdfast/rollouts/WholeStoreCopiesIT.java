@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A schema, a rule, a draft and a running rollout work in every kind of copy of their store. */
 @Tag("process")
-@Tag("long-rollouts")
 class WholeStoreCopiesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String TARGET = "config/shop/";

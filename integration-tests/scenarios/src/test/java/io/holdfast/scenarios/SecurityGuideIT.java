@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The pages that lead to a guarded store, walked as they stand among the docs. */
 @Tag("process")
-@Tag("operations-guides")
 class SecurityGuideIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -33,7 +33,7 @@ class ChangeLoopSimulationTest {
     Long only = Long.getLong("holdfast.seed");
     LongStream seeds =
         only == null
-            ? LongStream.range(0, Long.getLong("holdfast.loop.seeds", 100))
+            ? LongStream.range(0, Long.getLong("holdfast.loop.seeds", 300))
             : LongStream.of(only);
     seeds.forEach(seed -> new SimulatedChanges(seed).run(20));
   }

@@ -25,20 +25,22 @@ import org.junit.jupiter.api.TestFactory;
  * EverydayCommandsIT}.
  */
 @Tag("process")
-@Tag("everyday")
 @Order(1)
 class EverydayIT {
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> driver() {
     return situations("driver");
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> figures() {
     return situations("figures");
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> http() {
     return situations("http");
   }
@@ -49,12 +51,14 @@ class EverydayIT {
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> monitoring() {
     assumeTrue(Needs.programs("promtool"));
     return situations("monitoring");
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> packages() {
     assumeTrue(Needs.programs("dpkg-deb"));
     return situations("packages");
@@ -66,11 +70,13 @@ class EverydayIT {
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> scripts() {
     return situations("scripts");
   }
 
   @TestFactory
+  @Tag("everyday")
   Stream<DynamicTest> settings() {
     return situations("settings");
   }
