@@ -156,6 +156,42 @@ await play({
     await send('DELETE', '/api/v1/rollouts/inherit');
   },
 
+  async 'Approve is offered only for the plan that is shown'() {
+    const inherit = value => write({'config/invoices/pool/size': value});
+    const plan = main.locator('.plan');
+    await post('rollouts', {name: 'unseen', target: 'config/invoices/', changes: [{key: `${PROD}pool/size`, deleted: true}]});
+    let onPreview = route => route.abort();
+    await page.route(/[/]preview$/, route => onPreview(route));
+    await page.route(/[/]rollouts[/]unseen$/, route => route.abort(), {times: 1});
+    await open('rollout/unseen');
+    await see('unseen', main.locator('.title'));
+    await see('unreachable', main);
+    assert.deepEqual(await actions(), ['Reject', 'Delete']);
+
+    // The effect is another one only while the member computes the plan.
+    onPreview = async route => {
+      await inherit('777777');
+      const response = await route.fetch();
+      await inherit('10');
+      await route.fulfill({response});
+    };
+    await see('777777', plan);
+    assert.deepEqual(await actions(), ['Reject', 'Delete']);
+    onPreview = route => route.continue();
+    await button('Approve').waitFor();
+    await page.unrouteAll({behavior: 'wait'});
+
+    for (const value of ['555555', '666666']) {
+      await inherit(value);
+      await see(value, plan);
+    }
+    await button('Approve').click();
+    await confirm('Approve');
+    await see('Approved by', main);
+    await send('DELETE', '/api/v1/rollouts/unseen');
+    await inherit('10');
+  },
+
   async 'a write check that the console does not know shows with its key'() {
     await become('root');
     await open('import/');

@@ -4,6 +4,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the changes of some revisions would do, as one caller may see it (docs/adr/0078).
@@ -11,9 +12,14 @@ import java.util.Map;
  * @param writes by revision
  * @param findings by revision
  * @param usage what they add to quotas, by names that the quotas' checks choose
+ * @param draftId the ID that approves this plan, if a stored draft awaits the caller's approval
  */
 public record Preview(
-    List<List<Write>> writes, Plan plan, List<List<Finding>> findings, Map<String, Long> usage) {
+    List<List<Write>> writes,
+    Plan plan,
+    List<List<Finding>> findings,
+    Map<String, Long> usage,
+    Optional<String> draftId) {
   /**
    * The effect on one key.
    *

@@ -73,7 +73,11 @@ public class PreviewResource {
       List<Write> writes,
       Plan plan,
       @Schema(description = "Only on the plan's first page.") List<Finding> findings,
-      @Schema(description = "Opaque: what the changes use of quotas.") String usage) {}
+      @Schema(description = "Opaque: what the changes use of quotas.") String usage,
+      @Schema(
+              description =
+                  "The ID that approves this plan, if a stored draft awaits your approval.")
+          String draftId) {}
 
   /** The effect on one key. */
   @Schema(name = "PreviewWrite")
@@ -214,7 +218,8 @@ public class PreviewResource {
             .toList(),
         Plan.of(response.getPlan()),
         response.getFindingsList().stream().map(PreviewResource::finding).toList(),
-        emptyToNull(Base64.getEncoder().encodeToString(response.getUsage().toByteArray())));
+        emptyToNull(Base64.getEncoder().encodeToString(response.getUsage().toByteArray())),
+        emptyToNull(response.getDraftId()));
   }
 
   private static Finding finding(PreviewFinding finding) {

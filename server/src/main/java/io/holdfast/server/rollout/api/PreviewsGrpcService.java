@@ -132,6 +132,7 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
         PreviewResponse.newBuilder()
             .setHeader(header)
             .setPlan(PlanMessages.response(header, preview.plan()))
+            .setDraftId(preview.draftId().orElse(""))
             .setUsage(
                 PreviewUsage.newBuilder().putAllAmounts(preview.usage()).build().toByteString());
     for (int revision = 0; revision < preview.writes().size(); revision++) {

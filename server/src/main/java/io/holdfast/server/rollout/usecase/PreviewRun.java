@@ -75,6 +75,7 @@ final class PreviewRun {
   private final List<Map<Octets, Optional<StoredValue>>> planned = new ArrayList<>();
   private long storeRevision;
   private Plan plan;
+  private Optional<String> draftId = Optional.empty();
 
   PreviewRun(StepRunner steps, Requester who, Previews.Request request) {
     this.steps = steps;
@@ -92,7 +93,9 @@ final class PreviewRun {
       Name name = new Name(request.storedDraft(), "");
       Rollout rollout = queries.find(name);
       addStored(reader, rollout);
-      plan = queries.plan(name, rollout, plans, request.options());
+      Queries.DraftPlan ofDraft = queries.plan(name, rollout, plans, request.options());
+      plan = ofDraft.plan();
+      draftId = ofDraft.idToApprove();
       return this;
     }
     for (List<Change> changes : request.assumed()) {
@@ -342,7 +345,8 @@ final class PreviewRun {
                     revisions.stream().map(this::maskedWrites).toList(),
                     plan.withNotes(series.notes()),
                     firstPage ? revisions.stream().map(this::findings).toList() : List.of(),
-                    firstPage ? series.usage() : Map.of())));
+                    firstPage ? series.usage() : Map.of(),
+                    draftId)));
   }
 
   private List<Preview.Write> maskedWrites(Revision revision) {

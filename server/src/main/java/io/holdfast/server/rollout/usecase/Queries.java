@@ -182,14 +182,17 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
   }
 
+  /** A plan, and the ID that approves it if the draft awaits the caller's approval. */
+  record DraftPlan(Plan plan, Optional<String> idToApprove) {}
+
   /**
    * Adds what an approver must know. A client reads the ID and the plan in two requests, so the
    * plan says if the ID in its request stands for another effect.
    */
-  Plan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
+  DraftPlan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
     Plan plan = plan(rollout, plans, options);
     if (!rollout.canStart()) {
-      return plan;
+      return new DraftPlan(plan, Optional.empty());
     }
     Approval approval = approvalOf(reader.changes(rollout.draft()));
     List<String> notes = new ArrayList<>();
@@ -200,18 +203,18 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
               + Texts.keys(expiring.stream().map(Key::of).toList())
               + " depends on a key with a lease; when that ends, another stored value takes effect without approval");
     }
+    Optional<String> idToApprove =
+        mayApprove(rollout, approval) && review(rollout, approval).needsApproval()
+            ? Optional.of(approval.effects().reviewId(rollout, approval, permissions))
+            : Optional.empty();
     name.reviewedId(rollout)
-        .filter(given -> mayApprove(rollout, approval) && review(rollout, approval).needsApproval())
-        .flatMap(
-            given ->
-                Optional.of(approval.effects().reviewId(rollout, approval, permissions))
-                    .filter(current -> !current.equals(given)))
+        .flatMap(given -> idToApprove.filter(current -> !current.equals(given)))
         .ifPresent(
             current ->
                 notes.add(
                     "other changes have altered the effect; to approve this plan, use the ID "
                         + current));
-    return plan.withNotes(notes);
+    return new DraftPlan(plan.withNotes(notes), idToApprove);
   }
 
   /** A completed rollout is compared with the revision before the one that wrote it. */

@@ -347,7 +347,9 @@ public final class RolloutUseCases {
     return query(
         who,
         queries ->
-            queries.plan(name, queries.find(name), extensions.get(PlanService.class), options));
+            queries
+                .plan(name, queries.find(name), extensions.get(PlanService.class), options)
+                .plan());
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {

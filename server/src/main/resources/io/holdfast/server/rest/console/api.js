@@ -179,8 +179,8 @@ function route(name, parameters = {}) {
 
 const json = async (path, options) => (await request(path, options)).json();
 
-export const get = (name, parameters) => json(route(name, parameters));
-export const post = (name, message, headers) => json(route(name), posting(message, headers));
+export const get = (name, parameters, signal) => json(route(name, parameters), {signal});
+export const post = (name, message, headers, signal) => json(route(name), {...posting(message, headers), signal});
 export const change = (method, name, parameters) => request(route(name, parameters), {method});
 export const check = changes => post('check', changes);
 export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});

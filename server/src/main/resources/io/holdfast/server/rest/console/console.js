@@ -81,6 +81,9 @@ async function show() {
     content = await render(name, signal, decodeURIComponent(filter));
   } catch (failure) {
     content = [element('h1', {}, title), problem(failure.message)];
+    if (failure.isPassing) {
+      setTimeout(() => signal.aborted || show(), CHECK_MILLIS);
+    }
   }
   if (!signal.aborted) {
     fill(main, revealSwitch(), content);

@@ -5,13 +5,16 @@ import {shownName} from './text.js';
 
 const FINDINGS_STEP = 10;
 
-/** Resolves with {writes, findings, plan}. The plan has all pages, and the values of secrets, which `planView` masks. */
-export async function readPreview(request) {
-  const readPage = page => api.post('preview', {...request, page, reveal: true});
+/** Resolves with {writes, findings, plan, draftId}. The plan has all pages, and the values of secrets, which `planView` masks. */
+export async function readPreview(request, timeoutMillis) {
+  const readPage = page => api.post('preview', {...request, page, reveal: true}, {}, timeoutMillis && AbortSignal.timeout(timeoutMillis));
   const preview = await readPage();
   const {plan} = preview;
   while (plan.next) {
-    const {applications, notes, next} = (await readPage(plan.next)).plan;
+    const {draftId, plan: {applications, notes, next}} = await readPage(plan.next);
+    if (draftId !== preview.draftId) {
+      delete preview.draftId;
+    }
     Object.assign(plan, {applications: [...plan.applications, ...applications], notes: [...new Set([...plan.notes, ...notes])], next});
   }
   return preview;

@@ -16,6 +16,7 @@ import {keyLink, shownName} from './text.js';
 const RECORDS = 'holdfast/rollouts/records/';
 const POLL_MILLIS = 1000;
 const POLLS_PER_IDLE_POLL = 3;
+const TIMEOUT_MILLIS = 30_000;
 const SHOWN_STEP = 50;
 const PHASES = {
   choosing: 'Choosing instances',
@@ -34,7 +35,7 @@ const INSTANCE_STATES = {
   ineligible: ['cannot be chosen'],
 };
 
-const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval']
+const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval', 'mayApprove']
   .some(fact => JSON.stringify(one[fact]) !== JSON.stringify(other[fact]));
 
 /**
@@ -48,7 +49,8 @@ export async function rolloutPage(name, signal) {
   const openedId = rollout.draftId;
   const [title, plan] = [replaceablePart(), replaceablePart()];
   let planIsOutdated = true;
-  let hasPlan = false;
+  let shown;
+  const read = () => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
   const poll = throttled(async () => {
     if (signal.aborted) {
       return;
@@ -56,30 +58,31 @@ export async function rolloutPage(name, signal) {
     const before = rollout;
     let trouble;
     try {
-      const current = await api.get(path);
+      const current = await read();
       if (planIsOutdated || differs(current, before)) {
         planIsOutdated = false;
         const preview = await previewOf(current).catch(failure => {
-          planIsOutdated ||= failure.isPassing;
-          return problem(failure.message);
+          planIsOutdated ||= failure.isPassing !== false;
+          return {content: problem(failure.message)};
         });
-        if (differs(await api.get(path), current)) {
+        if (differs(await read(), current)) {
           planIsOutdated = true;
           poll();
           return;
         }
-        plan.show(preview);
-        hasPlan = true;
+        shown = preview;
+        plan.show(shown.content);
+        planIsOutdated ||= shown.draftId !== undefined && shown.draftId !== current.draftId;
       }
       rollout = current;
     } catch (failure) {
       planIsOutdated = true;
-      if (!hasPlan) {
+      if (!shown) {
         plan.show([]);
       }
       trouble = failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`;
     }
-    title.show(summary(rollout, trouble, poll, openedId));
+    title.show(summary(rollout, trouble, poll, openedId, shown?.draftId));
     [...progress, instances].forEach(one => one.refresh());
     if (differs(rollout, before)) {
       changes.reload();
@@ -116,9 +119,10 @@ export async function rolloutPage(name, signal) {
 
 /** The summary says whether an approval is missing. Permissions matter only to a user who is offered to start the draft. */
 async function previewOf(rollout) {
-  const {findings, plan} = await readPreview({storedDraft: referenceOf(rollout)});
+  const {findings, plan, draftId} = await readPreview({storedDraft: referenceOf(rollout)}, TIMEOUT_MILLIS);
   const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || rollout.layers.every(mayCreateIn)));
-  return [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
+  const content = [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
+  return {content, draftId};
 }
 
 async function whyGone({name, target, layers}) {
@@ -130,11 +134,13 @@ async function whyGone({name, target, layers}) {
 
 const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`];
 
-function summary(rollout, trouble, poll, openedId) {
+function summary(rollout, trouble, poll, openedId, shownId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
-    element('div', {class: 'bar title'}, element('h1', {}, shownName(name)), element('span', {role: 'status'}, stateBadge(rollout)),
-      element('span', {class: 'grow'}), !trouble && actionsFor(rollout, poll)),
+    // Without the ID, buttons that look unchanged would be kept, and would send the former one.
+    element('div', {class: 'bar title', 'data-draft-id': rollout.draftId},
+      element('h1', {}, shownName(name)), element('span', {role: 'status'}, stateBadge(rollout)),
+      element('span', {class: 'grow'}), !trouble && actionsFor(rollout, poll, shownId)),
     trouble && problem(trouble),
     message && element('p', {class: 'prose'}, message),
     reason && (state === 'rolled-back' ? problem(element('strong', {}, 'Rolled back: '), reason) : note(reason)),

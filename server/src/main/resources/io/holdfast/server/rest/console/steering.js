@@ -16,8 +16,11 @@ const pathOf = rollout => `rollouts/${encodeURIComponent(referenceOf(rollout))}`
 const post = (rollout, action, message, headers) => api.post(`${pathOf(rollout)}/${action}`, message, headers);
 const postReviewed = (rollout, action, message, headers) => post(rollout, action, {draftId: rollout.draftId, ...message}, headers);
 
-/** @param {function()} refresh is called after each action, whatever came of it */
-export function actionsFor(rollout, refresh) {
+/**
+ * @param {function()} refresh is called after each action, whatever came of it
+ * @param {string} [shownId] the ID that came with the plan that the page shows
+ */
+export function actionsFor(rollout, refresh, shownId) {
   const {state, needsApproval, mayApprove, rejection, layers, conflicts} = rollout;
   if (!layers.some(mayCreateIn)) {
     return [];
@@ -27,7 +30,7 @@ export function actionsFor(rollout, refresh) {
   const action = (text, run, kind) => button(text, () => run(rollout).finally(refresh).finally(draftsChanged), {class: kind});
   const canStart = (state === 'draft' || state === 'rolled-back') && conflicts.length === 0;
   return [
-    canStart && needsApproval && mayApprove && action('Approve', approve, 'main'),
+    canStart && needsApproval && mayApprove && shownId === rollout.draftId && action('Approve', approve, 'main'),
     mayApprove && !rejection && action('Reject', reject, 'danger'),
     hasAllLayers && ownActions(rollout, action, canStart),
     isActive(rollout) && action('Abort', abort, 'danger'),
