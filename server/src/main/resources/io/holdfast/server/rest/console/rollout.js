@@ -35,6 +35,7 @@ const INSTANCE_STATES = {
   ineligible: ['cannot be chosen'],
 };
 
+const readRollout = path => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
 const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval', 'mayApprove']
   .some(fact => JSON.stringify(one[fact]) !== JSON.stringify(other[fact]));
 
@@ -44,13 +45,12 @@ const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', '
  * The summary and the plan change together, because the summary's buttons approve the effect that the plan shows.
  */
 export async function rolloutPage(name, signal) {
-  let rollout = await api.get(`rollouts/${encodeURIComponent(name)}`);
+  let rollout = await readRollout(`rollouts/${encodeURIComponent(name)}`);
   const path = `rollouts/${encodeURIComponent(referenceOf(rollout))}`;
   const openedId = rollout.draftId;
   const [title, plan] = [replaceablePart(), replaceablePart()];
   let planIsOutdated = true;
   let shown;
-  const read = () => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
   const poll = throttled(async () => {
     if (signal.aborted) {
       return;
@@ -58,14 +58,14 @@ export async function rolloutPage(name, signal) {
     const before = rollout;
     let trouble;
     try {
-      const current = await read();
+      const current = await readRollout(path);
       if (planIsOutdated || differs(current, before)) {
         planIsOutdated = false;
         const preview = await previewOf(current).catch(failure => {
           planIsOutdated ||= failure.isPassing !== false;
           return {content: problem(failure.message)};
         });
-        if (differs(await read(), current)) {
+        if (differs(await readRollout(path), current)) {
           planIsOutdated = true;
           poll();
           return;
