@@ -1,9 +1,12 @@
 package io.holdfast.server.member;
 
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.opening.Resources;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
+import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.service.WritePhase;
 import java.util.concurrent.ExecutorService;
@@ -12,6 +15,11 @@ import java.util.concurrent.ExecutorService;
 public record FeatureContext(Replica replica, UseCases useCases, Resources resources) {
   public MemberContext member() {
     return replica.context();
+  }
+
+  /** The applications that a caller may know. */
+  public ApplicationDirectory directory(StoreView store, Caller caller) {
+    return useCases.extensions().get(ApplicationDirectory.Source.class).open(store, caller);
   }
 
   /** Adds a write check after those that its phase already has. */

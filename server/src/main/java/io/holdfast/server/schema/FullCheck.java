@@ -10,6 +10,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
@@ -57,6 +58,11 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return cache.catalog(store, target);
   }
 
+  /** The applications that the viewer may know. */
+  public ApplicationDirectory directory() {
+    return viewer.directory(store, new KnownApplications(this));
+  }
+
   /** The targets that start with a prefix and have a wanted schema. */
   public Set<String> targets(String prefix, Predicate<SchemaKey> wanted) {
     Set<String> targets = new TreeSet<>();
@@ -100,7 +106,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
 
   /** Nothing is known for a target that is not a folder. */
   public KnownDialect dialectOf(String target) {
-    KnownApplications known = new KnownApplications(store, viewer);
+    KnownApplications known = new KnownApplications(this);
     return WorkMeter.part(
         () ->
             ApplicationKeys.ofTarget(target)
@@ -286,9 +292,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
       boolean expand) {
     Catalog catalog = catalog(place.target());
     Optional<Dialect> dialect =
-        new KnownApplications(store, viewer)
-            .dialectOf(place, catalog, assumed, Map.of())
-            .effective();
+        new KnownApplications(this).dialectOf(place, catalog, assumed, Map.of()).effective();
     List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
     List<KeyRange> readable =
         place.layers(profiles).stream().map(KeyRange::prefix).filter(viewer::mayRead).toList();

@@ -7,6 +7,7 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.undo.UndoEntry;
@@ -56,8 +57,10 @@ public final class LayerList {
   private final Viewer viewer;
   private final Caller caller;
   private final UndoTable history;
+  private final ApplicationDirectory known;
 
-  LayerList(MemberContext member, StoreView store, Caller caller) {
+  LayerList(MemberContext member, StoreView store, Caller caller, ApplicationDirectory known) {
+    this.known = known;
     this.member = member;
     this.store = store;
     this.caller = caller;
@@ -75,7 +78,7 @@ public final class LayerList {
       Optional<String> root, Optional<String> application, String after, int limit) {
     NavigableMap<String, Layer> found = new TreeMap<>();
     Set<String> withKeys = new TreeSet<>();
-    KnownApplications known = new KnownApplications(store, viewer);
+
     for (String one : root.map(ProfileLayers::asFolder).map(List::of).orElseGet(this::usualRoots)) {
       List<String> stored = known.layers(one);
       withKeys.addAll(stored);

@@ -5,9 +5,11 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.Comparison;
 import io.holdfast.server.schema.rule.Finding;
@@ -51,6 +53,7 @@ public final class Planner {
   private final Viewer viewer;
   private final Options options;
   private final KnownApplications known;
+  private final ApplicationDirectory directory;
   private final List<Plan.Application> applications = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> secretKeys = new HashSet<>();
@@ -68,10 +71,11 @@ public final class Planner {
     this.store = check.store();
     this.viewer = check.viewer();
     this.options = options;
-    this.known = new KnownApplications(store, viewer);
+    this.known = new KnownApplications(check);
+    this.directory = check.directory();
   }
 
-  static boolean isInternal(String key) {
+  private static boolean isInternal(String key) {
     return key.startsWith(INTERNAL);
   }
 
@@ -193,16 +197,18 @@ public final class Planner {
 
   /** By their targets. */
   private NavigableMap<String, ApplicationKeys> reachedBy(Set<ApplicationKeys> owners) {
-    List<ApplicationKeys> all = new ArrayList<>(owners);
+    Reach reach = Reach.of(owners.stream().map(ApplicationKeys::target).toList());
     Set<String> wanted = options.applications();
+    List<ApplicationKeys> all =
+        new ArrayList<>(wanted.isEmpty() ? directory.reachedBy(reach) : owners);
     if (owners.isEmpty()) {
       String root = options.prefix().orElse(Layer.DEFAULT_ROOT);
       wanted.forEach(name -> all.add(new ApplicationKeys(root, name)));
     }
     for (ApplicationKeys owner : owners) {
       if (owner.isShared()) {
-        (wanted.isEmpty() ? known.under(owner.root()) : wanted)
-            .forEach(name -> all.add(new ApplicationKeys(owner.root(), name)));
+        // A named application need not exist yet.
+        wanted.forEach(name -> all.add(new ApplicationKeys(owner.root(), name)));
         if (wanted.isEmpty() && !viewer.mayRead(KeyRange.prefix(owner.root()))) {
           note("the shared layer may reach further applications, which you may not read");
         }
@@ -266,7 +272,7 @@ public final class Planner {
     return new Plan.Application(
         plan.prefix(),
         plan.application(),
-        unused ? known.nearest(place) : Optional.empty(),
+        unused ? directory.nearest(place) : Optional.empty(),
         plan.profiles(),
         plan.problems());
   }
@@ -278,7 +284,7 @@ public final class Planner {
     if (viewer.mayRead(KeyRange.prefix(place.target()))) {
       catalog.versions().forEach(version -> profiles.addAll(version.profileLists()));
     }
-    profiles.addAll(known.reportedProfiles(place));
+    profiles.addAll(directory.reports().profiles(place));
     Set<Octets> changed = KeyState.differences(before.values(), after.values());
     Dialect dialect =
         known

@@ -8,6 +8,7 @@ import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.api.SchemasGrpcService;
@@ -41,7 +42,13 @@ public final class SchemaFeature implements GrpcFeature {
             Optional.empty());
     context.addCheck(WritePhase.VALIDATION, new SchemaCheck(context.replica(), cache));
     context.add(SchemaUseCases.class, schemas);
-    context.add(LayerList.Source.class, (store, caller) -> new LayerList(member, store, caller));
+    ApplicationDirectory.Source directories =
+        (store, caller) ->
+            new FullCheck(store, cache, new Viewer(member.applier().auth(), caller)).directory();
+    context.add(ApplicationDirectory.Source.class, directories);
+    context.add(
+        LayerList.Source.class,
+        (store, caller) -> new LayerList(member, store, caller, directories.open(store, caller)));
     context.add(PlanService.class, new Plans(member, cache));
     context.add(EffectModel.class, new StoredEffects(member, cache));
     context.add(BindableService.class, new SchemasGrpcService(schemas));

@@ -2,13 +2,16 @@ package io.holdfast.server.schema;
 
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.member.usecase.InstanceReports;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.application.DifferenceDigest;
 import java.util.ArrayList;
@@ -60,7 +63,7 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
 
   @Override
   public Set<List<String>> profilesInUse(StoreView view, ApplicationKeys place) {
-    Set<List<String>> lists = new LinkedHashSet<>(known(view).reportedProfiles(place));
+    Set<List<String>> lists = new LinkedHashSet<>(new InstanceReports(view).profiles(place));
     cache.catalog(view, place.target()).versions().forEach(one -> lists.addAll(one.profileLists()));
     return lists;
   }
@@ -68,12 +71,13 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
   @Override
   public Set<ApplicationKeys> applications(StoreView view, String root) {
     return known(view).layers(root).stream()
-        .map(layer -> ApplicationKeys.of(layer).withoutProfile())
+        .map(Reach::ownerOf)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  private KnownApplications known(StoreView view) {
-    return new KnownApplications(view, new Viewer(member.applier().auth(), Caller.CLUSTER));
+  private ApplicationDirectory known(StoreView view) {
+    return new FullCheck(view, cache, new Viewer(member.applier().auth(), Caller.CLUSTER))
+        .directory();
   }
 
   @Override

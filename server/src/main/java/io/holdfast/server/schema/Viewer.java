@@ -5,6 +5,7 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.schema.rule.Finding;
@@ -47,6 +48,10 @@ public final class Viewer {
   /** The same caller, for another check. */
   public Viewer withoutNotes() {
     return new Viewer(auth, caller, assumed);
+  }
+
+  ApplicationDirectory directory(StoreView store, ApplicationDirectory.Contents contents) {
+    return new ApplicationDirectory(store, auth, caller, contents);
   }
 
   public boolean mayRead(KeyRange keys) {

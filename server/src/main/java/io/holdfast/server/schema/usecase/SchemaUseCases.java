@@ -23,7 +23,6 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Catalog;
 import io.holdfast.server.schema.FullCheck;
-import io.holdfast.server.schema.KnownApplications;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.Planner;
 import io.holdfast.server.schema.SchemaCache;
@@ -374,7 +373,7 @@ public record SchemaUseCases(
 
   /** The layers under a root that have a key which the caller may read. */
   public CompletionStage<Response<List<String>>> layers(Caller caller, String root) {
-    return read(caller, check -> new KnownApplications(check.store(), check.viewer()).layers(root));
+    return read(caller, check -> check.directory().layers(root));
   }
 
   /** One page of what some writes would change; each step is one revision. */

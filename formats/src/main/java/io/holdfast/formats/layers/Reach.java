@@ -1,0 +1,72 @@
+package io.holdfast.formats.layers;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Whom a change of some layers can reach, as far as their names show it. An application reads the
+ * layers of its {@link ApplicationKeys#owners}.
+ *
+ * @param layers each with its slash
+ */
+public record Reach(Set<String> layers) {
+  /** Beyond this many applications, one read of all reports is cheaper than one for each. */
+  private static final int FOLDERS_MAX = 32;
+
+  public static Reach of(Collection<String> layers) {
+    return new Reach(Collections.unmodifiableSet(new LinkedHashSet<>(layers)));
+  }
+
+  /** The application that a layer belongs to, which may be the shared one. */
+  public static ApplicationKeys ownerOf(String layer) {
+    return ApplicationKeys.of(layer).withoutProfile();
+  }
+
+  /** Empty for a layer that all profiles read. */
+  public static Optional<String> profileOf(String layer) {
+    return ownerOf(layer).profileOf(layer);
+  }
+
+  /** Those whose layers change. */
+  public Set<ApplicationKeys> owners() {
+    return layers.stream().map(Reach::ownerOf).collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** The layers that an application reads under any profile. */
+  public List<String> readBy(ApplicationKeys application) {
+    List<ApplicationKeys> read = application.owners();
+    return layers.stream().filter(layer -> read.contains(ownerOf(layer))).toList();
+  }
+
+  /** Whether it reaches an instance that reads these layers. */
+  public boolean includes(Collection<String> instanceLayers) {
+    return instanceLayers.stream().anyMatch(layers::contains);
+  }
+
+  /**
+   * Whether both change the same application in the same environment. The base layer is part of all
+   * environments.
+   */
+  public boolean meets(Collection<String> others) {
+    Set<ApplicationKeys> owners = owners();
+    return others.stream()
+        .anyMatch(
+            other ->
+                layers.contains(other)
+                    || layers.contains(ownerOf(other).target())
+                    || owners.contains(ApplicationKeys.of(other)));
+  }
+
+  /**
+   * What follows the prefixes of the reports and assignments of the instances that it can reach.
+   */
+  public List<String> readers() {
+    List<String> folders = owners().stream().map(ApplicationKeys::readers).distinct().toList();
+    return folders.contains("") || folders.size() > FOLDERS_MAX ? List.of("") : folders;
+  }
+}

@@ -1,0 +1,314 @@
+package io.holdfast.server.member.usecase;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Permission;
+import io.holdfast.server.auth.Role;
+import io.holdfast.server.input.Spelling;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.reserved.RecordKeys;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The applications and their profiles at one revision, as far as one caller may know them. An
+ * application needs no registration. Use it inside {@code ClientWork}, for one request. Not
+ * thread-safe.
+ */
+public final class ApplicationDirectory {
+  private static final String APPROVAL_RULES = Assignment.ROLLOUTS + "approval/";
+  private static final int LONG_NAME_CHARS = 8;
+  private static final long NAME_BYTES = 100;
+  private static final long PERMISSION_STEPS = 50;
+
+  /** The extension that opens a directory. */
+  public interface Source {
+    ApplicationDirectory open(StoreView store, Caller caller);
+  }
+
+  /** The profiles that only an application's schemas and documents show. */
+  public interface Contents {
+    /** Those with which its schemas in effect were published. */
+    Set<String> publishedProfiles(ApplicationKeys place);
+
+    /** Those in the names of its readable keys, and in the documents among them. */
+    Set<String> namedProfiles(ApplicationKeys place);
+  }
+
+  /** What shows that a profile exists. */
+  public enum Origin {
+    /** The {@link CreationRecord}. */
+    CREATION,
+    /** A role's permission or an approval rule on its layer, as earlier releases created them. */
+    PERMISSIONS,
+    KEYS,
+    SCHEMAS,
+    INSTANCES
+  }
+
+  private final StoreView store;
+  private final StoreView readable;
+  private final AuthState auth;
+  private final Caller caller;
+  private final Contents contents;
+  private final Map<String, SortedSet<String>> byRoot = new HashMap<>();
+  private final Map<String, NavigableSet<String>> grantedByRoot = new HashMap<>();
+
+  public ApplicationDirectory(StoreView store, AuthState auth, Caller caller, Contents contents) {
+    this.store = store;
+    this.auth = auth;
+    this.caller = caller;
+    this.contents = contents;
+    this.readable =
+        new StoreView() {
+          @Override
+          public long revision() {
+            return store.revision();
+          }
+
+          @Override
+          public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {
+            readableParts(range).forEach(part -> store.forEach(part, withValues, visitor));
+          }
+        };
+  }
+
+  private boolean mayRead(KeyRange keys) {
+    return auth.isUnrestricted(caller) || auth.allows(caller, keys, AccessKind.READ);
+  }
+
+  boolean mayRead(String prefix) {
+    return mayRead(KeyRange.prefix(prefix));
+  }
+
+  private List<KeyRange> readableParts(KeyRange keys) {
+    return mayRead(keys) ? List.of(keys) : auth.readableParts(caller, keys);
+  }
+
+  private boolean mayReadSome(String prefix) {
+    return !readableParts(KeyRange.prefix(prefix)).isEmpty();
+  }
+
+  /** The reports that the caller may read. */
+  public InstanceReports reports() {
+    return new InstanceReports(readable);
+  }
+
+  /** The layers under a root that have a readable key. */
+  public List<String> layers(String root) {
+    return KeySearch.folders(readable, root).stream()
+        .filter(folder -> layerOf(folder, root).isPresent())
+        .toList();
+  }
+
+  private static Optional<Layer> layerOf(String folder, String root) {
+    return Layer.of(folder, root).filter(any -> !folder.startsWith(RecordKeys.FOLDER));
+  }
+
+  /**
+   * The names of those that have keys, a schema, an instance or a {@link CreationRecord}, without
+   * that of the shared layers.
+   *
+   * @param root such as {@code config/}, with its slash
+   */
+  public SortedSet<String> applications(String root) {
+    return byRoot.computeIfAbsent(root, this::find);
+  }
+
+  private SortedSet<String> find(String root) {
+    SortedSet<String> names = new TreeSet<>();
+    Consumer<String> add =
+        folder ->
+            layerOf(folder, root)
+                .filter(layer -> !layer.isShared())
+                .ifPresent(layer -> names.add(layer.application()));
+    layers(root).forEach(add);
+    foldersAfter(SchemaKey.PREFIX, root)
+        .filter(this::mayRead)
+        .filter(target -> KeySearch.hasKey(store, SchemaKey.prefixOf(target) + "application/"))
+        .forEach(add);
+    store.forEach(
+        KeyRange.prefix(CreationRecord.startOf(root)),
+        false,
+        pair ->
+            CreationRecord.applicationOf(Key.of(pair.key()))
+                .filter(place -> place.root().equals(root) && !names.contains(place.application()))
+                .filter(place -> creation(place).isPresent())
+                .ifPresent(place -> add.accept(place.target())));
+    for (String reports : KeySearch.folders(readable, ReportKey.PREFIX)) {
+      String target = root + reports.substring(ReportKey.PREFIX.length());
+      if (!names.contains(ApplicationKeys.of(target).application())
+          && reports().dialect(ApplicationKeys.of(target)).isPresent()) {
+        add.accept(target);
+      }
+    }
+    return names;
+  }
+
+  /** The folders that follow the prefix of some records, whether or not those are readable. */
+  private Stream<String> foldersAfter(String records, String start) {
+    return KeySearch.folders(store, records + start).stream()
+        .map(folder -> folder.substring(records.length()));
+  }
+
+  /** Whoever may read a key of an application may know that it was created. */
+  private Optional<CreationRecord> creation(ApplicationKeys place) {
+    return place.ownPrefixes().stream().anyMatch(this::mayReadSome)
+        ? KeySearch.first(store, KeyRange.single(CreationRecord.keyOf(place)), true, any -> true)
+            .flatMap(pair -> CreationRecord.decode(pair.value()))
+        : Optional.empty();
+  }
+
+  /** The profiles of an application, without those in whose layer the caller may read nothing. */
+  public SortedMap<String, Set<Origin>> profiles(ApplicationKeys place) {
+    SortedMap<String, Set<Origin>> found = new TreeMap<>();
+    for (Origin origin : Origin.values()) {
+      for (String profile : profiles(place, origin)) {
+        found.computeIfAbsent(profile, first -> EnumSet.noneOf(Origin.class)).add(origin);
+      }
+    }
+    return found;
+  }
+
+  /** Those of one origin. {@code CREATION} and {@code PERMISSIONS} read no keys or reports. */
+  public List<String> profiles(ApplicationKeys place, Origin origin) {
+    Stream<String> names =
+        switch (origin) {
+          case CREATION ->
+              creation(place).stream()
+                  .flatMap(record -> record.profiles().stream())
+                  .flatMap(Splitter.on('+')::splitToStream);
+          case PERMISSIONS ->
+              profilesOf(
+                  Stream.concat(
+                      granted(place), foldersAfter(APPROVAL_RULES, place.profilesPrefix())));
+          case KEYS ->
+              Stream.concat(layerProfiles(place).stream(), contents.namedProfiles(place).stream());
+          case SCHEMAS ->
+              mayRead(place.target()) ? contents.publishedProfiles(place).stream() : Stream.empty();
+          case INSTANCES -> reports().profiles(place).stream().flatMap(List::stream);
+        };
+    return names
+        .distinct()
+        .filter(name -> !name.isEmpty() && mayReadSome(place.layer(name)))
+        .toList();
+  }
+
+  /** Those whose layer has a readable key. */
+  List<String> layerProfiles(ApplicationKeys place) {
+    return profilesOf(KeySearch.folders(readable, place.profilesPrefix()).stream()).toList();
+  }
+
+  private static Stream<String> profilesOf(Stream<String> layers) {
+    return layers.flatMap(layer -> Reach.profileOf(layer).stream());
+  }
+
+  /** The layers of an application's profiles that a permission of any role names. */
+  private Stream<String> granted(ApplicationKeys place) {
+    String start = place.profilesPrefix();
+    return grantedByRoot.computeIfAbsent(place.root(), this::grantedUnder).tailSet(start).stream()
+        .takeWhile(layer -> layer.startsWith(start));
+  }
+
+  private NavigableSet<String> grantedUnder(String root) {
+    NavigableSet<String> layers = new TreeSet<>();
+    for (Role role : auth.roles().values()) {
+      for (Permission permission : role.permissions()) {
+        WorkMeter.spend(PERMISSION_STEPS);
+        String start = new String(permission.range().start(), StandardCharsets.UTF_8);
+        if (Layer.hasProfile(start)) {
+          Layer.of(start, root)
+              .map(Layer::prefix)
+              .filter(layers::add)
+              .ifPresent(layer -> WorkMeter.hold(NAME_BYTES + layer.length()));
+        }
+      }
+    }
+    return layers;
+  }
+
+  /** The owners of the changed layers, and the applications that read a shared one among them. */
+  public Set<ApplicationKeys> reachedBy(Reach reach) {
+    Set<ApplicationKeys> reached = new LinkedHashSet<>(reach.owners());
+    for (ApplicationKeys owner : reach.owners()) {
+      if (owner.isShared()) {
+        applications(owner.root())
+            .forEach(name -> reached.add(new ApplicationKeys(owner.root(), name)));
+      }
+    }
+    return reached;
+  }
+
+  /**
+   * The changed layers that reach one application. If its creation or its roles name its profiles,
+   * the shared layers of other profiles do not. Without those, it can run with any profile.
+   */
+  public List<String> layersReaching(ApplicationKeys place, Reach reach) {
+    return reach.readBy(place).stream()
+        .filter(
+            layer ->
+                place.isOwn(layer)
+                    || Reach.profileOf(layer).map(name -> mayRunWith(place, name)).orElse(true))
+        .toList();
+  }
+
+  private boolean mayRunWith(ApplicationKeys place, String profile) {
+    List<String> declared = new ArrayList<>(profiles(place, Origin.CREATION));
+    if (!declared.contains(profile)) {
+      declared.addAll(profiles(place, Origin.PERMISSIONS));
+    }
+    return declared.isEmpty() || declared.contains(profile) || profiles(place).containsKey(profile);
+  }
+
+  /** The name that an unknown application's is probably a misspelling of. */
+  public Optional<String> nearest(ApplicationKeys place) {
+    List<String> names = new ArrayList<>(applications(place.root()));
+    names.add(Layer.SHARED);
+    return names.contains(place.application())
+        ? Optional.empty()
+        : nearest(place.application(), names);
+  }
+
+  static Optional<String> nearest(String name, Collection<String> known) {
+    // worker-2 is no misspelling of worker-1.
+    String letters = withoutDigits(name);
+    List<String> names = known.stream().filter(one -> !withoutDigits(one).equals(letters)).toList();
+    return names.stream()
+        .filter(name::equalsIgnoreCase)
+        .findFirst()
+        .or(() -> Spelling.nearest(name, names, name.length() < LONG_NAME_CHARS ? 1 : 2));
+  }
+
+  private static String withoutDigits(String name) {
+    WorkMeter.spend(name.length());
+    return CharMatcher.inRange('0', '9').removeFrom(name);
+  }
+}

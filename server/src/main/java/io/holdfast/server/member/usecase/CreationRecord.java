@@ -1,0 +1,83 @@
+package io.holdfast.server.member.usecase;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.reserved.RecordKeys;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the creation of an application stores, under a key such as {@code
+ * holdfast/applications/config%2Fshop%2F}. The prefix is encoded, or the key would look like a
+ * layer.
+ */
+public record CreationRecord(List<String> profiles) {
+  public static final String PREFIX = RecordKeys.FOLDER + "applications/";
+
+  private static final int FORMAT = 1;
+  private static final int BYTES_MAX = 64 << 10;
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  public CreationRecord {
+    profiles = List.copyOf(profiles);
+  }
+
+  public static Key keyOf(ApplicationKeys application) {
+    return Key.of(startOf(application.target()));
+  }
+
+  /** What the keys of the applications under a root start with. */
+  public static String startOf(String root) {
+    return PREFIX + URLEncoder.encode(root, StandardCharsets.UTF_8);
+  }
+
+  /** Empty for a key that {@link #keyOf} does not give. */
+  public static Optional<ApplicationKeys> applicationOf(Key key) {
+    String encoded = key.toString().substring(PREFIX.length());
+    try {
+      return ApplicationKeys.ofTarget(URLDecoder.decode(encoded, StandardCharsets.UTF_8))
+          .filter(application -> keyOf(application).equals(key));
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  public byte[] encode() {
+    ObjectNode record = JSON.createObjectNode().put("format", FORMAT);
+    profiles.forEach(record.putArray("profiles")::add);
+    return record.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Ignores unknown fields. Empty for a value that is not a record of this format. */
+  public static Optional<CreationRecord> decode(byte[] value) {
+    if (value.length > BYTES_MAX) {
+      return Optional.empty();
+    }
+    JsonNode record;
+    try {
+      record = JSON.readTree(value);
+    } catch (IOException malformed) {
+      return Optional.empty();
+    }
+    if (record.path("format").asInt() != FORMAT || !record.path("profiles").isArray()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CreationRecord(
+            record
+                .path("profiles")
+                .valueStream()
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText)
+                .filter(Layer::isName)
+                .toList()));
+  }
+}

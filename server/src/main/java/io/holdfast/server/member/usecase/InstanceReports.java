@@ -1,0 +1,85 @@
+package io.holdfast.server.member.usecase;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the reports of running instances say about their applications. */
+public record InstanceReports(StoreView store) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int REPORT_BYTES_MAX = 256 << 10;
+  private static final int LAYERS_MAX = 64;
+
+  /** The profiles of an application's instances, each list with the strongest first. */
+  public Set<List<String>> profiles(ApplicationKeys place) {
+    return WorkMeter.part(
+        () -> {
+          Set<List<String>> lists = new LinkedHashSet<>();
+          store.forEach(
+              KeyRange.prefix(ReportKey.prefixOf(place.application())),
+              true,
+              pair -> {
+                List<String> layers = layersIn(pair);
+                if (layers.contains(place.target())) {
+                  lists.add(layers.stream().flatMap(one -> place.profileOf(one).stream()).toList());
+                }
+              });
+          return lists;
+        });
+  }
+
+  /** Empty if no instance of the application runs. */
+  public Optional<Dialect> dialect(ApplicationKeys place) {
+    return first(place.application() + "/", Reach.of(List.of(place.target())))
+        .map(pair -> parse(pair).path("dialect").asText())
+        .map(name -> Dialect.named(name).orElse(Dialect.SMALLRYE));
+  }
+
+  /** Whether any instance reads one of the layers. */
+  public boolean anyIn(Reach reach) {
+    return reach.readers().stream().anyMatch(folder -> first(folder, reach).isPresent());
+  }
+
+  private Optional<KeyValue> first(String folder, Reach reach) {
+    return WorkMeter.part(
+        () ->
+            KeySearch.first(
+                store,
+                KeyRange.prefix(ReportKey.PREFIX + folder),
+                true,
+                pair -> reach.includes(layersIn(pair))));
+  }
+
+  /** A missing node for a value that is not a report. */
+  private static JsonNode parse(KeyValue report) {
+    try {
+      return report.value().length > REPORT_BYTES_MAX
+          ? MissingNode.getInstance()
+          : JSON.readTree(report.value());
+    } catch (IOException malformed) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static List<String> layersIn(KeyValue report) {
+    return parse(report)
+        .path("prefixes")
+        .valueStream()
+        .limit(LAYERS_MAX)
+        .map(JsonNode::asText)
+        .toList();
+  }
+}
