@@ -44,7 +44,7 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   @Override
   public void follow(
       Follower follower, List<Config> ofModules, Executor changes, Executor observers) {
-    Frameworks.probe(config, RuntimeKind.hasSmallRye());
+    Frameworks.probe(config);
     if (RuntimeKind.isQuarkus()) {
       Frameworks.probeQuarkus(ContainerWatch.class.getClassLoader());
     }

@@ -35,6 +35,9 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
   private static final System.Logger LOG =
       System.getLogger(HoldfastConfigSourceProvider.class.getName());
 
+  private static final String SEARCHED =
+      "application.properties, META-INF/microprofile-config.properties and the runtime's other config sources";
+
   /** What has been logged for each application: runtimes build several Configs for one. */
   private static final Map<ClassLoader, Set<String>> LOGGED = new WeakHashMap<>();
 
@@ -76,6 +79,9 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
         HoldfastConfigSource source = source(loader, store);
         if (opened.isEmpty()) {
           source.share(store);
+          OverridingFiles.warnings(settings.files(), source).stream()
+              .filter(line -> isFirstTime(loader, line))
+              .forEach(line -> LOG.log(System.Logger.Level.WARNING, line));
         }
         opened.add(source);
       }
@@ -93,7 +99,12 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
     return failure.getMessage() + ". Note that " + String.join("; ", unset);
   }
 
-  private record Settings(List<SourceSettings> stores, Optional<SchemaFile> schemaFile) {}
+  /**
+   * @param files those that should not override the store; none if the application has chosen its
+   *     ordinal
+   */
+  private record Settings(
+      List<SourceSettings> stores, Optional<SchemaFile> schemaFile, List<ConfigSource> files) {}
 
   /**
    * @param unset receives a sentence for each unset variable
@@ -108,7 +119,10 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
           new Settings(
               NamedSources.readAll(reader, others.profiles()),
               SourceSettings.schemaFile(reader, others.profiles(), Dialect.SMALLRYE)
-                  .map(SchemaFile::new));
+                  .map(SchemaFile::new),
+              RuntimeKind.isStaticInit() || reader.given(ConfigSetting.ORDINAL.key()).isPresent()
+                  ? List.of()
+                  : others.files());
       if (!RuntimeKind.isStaticInit()) {
         boolean off = settings.stores().isEmpty();
         explain(loader, others, reader, off);
@@ -138,7 +152,7 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
         LOG.log(System.Logger.Level.WARNING, line);
       }
     }
-    StoreUse use = StoreUse.of(reader, others.profiles());
+    StoreUse use = StoreUse.of(reader, others.profiles(), SEARCHED);
     // An application may have only additional sources.
     if (off || use.extent() != StoreUse.Extent.NONE) {
       use.notice()

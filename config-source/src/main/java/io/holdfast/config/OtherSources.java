@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.internal.ConfigFiles;
 import io.holdfast.formats.keys.ProfileNames;
 import java.io.IOException;
 import java.io.InputStream;
@@ -123,6 +124,13 @@ final class OtherSources implements SettingSources {
       }
     }
     return Optional.empty();
+  }
+
+  @Override
+  public List<ConfigSource> files() {
+    return StreamSupport.stream(config.getConfigSources().spliterator(), false)
+        .filter(ConfigFiles::isOne)
+        .toList();
   }
 
   @Override

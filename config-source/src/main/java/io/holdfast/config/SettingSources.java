@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import java.util.List;
 import java.util.Optional;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /** The application's other config sources, which hold the settings of this one. */
 interface SettingSources {
@@ -24,6 +25,9 @@ interface SettingSources {
 
   /** The names of all properties; those of environment variables as they are. */
   Iterable<String> names();
+
+  /** The sources that are configuration files. */
+  List<ConfigSource> files();
 
   /** The runtime's active profiles, the strongest first. */
   List<String> profiles();

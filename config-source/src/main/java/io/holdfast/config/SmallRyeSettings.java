@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.internal.ConfigFiles;
 import io.holdfast.formats.keys.ProfileNames;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;
@@ -112,6 +113,16 @@ final class SmallRyeSettings implements SettingSources {
     locations.ifPresent(files -> files.getPropertyNames().forEach(names::add));
     defaults.ifPresent(files -> files.names().forEach(names::add));
     return names;
+  }
+
+  @Override
+  public List<ConfigSource> files() {
+    // The context of Open Liberty's release does not list its sources.
+    List<ConfigSource> all =
+        new ArrayList<>(
+            defaults.map(OtherSources::files).orElseGet(() -> context.getConfigSources()));
+    locations.ifPresent(files -> files.getConfigSources().forEach(all::add));
+    return all.stream().filter(ConfigFiles::isOne).toList();
   }
 
   @Override

@@ -195,12 +195,17 @@ class PublishSchemaTest extends ContainerWithStore {
         IntStream.range(0, listed).mapToObj(one -> "listed." + one).collect(Collectors.toSet());
     ApplicationSchema schema =
         publishWith(new Custom(names, listed > 1 ? Map.of() : Map.of("from.system", "1")));
-    for (List<String> lines : List.of(schema.unchecked(), logged(Level.INFO))) {
-      assertTrue(
-          lines.stream().anyMatch(line -> line.contains("is defined") && line.endsWith(reason)),
-          lines::toString);
-    }
+    assertTrue(
+        schema.unchecked().stream()
+            .anyMatch(line -> line.contains("is defined") && line.endsWith(reason)),
+        schema.unchecked()::toString);
+    assertTrue(
+        logged(Level.INFO).stream()
+            .anyMatch(
+                line -> line.contains("holdfast schema get config/demo/") && line.length() < 200),
+        logged(Level.INFO)::toString);
     assertEquals(Optional.empty(), schema.provided());
+    assertEquals(List.of("from.everywhere", "from.file"), schema.defined());
     assertTrue(schema.properties().get(2).is(PropertySchema.Trait.REQUIRED));
   }
 

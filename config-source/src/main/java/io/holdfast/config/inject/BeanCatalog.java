@@ -4,6 +4,7 @@ import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.framework.ArcInstances;
 import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.text.ShortList;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.inject.spi.Bean;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 /** The beans of a started application that take configuration, and which of them cannot follow. */
 final class BeanCatalog {
   private static final System.Logger LOG = System.getLogger(BeanCatalog.class.getName());
+  private static final int TITLES_MAX = 10;
 
   /**
    * Something that reads configuration once.
@@ -223,7 +225,7 @@ final class BeanCatalog {
               + " updates, inject a non-final field, a Provider or a Live, or make the bean"
               + " @RefreshScoped. "
               + Evidence.RESTART_SETTINGS,
-          String.join(", ", warnings));
+          ShortList.of(warnings, TITLES_MAX));
     }
   }
 }

@@ -17,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The beans and holders of an application that were injected with configuration, and how they get
@@ -158,6 +160,15 @@ final class LiveBeans {
         .filter(member -> member.points().contains(point))
         .map(member -> member + " (assigned in @PostConstruct)")
         .toList();
+  }
+
+  /** The fields and setters of existing beans that follow this value, in the matching classes. */
+  Stream<String> followersOf(ValuePoint point, Predicate<Class<?>> types) {
+    return classes.values().stream()
+        .filter(known -> !known.instances().isEmpty() && types.test(known.type()))
+        .flatMap(known -> known.members().stream())
+        .filter(member -> member.points().contains(point) && !rewritten.contains(member))
+        .map(LiveMember::toString);
   }
 
   /** Fields and setters are not to follow after all. */

@@ -10,6 +10,7 @@ import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.evidence.Site;
 import io.holdfast.config.internal.schema.RuntimeMappings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -124,8 +125,20 @@ final class RestartRequired {
             reader ->
                 findings.readOnce(
                     name, reader, reader.title(), () -> isStale(name, reader, former)));
+        points.getOrDefault(name, Set.of()).stream()
+            .flatMap(
+                point ->
+                    beans.followersOf(
+                        point, type -> BeanCatalog.isOwn(type) && isApart(type, readers)))
+            .min(Comparator.naturalOrder())
+            .ifPresent(follower -> findings.followed(name, follower));
       }
     }
+  }
+
+  /** A field that the startup code of its own class reads may have no other use. */
+  private static boolean isApart(Class<?> type, List<Reader> readers) {
+    return readers.stream().noneMatch(one -> one.title().startsWith(type.getSimpleName() + "."));
   }
 
   /** A lookup that seemed to happen only once may have been repeated since. */

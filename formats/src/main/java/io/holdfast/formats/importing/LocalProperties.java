@@ -8,6 +8,7 @@ import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Remedy;
+import io.holdfast.formats.text.ShortList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Names what cannot move from an application's file to the store. No note quotes a value. */
 public final class LocalProperties {
@@ -183,9 +183,7 @@ public final class LocalProperties {
   }
 
   private static Message note(Reason reason, Set<String> names) {
-    String more = names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "";
-    String text =
-        reason.text + names.stream().limit(NAMES_MAX).collect(Collectors.joining(", ", ": ", more));
+    String text = reason.text + ": " + ShortList.of(names, NAMES_MAX);
     return reason == Reason.ORDER
         ? new Message(text, Remedy.Option.DOCUMENT.to("store the file with its order"))
         : new Message(text);

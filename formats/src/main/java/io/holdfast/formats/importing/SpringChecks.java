@@ -10,6 +10,7 @@ import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Remedy.Option;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.formats.text.Warnings;
 import io.holdfast.formats.text.WorkMeter;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * What a user must know about a file that is, or may be, Spring Boot's. No warning quotes a value.
  */
 final class SpringChecks {
+  private static final int NAMES_MAX = 5;
   private static final Octets CIPHER = Octets.utf8("{cipher}");
   private static final Pattern BOOTSTRAP =
       Pattern.compile(
@@ -57,15 +59,7 @@ final class SpringChecks {
                     entry.position(),
                     "warning: the store does not decrypt {cipher} values; replace them with their plain text, unless the application has the key"));
     if (!dialect.equals(Optional.of(Dialect.SMALLRYE))) {
-      entries(read)
-          .filter(entry -> entry.value().toString().contains("#{"))
-          .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
-          .forEach(
-              entry ->
-                  warnings.add(
-                      entry.position(),
-                      "warning: " + entry.name() + EXPRESSION,
-                      Option.LITERAL.to("store it as plain text")));
+      checkExpressions(read, warnings);
     }
     if (dialect.isEmpty()) {
       WorkMeter.part(() -> firstDifference(syntax, file.text(), read))
@@ -97,6 +91,22 @@ final class SpringChecks {
         warnings.add(
             "read as UTF-8, while Spring Boot reads properties files as ISO-8859-1 by default");
       }
+    }
+  }
+
+  private static void checkExpressions(List<Section> read, Warnings warnings) {
+    List<Entry> found =
+        entries(read)
+            .filter(entry -> entry.value().toString().contains("#{"))
+            .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
+            .toList();
+    // Warnings with the same text take one line.
+    String all = "each of " + ShortList.of(found.stream().map(Entry::name).toList(), NAMES_MAX);
+    for (Entry entry : found) {
+      warnings.add(
+          entry.position(),
+          "warning: " + (found.size() > NAMES_MAX ? all : entry.name()) + EXPRESSION,
+          Option.LITERAL.to("store it as plain text"));
     }
   }
 

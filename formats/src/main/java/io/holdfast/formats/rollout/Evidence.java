@@ -16,6 +16,10 @@ public record Evidence(String property, State state, String detail) {
       "The application can override this finding with holdfast.config.live-properties and"
           + " holdfast.config.restart-properties";
 
+  /** The remedy for a property that only some of its readers follow. */
+  public static final String RESTART_ROLLOUT =
+      "Change it in a draft, with holdfast rollout start --stages 1,100% --restart";
+
   /** Only {@link #APPLIED} shows that the value was tried. */
   public enum State {
     /** The application has read and converted the new value, while running or at its start. */

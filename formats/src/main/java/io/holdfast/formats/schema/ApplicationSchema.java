@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,8 @@ import java.util.stream.Stream;
  * @param unchecked the checks that cannot be made, each with its reason
  * @param dialect whose rules apply to names, values and references
  * @param rules refines the dialect of a MicroProfile application
+ * @param defined the names in the application's files that are not in {@code provided}; they are no
+ *     misspellings, but need not have a value under these profiles
  */
 public record ApplicationSchema(
     String application,
@@ -42,7 +46,8 @@ public record ApplicationSchema(
     RuntimeSchema runtime,
     List<String> unchecked,
     Dialect dialect,
-    ValueRules rules) {
+    ValueRules rules,
+    List<String> defined) {
   public static final int BYTES_MAX = 512 << 10;
 
   private static final int VERSION_CHARS_MAX = 80;
@@ -59,6 +64,7 @@ public record ApplicationSchema(
     provided = provided.map(PackedNames::of);
     runtimeProfiles = List.copyOf(runtimeProfiles);
     unchecked = List.copyOf(unchecked);
+    defined = PackedNames.of(defined);
   }
 
   /** For an application whose layers follow the profiles of its runtime, without its settings. */
@@ -84,7 +90,8 @@ public record ApplicationSchema(
         RuntimeSchema.NONE,
         List.of(),
         Dialect.SMALLRYE,
-        ValueRules.UNSTATED);
+        ValueRules.UNSTATED,
+        List.of());
   }
 
   /** Adds another module of the same application. A value must suit the declarations of both. */
@@ -105,7 +112,8 @@ public record ApplicationSchema(
         runtime.with(module.runtime),
         union(unchecked, module.unchecked),
         dialect,
-        rules);
+        rules,
+        union(defined, module.defined));
   }
 
   private static List<String> union(List<String> one, List<String> other) {
@@ -126,7 +134,30 @@ public record ApplicationSchema(
         other,
         unchecked,
         dialect,
-        rules);
+        rules,
+        defined);
+  }
+
+  /** Adds the names in the application's files, unless that makes the schema too large. */
+  public ApplicationSchema withDefined(Stream<String> inFiles) {
+    Set<String> listed = new HashSet<>(provided.orElse(List.of()));
+    ApplicationSchema larger =
+        new ApplicationSchema(
+            application,
+            version,
+            profiles,
+            documents,
+            properties,
+            mappings,
+            overridden,
+            provided,
+            runtimeProfiles,
+            runtime,
+            unchecked,
+            dialect,
+            rules,
+            inFiles.filter(name -> !listed.contains(name)).distinct().sorted().toList());
+    return !larger.defined.isEmpty() && larger.fits() ? larger : this;
   }
 
   /**
@@ -150,7 +181,8 @@ public record ApplicationSchema(
         runtime,
         unchecked,
         dialect,
-        rules);
+        rules,
+        defined);
   }
 
   /** Whether it is small enough for the store. */

@@ -1,5 +1,6 @@
 package io.holdfast.formats.schema;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,6 +95,14 @@ public record PropertySchema(
   public PropertySchema withDefault(String value) {
     return new PropertySchema(
         name, type, javaType, traits, Optional.of(value), group, values, constraints);
+  }
+
+  /** The same for a reader that follows changes. */
+  public PropertySchema withoutRestart() {
+    Set<Trait> others = new HashSet<>(traits);
+    others.remove(Trait.RESTART_REQUIRED);
+    return new PropertySchema(
+        name, type, javaType, others, defaultValue, group, values, constraints);
   }
 
   public boolean is(Trait trait) {

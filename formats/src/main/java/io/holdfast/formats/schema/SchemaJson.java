@@ -59,6 +59,9 @@ public final class SchemaJson {
     json.add("mappings", array(schema.mappings()));
     json.add("overridden", array(schema.overridden()));
     schema.provided().ifPresent(names -> json.add(prefix + "provided", array(names)));
+    if (!schema.defined().isEmpty()) {
+      json.add("defined", array(schema.defined()));
+    }
     if (!schema.unchecked().isEmpty()) {
       json.add("unchecked", array(schema.unchecked()));
     }
@@ -143,7 +146,8 @@ public final class SchemaJson {
         json.get(RUNTIME_FIELD).map(SchemaJson::runtime).orElse(RuntimeSchema.NONE),
         texts(json, "unchecked"),
         isSpring(json) ? Dialect.SPRING : Dialect.SMALLRYE,
-        rules);
+        rules,
+        texts(json, "defined"));
   }
 
   private static RuntimeSchema runtime(Tree json) {

@@ -1,8 +1,8 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.text.ShortList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Words the note on stored properties whose values no schema checks. */
 public final class UndeclaredNames {
@@ -17,11 +17,7 @@ public final class UndeclaredNames {
     if (names.isEmpty()) {
       return Optional.empty();
     }
-    String more = names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "";
     return Optional.of(
-        names.stream()
-            .limit(NAMES_MAX)
-            .collect(
-                Collectors.joining(", ", "the value of ", more + ": no schema declares a type")));
+        "the value of " + ShortList.of(names, NAMES_MAX) + ": no schema declares a type");
   }
 }

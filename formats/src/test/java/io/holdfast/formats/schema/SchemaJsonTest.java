@@ -89,7 +89,8 @@ class SchemaJsonTest {
                 new RuntimeSchema(new TreeMap<>(Map.of("quarkus.http", "{port=int}"))),
                 List.of("any value: a reason"),
                 Dialect.SMALLRYE,
-                ValueRules.HELIDON))) {
+                ValueRules.HELIDON,
+                List.of("mail.sender")))) {
       assertEquals(Optional.of(schema), SchemaJson.read(SchemaJson.write(schema)));
     }
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.Previewer;
@@ -115,9 +116,71 @@ class PlanTest {
       assertTrue(
           adviceAfterPut("shop/quarkus.a.port", port)
               .orElseThrow()
-              .contains("quarkus.a.port is read only at startup; restart"));
+              .contains("quarkus.a.port takes full effect only at startup; restart"));
     }
     assertEquals(Optional.empty(), adviceAfterPut("shop/quarkus.a.port", "81"));
+  }
+
+  @Test
+  void anOverriddenPropertyGetsAWarningAndNoAdviceToRestart() {
+    store.set(
+        root + "shop/",
+        SchemaStore.shop(
+            "'overridden':['size']", "'name':'size','type':'int','restartRequired':true"));
+    assertEquals(
+        List.of("warning: shop/size: size is also set above the store"),
+        warnings(List.of(set("shop/size", "2"))).stream()
+            .map(line -> line.split(",", 2)[0])
+            .toList());
+    assertEquals(Optional.empty(), adviceAfterPut("shop/size", "2"));
+  }
+
+  @Test
+  void aPropertyThatOnlySomeReadersFollowIsPartlyLive() {
+    String folder = "'name':'folder','type':'string'";
+    store.set(root + "shop/", SchemaStore.shop("", folder, folder + ",'restartRequired':true"));
+    String text = text(set("shop/folder", "new"));
+    assertTrue(
+        text.matches("(?s).*note: folder is only partly live.*rollout start .*--restart\n"), text);
+    assertTrue(
+        store
+            .schemas()
+            .properties(root, "shop", List.of(), false)
+            .properties()
+            .get(0)
+            .declared()
+            .orElseThrow()
+            .restartRequired());
+  }
+
+  @Test
+  void theWarningsOfALargeImportAreSummarized() {
+    store.set(
+        root + "shop/",
+        SchemaStore.shop(
+            "'defined':['motto'],'runtimeV1':{'quarkus.a':'{*=fixed}'}", "'name':'size'"));
+    List<KeyChange> changes =
+        new ArrayList<>(
+            List.of(set("shop/motto", "a"), set("shop,dev/only-here", "a"), set("shop/sise", "1")));
+    for (int number = 10; number < 50; number++) {
+      changes.add(set("shop/own" + number, "a"));
+      changes.add(set("shop/quarkus.a.b" + number, "a"));
+    }
+    List<String> warnings = warnings(changes);
+    assertEquals(3, warnings.size(), warnings::toString);
+    for (String part :
+        List.of("35 more is not a known", "35 more is fixed", "did you mean size?")) {
+      assertTrue(warnings.toString().contains(part), warnings::toString);
+    }
+    assertEquals(1, plan(Plan.Options.DEFAULT, changes).notes().size());
+  }
+
+  private List<String> warnings(List<KeyChange> changes) {
+    List<String> lines = new ArrayList<>();
+    Findings.print(
+        Previewer.of(store.connection(), List.of(changes), Preview.Options.DEFAULT).findings(),
+        line -> lines.add(line.replace(root, "")));
+    return lines;
   }
 
   private Optional<String> adviceAfterPut(String key, String value) {

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.plan;
 import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Prints the findings of a preview, and turns its refusals into a failure.
@@ -22,6 +24,7 @@ import java.util.stream.Collectors;
  */
 public record Findings(Optional<String> root, Map<Kind, String> remedies) {
   private static final int WARNINGS_MAX = 20;
+  private static final int NAMES_MAX = 5;
 
   /** Whether it is a refusal whoever writes, and however: a dry run fails for it. */
   public static boolean isError(Finding finding) {
@@ -56,15 +59,38 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     return (withKey ? finding.key() + ": " : "") + finding.message();
   }
 
-  /** Prints the first warnings, and then all refusals. */
+  /** Prints the first warnings, and then all refusals. Many similar warnings take one line. */
   public static void print(List<Finding> findings, Consumer<String> notes) {
     List<String> warnings =
-        findings.stream().filter(one -> !one.refusal()).map(Findings::line).distinct().toList();
+        findings.stream()
+            .filter(one -> !one.refusal())
+            .collect(
+                Collectors.groupingBy(
+                    Findings::statementOf, LinkedHashMap::new, Collectors.toList()))
+            .entrySet()
+            .stream()
+            .flatMap(similar -> summary(similar.getKey(), similar.getValue()))
+            .distinct()
+            .toList();
     warnings.stream().limit(WARNINGS_MAX).forEach(notes);
     if (warnings.size() > WARNINGS_MAX) {
       notes.accept("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
     }
     findings.stream().filter(Finding::refusal).map(Findings::line).distinct().forEach(notes);
+  }
+
+  /** What a finding says of its property; empty if it is not about one. */
+  private static String statementOf(Finding finding) {
+    return !finding.property().isEmpty() && finding.message().startsWith(finding.property() + " ")
+        ? finding.message().substring(finding.property().length())
+        : "";
+  }
+
+  private static Stream<String> summary(String statement, List<Finding> similar) {
+    List<String> names = similar.stream().map(Finding::property).distinct().toList();
+    return statement.isEmpty() || names.size() <= NAMES_MAX
+        ? similar.stream().map(Findings::line)
+        : Stream.of("warning: each of " + ShortList.of(names, NAMES_MAX) + statement);
   }
 
   /** Prints the findings, and throws for a refusal; in a dry run, only for an error. */

@@ -9,6 +9,7 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.cli.TerminalText;
 import java.util.List;
 import java.util.Optional;
@@ -80,9 +81,8 @@ public final class RestartAdvice {
     }
     return Optional.of(
         "note: "
-            + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
-            + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "")
-            + (names.size() == 1 ? " is" : " are")
-            + " read only at startup; ");
+            + ShortList.of(names, NAMES_MAX)
+            + (names.size() == 1 ? " takes" : " take")
+            + " full effect only at startup; ");
   }
 }

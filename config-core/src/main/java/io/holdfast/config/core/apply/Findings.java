@@ -3,6 +3,7 @@ package io.holdfast.config.core.apply;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.text.ShortList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +21,15 @@ import java.util.function.Predicate;
  */
 public final class Findings {
   private static final System.Logger LOG = Loggers.named("Findings");
+  private static final int TITLES_MAX = 10;
 
   private record Reader(String title, BooleanSupplier isStale) {}
 
   /** By property and reader, the code that has read an earlier value and will not read again. */
   private final Map<String, Map<Object, Reader>> stale = new ConcurrentHashMap<>();
+
+  /** By property, some code that has got the new value in the current change. */
+  private final Map<String, String> followers = new HashMap<>();
 
   private Set<String> logged = Set.of();
   private volatile List<Rejection> rejections = List.of();
@@ -40,6 +45,11 @@ public final class Findings {
           .computeIfAbsent(name, first -> new ConcurrentHashMap<>())
           .putIfAbsent(reader, new Reader(title, isStale));
     }
+  }
+
+  /** Notes that some code has got the new value of a property, which other code may have missed. */
+  public void followed(String name, String title) {
+    followers.putIfAbsent(name, title);
   }
 
   /** Forgets the readers of a property, for an adapter that finds them again at each change. */
@@ -127,12 +137,24 @@ public final class Findings {
       if (changed.contains(name) || !logged.contains(name)) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "restart required: {0} has changed, but is read only once by {1}. "
+            "restart required: {0} has changed, but is read only once by {1}. {2}"
                 + Evidence.RESTART_SETTINGS,
             name,
-            String.join(", ", staleReadersOf(name)));
+            ShortList.of(staleReadersOf(name), TITLES_MAX),
+            ifPartlyLive(name));
       }
     }
     logged = required;
+    followers.clear();
+  }
+
+  private String ifPartlyLive(String name) {
+    return followers.containsKey(name)
+        ? "It is only partly live, because "
+            + followers.get(name)
+            + " has the new value; restart now, or undo the change. "
+            + Evidence.RESTART_ROLLOUT
+            + ". "
+        : "";
   }
 }

@@ -1,14 +1,17 @@
 package io.holdfast.config.core.schema;
 
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.formats.schema.ApplicationSchema;
+import io.holdfast.formats.text.ShortList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Collects the checks that the store cannot make, each with its reason. Not thread-safe. */
 public final class Unchecked {
+  private static final System.Logger LOG = Loggers.named("internal.schema.Unchecked");
   private static final int NAMES_MAX = 10;
 
   /** The properties for each check and reason. */
@@ -37,11 +40,20 @@ public final class Unchecked {
         .toList();
   }
 
-  private static String names(SortedSet<String> names) {
-    if (names.isEmpty()) {
-      return "";
+  /** Logs where to find the list, which is too long for a line of the log. */
+  public static void log(ApplicationSchema schema, SchemaTarget target) {
+    if (!schema.unchecked().isEmpty()) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "the store cannot check everything that this application reads; `holdfast schema get {0}` lists the exceptions",
+          target.prefix());
+      schema
+          .unchecked()
+          .forEach(line -> LOG.log(System.Logger.Level.DEBUG, "not checked: {0}", line));
     }
-    String more = names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "";
-    return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", ", " ", more));
+  }
+
+  private static String names(SortedSet<String> names) {
+    return names.isEmpty() ? "" : " " + ShortList.of(names, NAMES_MAX);
   }
 }

@@ -95,7 +95,7 @@ public record SourceSettings(
 
   public static Optional<SourceSettings> read(
       SettingReader settings, List<String> runtimeProfiles, Dialect dialect) {
-    StoreUse.Extent use = StoreUse.of(settings, runtimeProfiles).extent();
+    StoreUse.Extent use = StoreUse.extentOf(settings, runtimeProfiles);
     if (use == StoreUse.Extent.NONE) {
       return Optional.empty();
     }

@@ -26,22 +26,34 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
     FULL
   }
 
-  /** The profiles are only named in the notice. */
-  public static StoreUse of(SettingReader settings, List<String> profiles) {
+  static Extent extentOf(SettingReader settings, List<String> profiles) {
+    return settings.given(ConfigSetting.URL.key()).isEmpty()
+        ? Extent.NONE
+        : of(settings, profiles, "").extent();
+  }
+
+  /**
+   * The profiles are only named in the notice.
+   *
+   * @param searched where the settings were looked for
+   */
+  public static StoreUse of(SettingReader settings, List<String> profiles, String searched) {
 
     Optional<String> url = settings.given(ConfigSetting.URL.key());
     if (url.isEmpty()) {
       String reason = ConfigSetting.URL.key() + " is not set, profiles " + profiles;
       boolean unexpected =
-          settings.given(ConfigSetting.APPLICATION.key()).isPresent()
+          settings.given(ConfigSetting.SCHEMA_FILE.key()).isEmpty()
               && !settings.isOff(ConfigSetting.ENABLED)
               && RunMode.current(profiles) != RunMode.TEST;
       return unexpected
           ? off(
               Level.WARNING,
               reason
-                  + ". The application runs without its stored values. Activate a profile that has a URL,"
-                  + " add this one with `holdfast application create --profiles`, or set "
+                  + "; looked in "
+                  + searched
+                  + ". The application runs without stored values. Put the lines of"
+                  + " `holdfast application create --profiles ...` for an active profile there, or set "
                   + ConfigSetting.ENABLED.key()
                   + "=false")
           : off(Level.INFO, reason);

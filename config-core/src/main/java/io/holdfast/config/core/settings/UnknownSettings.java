@@ -49,8 +49,7 @@ public final class UnknownSettings {
         sentences.add(
             "unknown setting "
                 + name
-                + " is ignored; valid settings are "
-                + String.join(", ", KNOWN));
+                + " is ignored; see docs/java/config-source.md for the valid names");
       }
     }
     return sentences;

@@ -10,17 +10,24 @@ public final class Frameworks {
 
   private Frameworks() {}
 
-  /**
-   * Probes the implementation of a Config.
-   *
-   * @param visible whether the classes of SmallRye Config are visible to this library
-   */
-  public static void probe(Config config, boolean visible) {
+  /** Probes the implementation of a Config. */
+  public static void probe(Config config) {
     if (SmallRyeInterceptors.isA(config, "SmallRyeConfig")) {
       SmallRyeInterceptors.of(config);
-      if (visible) {
+      if (injectsMappings()) {
         SmallRyeMappings.probe();
       }
+    }
+  }
+
+  /** Open Liberty shows the core of SmallRye Config, but not its injection, and has no mappings. */
+  private static boolean injectsMappings() {
+    try {
+      Class.forName(
+          "io.smallrye.config.inject.ConfigProducerUtil", false, Frameworks.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException hidden) {
+      return false;
     }
   }
 

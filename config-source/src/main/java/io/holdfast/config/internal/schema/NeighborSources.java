@@ -1,6 +1,7 @@
 package io.holdfast.config.internal.schema;
 
 import io.holdfast.config.core.keys.Layers;
+import io.holdfast.config.internal.ConfigFiles;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.formats.keys.ProfileNames;
@@ -23,12 +24,6 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /** The config sources above and below the store that a schema is for. */
 final class NeighborSources {
-  /** The names of sources that are files; only their values are published. */
-  private static final Pattern FILE =
-      Pattern.compile(
-          "(Properties|Yaml)ConfigSource\\[source=(jar|file|vfs|wsjar|quarkus):.*"
-              // Helidon names a source after its URL.
-              + "|(jar|file):.*/(microprofile-config|application)[^/]*\\.(properties|yaml)\\)?");
 
   private static final String PAYARA = "fish.payara.nucleus.microprofile.config.source.";
   private static final Set<String> ENVIRONMENTS =
@@ -123,7 +118,7 @@ final class NeighborSources {
     List<String> leftOut = active.stream().filter(one -> !profiles.contains(one)).toList();
     List<ConfigSource> files =
         sources(config)
-            .filter(source -> isFile(source) || source.getName().equals(DEFAULTS))
+            .filter(source -> ConfigFiles.isOne(source) || source.getName().equals(DEFAULTS))
             .filter(source -> leftOut.stream().noneMatch(one -> isOfProfile(source, one)))
             .toList();
     boolean unloadedFiles =
@@ -148,11 +143,6 @@ final class NeighborSources {
     return EMPTY_IF_UNLISTED.matcher(source.getClass().getName()).matches()
         && !source.getName().equals(DEFAULTS)
         && source.getPropertyNames().isEmpty();
-  }
-
-  private static boolean isFile(ConfigSource source) {
-    return FILE.matcher(source.getName()).matches()
-        || source.getClass().getName().equals(PAYARA + "PropertiesConfigSource");
   }
 
   private static boolean isOfProfile(ConfigSource file, String profile) {
@@ -230,7 +220,7 @@ final class NeighborSources {
     for (ConfigSource source : lower) {
       Optional<String> value = value(source, name);
       if (value.isPresent()) {
-        return isFile(source) || value.equals(declared.defaultValue())
+        return ConfigFiles.isOne(source) || value.equals(declared.defaultValue())
             ? Fallback.of(value)
             : Fallback.UNKNOWN;
       }
@@ -245,7 +235,7 @@ final class NeighborSources {
       lower.stream()
           .filter(source -> value(source, name).isPresent())
           .findFirst()
-          .filter(NeighborSources::isFile)
+          .filter(ConfigFiles::isOne)
           .flatMap(file -> value(file, name))
           .filter(value -> value.contains("${") && !hasSharedProfileValue(name))
           .ifPresent(value -> found.put(name, value));
@@ -313,6 +303,15 @@ final class NeighborSources {
         .flatMap(source -> value(source, name).stream());
   }
 
+  /** The names that the application's files define, under any profile. */
+  Stream<String> namesInFiles() {
+    return lower.stream()
+        .filter(ConfigFiles::isOne)
+        .flatMap(file -> file.getPropertyNames().stream())
+        .map(ProfileNames::plain)
+        .filter(name -> !RuntimeSettings.hasPrefix(name));
+  }
+
   /** The names in all sources. */
   Stream<String> names() {
     return Stream.concat(higherNames.stream(), lowerNames.stream());
@@ -337,7 +336,7 @@ final class NeighborSources {
             .filter(name -> !name.contains("*"))
             .toList();
     return Stream.concat(higher.stream(), lower.stream())
-        .filter(source -> !source.getName().equals(DEFAULTS) && !isFile(source))
+        .filter(source -> !source.getName().equals(DEFAULTS) && !ConfigFiles.isOne(source))
         .flatMap(
             source ->
                 whyIncomplete(source, asked).stream()

@@ -92,19 +92,18 @@ final class SchemaBuilder {
       List<Application> modules,
       SchemaTarget target,
       Function<Config, NeighborSources> surroundings) {
-    ApplicationSchema schema =
+    List<SchemaBuilder> builders =
         modules.stream()
-            .map(one -> new SchemaBuilder(one, surroundings.apply(one.config())).schema(target))
+            .map(one -> new SchemaBuilder(one, surroundings.apply(one.config())))
+            .toList();
+    ApplicationSchema schema =
+        builders.stream()
+            .map(one -> one.schema(target))
             .sorted(Comparator.comparing(ApplicationSchema::id))
             .reduce(ApplicationSchema::withModule)
-            .orElseThrow();
-    if (!schema.unchecked().isEmpty()) {
-      LOG.log(
-          System.Logger.Level.INFO,
-          "with the schema of {0}, the store cannot check: {1}",
-          target.prefix(),
-          String.join("; ", schema.unchecked()));
-    }
+            .orElseThrow()
+            .withDefined(builders.stream().flatMap(one -> one.surroundings.namesInFiles()));
+    Unchecked.log(schema, target);
     return schema;
   }
 
@@ -159,7 +158,10 @@ final class SchemaBuilder {
         target.version(),
         target.layers().profiles(),
         target.documents(),
-        Stream.concat(properties.stream(), withExpressions(runtime)).map(target::asListed).toList(),
+        Stream.of(properties.stream(), withExpressions(runtime), injectedSettings(runtime))
+            .flatMap(Function.identity())
+            .map(target::asListed)
+            .toList(),
         isChecked() && application.reportsUnknown() ? mappings() : List.of(),
         overridden(settings, runtime, reasons),
         provided,
@@ -167,7 +169,8 @@ final class SchemaBuilder {
         runtime,
         reasons.lines(),
         Dialect.SMALLRYE,
-        implementation.rules());
+        implementation.rules(),
+        List.of());
   }
 
   private Optional<List<String>> provided() {
@@ -222,6 +225,24 @@ final class SchemaBuilder {
                 runtime.find(one.getKey()).stream()
                     .filter(setting -> setting.canRefuse() && setting.aliases() == 0)
                     .map(setting -> setting.property().withDefault(one.getValue())));
+  }
+
+  /**
+   * The runtime's settings that the application follows itself, although the runtime does not. Each
+   * is declared for both readers, which tells a plan that it is only partly live. A declaration of
+   * one alias would keep the store from checking the others.
+   */
+  private Stream<PropertySchema> injectedSettings(RuntimeSchema runtime) {
+    return application.usages().stream()
+        .filter(Usage.Value.class::isInstance)
+        .map(Usage.Value.class::cast)
+        .filter(one -> !one.restartRequired() && RuntimeSettings.isOne(one.name()))
+        .map(Usage.Value::name)
+        .distinct()
+        .sorted()
+        .flatMap(name -> runtime.find(name).stream())
+        .filter(setting -> setting.aliases() == 0 && setting.property().is(Trait.RESTART_REQUIRED))
+        .flatMap(setting -> Stream.of(setting.property(), setting.property().withoutRestart()));
   }
 
   /** A source that overrides one name of a setting overrides all its aliases. */

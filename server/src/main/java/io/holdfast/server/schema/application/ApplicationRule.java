@@ -61,7 +61,7 @@ public record ApplicationRule(
     if (value.isPresent() && (text.isEmpty() || text.get().indexOf('$') >= 0)) {
       return false;
     }
-    return version.acceptsAlone(name, text);
+    return !version.isOverridden(name) && version.acceptsAlone(name, text);
   }
 
   private Dialect dialect() {
@@ -249,6 +249,11 @@ public record ApplicationRule(
             new Finding(
                 key, name, name + Finding.FIXED_AT_BUILD_TIME, false, Topic.WITHOUT_EFFECT));
       }
+      boolean ownProfiles = profiles.equals(version.schema().profiles());
+      if (before.isPresent() && ownProfiles && place.isOwn(key) && version.isOverridden(name)) {
+        return Optional.of(
+            new Finding(key, name, name + Finding.SET_ABOVE_STORE, false, Topic.OVERRIDDEN));
+      }
       if (!isUnknown(name, dependencies)) {
         return Optional.empty();
       }
@@ -259,6 +264,10 @@ public record ApplicationRule(
       boolean mayRefuse = inMapping && isNew && place.isOwn(key) && dialect() == Dialect.SMALLRYE;
       Optional<String> meant =
           mayRefuse || suggestions++ < SUGGESTIONS_MAX ? nearest(name) : Optional.empty();
+      if (!ownProfiles && !inMapping && meant.isEmpty()) {
+        // The schema does not know what the files of other profiles define.
+        return Optional.empty();
+      }
       String message =
           name
               + " is not a known property"

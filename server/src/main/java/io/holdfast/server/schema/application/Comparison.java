@@ -12,8 +12,10 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.TreeProperties;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.Plan;
@@ -39,6 +41,10 @@ public final class Comparison {
   private static final int PROFILE_LISTS_MAX = 100;
   private static final int PROBLEMS_MAX = 100;
   private static final int NAME_CHARS_MAX = 200;
+  private static final int NOTED_NAMES_MAX = 5;
+  private static final String PARTLY_LIVE =
+      " is only partly live: a running instance would use the old and the new value at once. "
+          + Evidence.RESTART_ROLLOUT;
 
   /** A change is also held as a gRPC message, and as JSON. */
   private static final long CHANGE_BYTES = 400;
@@ -63,6 +69,9 @@ public final class Comparison {
 
   /** The changed properties that the application's build has fixed. */
   private final Set<String> fixed = new TreeSet<>();
+
+  /** The changed properties that some readers follow, while others need a restart. */
+  private final Set<String> partlyLive = new TreeSet<>();
 
   /** The changed keys, each with the names and identities of its properties. */
   private final Map<String, Set<String>> namesByKey = new HashMap<>();
@@ -140,7 +149,8 @@ public final class Comparison {
       }
       found.put(profiles, changes);
     }
-    fixed.forEach(name -> notes.accept(name + Finding.FIXED_AT_BUILD_TIME));
+    note(fixed, Finding.FIXED_AT_BUILD_TIME, notes);
+    note(partlyLive, PARTLY_LIVE, notes);
     List<Plan.Profile> profiles = new ArrayList<>();
     found.forEach(
         (active, changes) ->
@@ -150,6 +160,15 @@ public final class Comparison {
                     changes.stream().map(change -> marked(change, reveal)).toList())));
     return new Plan.Application(
         place.root(), place.application(), Optional.empty(), profiles, problemTexts());
+  }
+
+  /** Gives a few properties a note each, and many one together. */
+  private static void note(Set<String> names, String statement, Consumer<String> notes) {
+    if (names.size() > NOTED_NAMES_MAX) {
+      notes.accept("each of " + ShortList.of(names, NOTED_NAMES_MAX) + statement);
+    } else {
+      names.forEach(name -> notes.accept(name + statement));
+    }
   }
 
   /**
@@ -219,13 +238,16 @@ public final class Comparison {
         if (next.resolution.has(name, Trait.BUILD_TIME) && to.isPresent()) {
           fixed.add(name);
         }
+        if (next.resolution.isPartlyLive(name)) {
+          partlyLive.add(name);
+        }
         changes.add(
             new Plan.Change(
                 name,
                 from,
                 to,
                 false,
-                next.resolution.has(name, Trait.RESTART_REQUIRED),
+                next.resolution.needsRestart(name),
                 Optional.ofNullable(
                     invalid.containsKey(name) || from.isEmpty()
                         ? invalid.remove(name)

@@ -9,6 +9,7 @@ import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PackedNames;
 import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.schema.application.PropertyProblems.Problem;
@@ -164,6 +165,21 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
 
   /** The ways in which a property, or the list that it is an element of, is read. */
   abstract List<PropertySchema> declarationsOf(String name);
+
+  /** Whether a source with a higher priority than the store has a value. */
+  abstract boolean isOverridden(String name);
+
+  /** Whether a change reaches the application, and some of its readers only with a restart. */
+  boolean needsRestart(String name) {
+    return declarationsOf(name).stream().anyMatch(one -> one.is(Trait.RESTART_REQUIRED))
+        && !isOverridden(name);
+  }
+
+  /** Whether some readers follow a change at once, while others need a restart. */
+  boolean isPartlyLive(String name) {
+    return needsRestart(name)
+        && declarationsOf(name).stream().anyMatch(one -> !one.is(Trait.RESTART_REQUIRED));
+  }
 
   /** Whether anything shows that the application reads this name. */
   public abstract boolean knows(String name);

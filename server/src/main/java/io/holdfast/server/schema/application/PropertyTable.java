@@ -12,6 +12,7 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.UndeclaredNames;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -200,7 +201,9 @@ public record PropertyTable(
     private Row row(String name, boolean secret) {
       Optional<StoredClaim> winner = config.winner(name);
       boolean unknown = rule.isPresent() && rule.get().isUnknown(name, dependencies.orElseThrow());
-      Optional<PropertySchema> declared = resolution.declarationsOf(name).stream().findFirst();
+      Optional<PropertySchema> declared =
+          resolution.declarationsOf(name).stream()
+              .min(Comparator.comparing(one -> !one.is(PropertySchema.Trait.RESTART_REQUIRED)));
       declared.ifPresent(one -> WorkMeter.hold(COPIES * one.toString().length()));
       return new Row(
           name,

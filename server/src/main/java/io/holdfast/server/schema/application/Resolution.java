@@ -158,6 +158,14 @@ final class Resolution {
     return values;
   }
 
+  boolean needsRestart(String name) {
+    return versions.stream().anyMatch(version -> version.needsRestart(name));
+  }
+
+  boolean isPartlyLive(String name) {
+    return versions.stream().anyMatch(version -> version.isPartlyLive(name));
+  }
+
   /** Whether any version declares it so. */
   boolean has(String name, Trait trait) {
     return !versions.isEmpty()

@@ -47,6 +47,7 @@ final class SmallRyeDeclarations extends Declarations {
 
   private final Names overridden;
   private final Names provided;
+  private final Names defined;
   private final List<String> providedInEntries;
 
   SmallRyeDeclarations(ApplicationSchema schema) {
@@ -78,6 +79,7 @@ final class SmallRyeDeclarations extends Declarations {
       }
     }
     overridden = new Names(schema.overridden());
+    defined = new Names(schema.defined());
     provided = new Names(schema.provided().orElse(List.of()));
     providedInEntries =
         PackedNames.of(
@@ -157,7 +159,7 @@ final class SmallRyeDeclarations extends Declarations {
         .findFirst();
   }
 
-  /** Whether a source with a higher priority than the store has a value. */
+  @Override
   boolean isOverridden(String name) {
     if (overridden.sorted().isEmpty()) {
       return false;
@@ -190,6 +192,7 @@ final class SmallRyeDeclarations extends Declarations {
     return !rulesOf(declaredName(name)).isEmpty()
         || isListOfGroups(name)
         || provided.contains(name)
+        || defined.contains(name)
         || OF_RUNTIME.matcher(name).matches()
         || isOverridden(name);
   }

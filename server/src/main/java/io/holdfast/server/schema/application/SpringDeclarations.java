@@ -34,6 +34,7 @@ final class SpringDeclarations extends Declarations {
   private final SpringPatterns<String> mappings = new SpringPatterns<>();
   private final Names overridden;
   private final Names provided;
+  private final Names defined;
 
   SpringDeclarations(ApplicationSchema schema) {
     super(schema);
@@ -50,6 +51,7 @@ final class SpringDeclarations extends Declarations {
     }
     schema.mappings().forEach(prefix -> mappings.add(prefix + "." + BoundNames.KEYS, prefix));
     overridden = letters(schema.overridden());
+    defined = letters(schema.defined());
     provided = letters(schema.provided().orElse(List.of()));
   }
 
@@ -126,6 +128,7 @@ final class SpringDeclarations extends Declarations {
         .findFirst();
   }
 
+  @Override
   boolean isOverridden(String name) {
     return overridden.contains(SpringNames.letters(name));
   }
@@ -151,6 +154,7 @@ final class SpringDeclarations extends Declarations {
   public boolean knows(String name) {
     return !declarationsOf(name).isEmpty()
         || isProvided(name)
+        || defined.contains(SpringNames.letters(name))
         || isOverridden(name)
         || (!isInMapping(name)
             && BoundNames.elements(name).stream().limit(1).anyMatch(OF_FRAMEWORK::contains));

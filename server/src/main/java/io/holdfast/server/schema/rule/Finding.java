@@ -15,6 +15,8 @@ public record Finding(String key, String property, String message, boolean viola
   public enum Topic {
     /** A value that has no effect. A write returns this warning. */
     WITHOUT_EFFECT,
+    /** A value that a stronger source of the application hides. A write returns this warning. */
+    OVERRIDDEN,
     /** A value that is invalid if it is read. A write returns this warning. */
     ADVISORY,
     /** A boolean that is neither true nor false. A write returns this warning. */
@@ -30,6 +32,10 @@ public record Finding(String key, String property, String message, boolean viola
   /** Follows the name of such a property in a warning. */
   public static final String FIXED_AT_BUILD_TIME =
       " is fixed at build time, so a stored value has no effect; set it in the application's build";
+
+  /** Follows the name of an overridden property in a warning. */
+  public static final String SET_ABOVE_STORE =
+      " is also set above the store, for example by an environment variable or a file with a higher config_ordinal; the stored value has no effect where that is so";
 
   /** Ends the warning about an invalid value of a setting that the application may not use. */
   public static final String IF_READ = ", if the application reads it";
@@ -62,6 +68,7 @@ public record Finding(String key, String property, String message, boolean viola
   public Optional<String> noteForWriter() {
     return switch (topic) {
       case WITHOUT_EFFECT -> Optional.of(property + FIXED_AT_BUILD_TIME);
+      case OVERRIDDEN -> Optional.of(property + SET_ABOVE_STORE);
       case ADVISORY -> Optional.of(property + " has an invalid value" + IF_READ);
       case UNKNOWN_BOOLEAN -> Optional.of(property + " " + READ_AS_FALSE);
       case SUGGESTION, OTHER -> Optional.empty();

@@ -51,27 +51,32 @@ final class Instance {
   private final AtomicBoolean ready = new AtomicBoolean();
 
   /** Connects to the store, if one is configured, and waits for its values. */
-  private Instance(ConfigurableEnvironment environment, SpringSettings given) {
+  private Instance(ConfigurableEnvironment environment, SpringSettings given, boolean isLast) {
     updater = new Updater(environment);
     allowedExpressions = given.allowedExpressions();
     updater.source().provenance().allow(allowedExpressions);
     schemaFile = given.schemaFile();
     settings = given.store();
-    given.explain();
+    given.explain(isLast && OPEN.stream().allMatch(other -> other.store.isEmpty()));
     settings.ifPresent(one -> given.check());
     store = settings.map(one -> SpringStore.opened(one, updater));
   }
 
-  /** Returns the instance in the parent's hierarchy that has these settings, or else a new one. */
+  /**
+   * Returns the instance in the parent's hierarchy that has these settings, or else a new one.
+   *
+   * @param isLast whether no further context is known to follow
+   */
   static Instance of(
       ConfigurableEnvironment environment,
       SpringSettings given,
-      Optional<ApplicationContext> parent) {
+      Optional<ApplicationContext> parent,
+      boolean isLast) {
     return parent.stream()
         .flatMap(Instance::relatedTo)
         .filter(one -> one.serves(given))
         .findFirst()
-        .orElseGet(() -> new Instance(environment, given));
+        .orElseGet(() -> new Instance(environment, given, isLast));
   }
 
   /** Returns the instances that have a context in the same hierarchy. */
@@ -160,6 +165,17 @@ final class Instance {
   private void started() {
     List<BeanTracker> beans = updater.contexts().refreshed();
     StorePropertySource source = updater.source();
+    if (store.isPresent()) {
+      contexts.keySet().stream()
+          .map(one -> (ConfigurableEnvironment) one.getEnvironment())
+          .distinct()
+          .forEach(
+              one ->
+                  source
+                      .unrecorded(
+                          () -> Precedence.warningsOfFilesAbove(source, one.getPropertySources()))
+                      .forEach(line -> LOG.log(System.Logger.Level.WARNING, line)));
+    }
     schemaFile.ifPresent(
         file ->
             file.write(

@@ -1,13 +1,20 @@
 package io.holdfast.spring.internal.boot;
 
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.spring.internal.live.StorePropertySource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.support.ResourcePropertySource;
 
 /** Decides where the store stands among the property sources. */
 final class Precedence {
+  private static final int NAMES_MAX = 5;
+
   private Precedence() {}
 
   /**
@@ -53,6 +60,43 @@ final class Precedence {
                 .limit(parent.precedenceOf(store) + 1L)
                 .filter(one -> child.precedenceOf(one) > child.precedenceOf(file))
                 .forEach(one -> child.addBefore(file.getName(), child.get(one.getName()))));
+  }
+
+  /**
+   * Returns a line for each file that the application's code has put above the store, if it hides
+   * stored values. The files of a test are meant to do that.
+   */
+  static List<String> warningsOfFilesAbove(
+      StorePropertySource store, MutablePropertySources sources) {
+    List<String> lines = new ArrayList<>();
+    if (sources.contains(store.getName()) && !sources.contains(SpringSettings.TEST_PROPERTIES)) {
+      for (PropertySource<?> source :
+          sources.stream().limit(sources.precedenceOf(store)).toList()) {
+        if (source instanceof OriginTrackedMapPropertySource
+            || source instanceof ResourcePropertySource) {
+          List<String> hidden = hiddenBy(source, store);
+          if (!hidden.isEmpty()) {
+            lines.add(
+                "the stored values of "
+                    + ShortList.of(hidden, NAMES_MAX)
+                    + " have no effect, because the property source '"
+                    + source.getName()
+                    + "' is above the store. Load that file with spring.config.import, or remove these properties from it");
+          }
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> hiddenBy(PropertySource<?> file, StorePropertySource store) {
+    return Stream.of(store.getPropertyNames())
+        .filter(file::containsProperty)
+        .filter(
+            name ->
+                !String.valueOf(file.getProperty(name))
+                    .equals(String.valueOf(store.getProperty(name))))
+        .toList();
   }
 
   private static boolean isFile(PropertySource<?> source) {

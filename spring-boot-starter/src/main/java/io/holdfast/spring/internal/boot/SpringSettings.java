@@ -9,6 +9,7 @@ import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.spring.internal.live.Names;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -39,6 +40,12 @@ public final class SpringSettings {
   private static final Pattern ALLOWED_ELEMENT =
       Pattern.compile(
           LISTS.stream().map(SpringNames::letters).collect(Collectors.joining("|", "(", ")\\d++")));
+
+  private static final Pattern LOADED_FILE = Pattern.compile("^Config resource '[^\\[]*\\[(.+?)]'");
+  private static final int FILES_MAX = 5;
+
+  /** Every Spring Boot test has a property source of this name. */
+  static final String TEST_PROPERTIES = "Inlined Test Properties";
 
   private final ConfigurableEnvironment environment;
   private final SettingReader reader;
@@ -73,7 +80,7 @@ public final class SpringSettings {
    * A test that reads a real store must not replace the schema there, or take a place in a rollout.
    */
   private boolean isOffInTest(String key) {
-    PropertySource<?> test = environment.getPropertySources().get("Inlined Test Properties");
+    PropertySource<?> test = environment.getPropertySources().get(TEST_PROPERTIES);
     return test != null
         && (key.equals(ConfigSetting.REPORT.key())
             || key.equals(ConfigSetting.PUBLISH_SCHEMA.key()))
@@ -114,16 +121,32 @@ public final class SpringSettings {
   }
 
   /**
-   * Logs why the store is not used, or not fully, unless the application has no settings for it.
+   * Logs why the store is not used, or not fully.
+   *
+   * @param alone false if another context may have the settings that this one lacks
    */
-  void explain() {
+  void explain(boolean alone) {
+    StoreUse use = StoreUse.of(reader, profiles, searched());
     if (reader
-        .given(ConfigSetting.URL.key())
-        .or(() -> find(ConfigSetting.APPLICATION.key()))
-        .isPresent()) {
-      StoreUse use = StoreUse.of(reader, profiles);
+            .given(ConfigSetting.URL.key())
+            .or(() -> find(ConfigSetting.APPLICATION.key()))
+            .isPresent()
+        || (alone && use.level() == System.Logger.Level.WARNING)) {
       use.notice().ifPresent(line -> LOG.log(use.level(), line));
     }
+  }
+
+  /** Names the files that Boot has loaded, which spring.config.name and its relatives select. */
+  private String searched() {
+    List<String> files =
+        environment.getPropertySources().stream()
+            .flatMap(source -> LOADED_FILE.matcher(source.getName()).results())
+            .map(file -> file.group(1))
+            .distinct()
+            .toList();
+    return files.isEmpty()
+        ? "the environment, because Spring Boot has loaded no configuration file"
+        : "the environment and " + ShortList.of(files, FILES_MAX);
   }
 
   /** Rejects unsupported settings, and warns of unknown ones. */

@@ -65,7 +65,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
             "several stores are imported; using the one with the highest precedence");
       }
       follows = settings.follows();
-      Instance opened = Instance.of(environment, settings, Hierarchy.parentOf(application));
+      Instance opened = Instance.of(environment, settings, Hierarchy.parentOf(application), isLast);
       instance = Optional.of(opened);
       if (opened.store.isPresent()) {
         Precedence.insert(opened.updater.source(), sources);

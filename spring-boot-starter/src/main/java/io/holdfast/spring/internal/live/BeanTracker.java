@@ -52,6 +52,7 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   final boolean follows;
   final InitialValues initialValues = new InitialValues();
   private final BeanDefinitions definitions = new BeanDefinitions(this);
+  private final DefinitionPlaceholders placeholders = new DefinitionPlaceholders(this);
   private final Set<String> tracked = ConcurrentHashMap.newKeySet();
   private volatile boolean refreshed;
 
@@ -100,6 +101,7 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   /** Begins to track. As the first post-processor, it sees each bean before binding and proxies. */
   public void install() {
     factory.addBeanPostProcessor(this);
+    context.addBeanFactoryPostProcessor(placeholders);
     target(LogLevels.class, LogLevels.class, () -> new LogLevels(this));
     TypedLookup.observe(this);
     if (follows) {
@@ -193,7 +195,12 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
 
   List<Target> targets() {
     // In this order, a bean that is being created is in at least one of the lists.
-    List<Target> defined = refreshed ? definitions.targetsExcept(tracked) : List.of();
+    List<Target> defined =
+        refreshed
+            ? Stream.concat(
+                    definitions.targetsExcept(tracked).stream(), placeholders.targets().stream())
+                .toList()
+            : List.of();
     code.examineNewBeans();
     synchronized (targets) {
       return Stream.concat(targets.values().stream(), defined.stream()).toList();

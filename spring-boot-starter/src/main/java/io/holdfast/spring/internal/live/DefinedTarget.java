@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.core.convert.ConversionFailedException;
 
-/** Validates one declaration of a bean that does not exist yet. */
+/** Validates one declaration of a bean that does not exist yet, or of a bean definition. */
 final class DefinedTarget implements Target {
   /** Matches a name in SpEL as its group, and skips strings and the names of placeholders. */
   private static final Pattern NAME = Pattern.compile("'[^']*+'|\\$\\{[^:}]*+|(?<![.\\w])(\\w++)");

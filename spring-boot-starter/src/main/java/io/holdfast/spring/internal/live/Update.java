@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.spring.internal.Declaration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What one target will do for a change. */
 final class Update {
@@ -47,5 +49,16 @@ final class Update {
         .filter(effect -> read.contains(effect.uniform()))
         .flatMap(effect -> effect.causes().stream())
         .forEach(name -> kept.computeIfAbsent(name, first -> new ArrayList<>()).addAll(code));
+  }
+
+  /** The changed properties that existing objects of the target get. */
+  Stream<String> followed() {
+    return target instanceof DefinedTarget
+            || target.declarations().stream().noneMatch(Declaration::live)
+        ? Stream.empty()
+        : effects.stream()
+            .filter(effect -> read.contains(effect.uniform()))
+            .flatMap(effect -> effect.causes().stream())
+            .filter(name -> kept.getOrDefault(name, List.of()).isEmpty());
   }
 }

@@ -230,6 +230,9 @@ public final class Updater implements Adapter {
       updates.forEach(
           update -> succeeds(update, () -> update.actions.forEach(Runnable::run), round));
       evidence.add(updates);
+      updates.forEach(
+          update ->
+              update.followed().forEach(name -> findings.followed(name, update.target.title())));
       refresh.committed(change, updates);
       updates.clear();
     }

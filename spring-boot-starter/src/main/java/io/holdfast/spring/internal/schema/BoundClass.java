@@ -69,6 +69,12 @@ final class BoundClass {
     return HAS_VALIDATION && group.target().getAnnotation(Validated.class) != null;
   }
 
+  /** Whether the application fails to start if a name below the prefix is unknown. */
+  static boolean isClosed(Declaration.Group group) {
+    ConfigurationProperties options = group.target().getAnnotation(ConfigurationProperties.class);
+    return options != null && !options.ignoreUnknownFields() && !group.prefix().isEmpty();
+  }
+
   /**
    * Describes a bean's properties.
    *
@@ -102,7 +108,7 @@ final class BoundClass {
         walk.addMembers(
             root, type, fromFactory || group.target().getBindMethod() == BindMethod.JAVA_BEAN);
       }
-      if (options != null && !options.ignoreUnknownFields() && !prefix.isEmpty()) {
+      if (isClosed(group)) {
         // An empty value binds nothing, so it counts as unknown.
         walk.found.stream()
             .filter(one -> !one.is(Trait.LIST) && one.type != ValueType.GROUP)

@@ -92,8 +92,12 @@ final class Metadata {
     return prefixes.contains(prefix);
   }
 
-  /** Those that no bean binds. */
-  List<Setting> settings(Conversions conversions, RuntimeSchema bound) {
+  /**
+   * Those that no bean binds.
+   *
+   * @param closed the prefixes under which such a name fails the start
+   */
+  List<Setting> settings(Conversions conversions, RuntimeSchema bound, List<String> closed) {
     List<Setting> settings = new ArrayList<>();
     // The metadata calls the levels text.
     settings.add(
@@ -105,7 +109,8 @@ final class Metadata {
             0));
     types.forEach(
         (name, type) -> {
-          if (bound.findBound(BoundNames.pattern(name)).isEmpty()) {
+          if (bound.findBound(BoundNames.pattern(name)).isEmpty()
+              && closed.stream().noneMatch(prefix -> name.startsWith(prefix + "."))) {
             Draft draft = describe(name, type, conversions);
             draft.set(Trait.ADVISORY, !ALWAYS_READ.matcher(name).matches());
             draft.set(Trait.RESTART_REQUIRED, true);

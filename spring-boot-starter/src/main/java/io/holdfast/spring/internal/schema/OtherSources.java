@@ -5,6 +5,8 @@ import io.holdfast.config.core.schema.Unchecked;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +45,10 @@ final class OtherSources {
   private final Map<String, String> spellings = new HashMap<>();
 
   private final Map<String, String> packaged = new TreeMap<>();
+
+  /** The names in the files of placeholder configurers, which are no part of the environment. */
+  private final Set<String> ofConfigurers = new TreeSet<>();
+
   private boolean namesKnown = true;
   private boolean valuesKnown = true;
 
@@ -76,6 +82,10 @@ final class OtherSources {
           }
         }
       }
+    }
+    for (PropertySourcesPlaceholderConfigurer one : configurersOf(context)) {
+      localPropertiesOf(one)
+          .ifPresent(local -> Collections.addAll(ofConfigurers, local.getPropertyNames()));
     }
     if (onlyFiles) {
       namesKnown = false;
@@ -121,12 +131,8 @@ final class OtherSources {
     if (onlyFiles && !Set.copyOf(profiles).equals(Set.copyOf(target.layers().profiles()))) {
       return Optional.of("the schema was written under other profiles");
     }
-    for (PropertySourcesPlaceholderConfigurer one :
-        context.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values()) {
-      if (!(one.getAppliedPropertySources()
-                  .get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME)
-              instanceof EnumerablePropertySource<?> local)
-          || local.getPropertyNames().length > 0) {
+    for (PropertySourcesPlaceholderConfigurer one : configurersOf(context)) {
+      if (localPropertiesOf(one).filter(local -> local.getPropertyNames().length == 0).isEmpty()) {
         return Optional.of("a placeholder configurer has properties of its own");
       }
     }
@@ -136,6 +142,28 @@ final class OtherSources {
     } catch (IllegalArgumentException strict) {
       return Optional.empty();
     }
+  }
+
+  private static Collection<PropertySourcesPlaceholderConfigurer> configurersOf(
+      ConfigurableApplicationContext context) {
+    return context
+        .getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
+        .values();
+  }
+
+  private static Optional<EnumerablePropertySource<?>> localPropertiesOf(
+      PropertySourcesPlaceholderConfigurer configurer) {
+    return configurer
+                .getAppliedPropertySources()
+                .get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME)
+            instanceof EnumerablePropertySource<?> local
+        ? Optional.of(local)
+        : Optional.empty();
+  }
+
+  /** The names that the application's files define. */
+  Stream<String> namesInFiles() {
+    return Stream.concat(packaged.keySet().stream(), ofConfigurers.stream());
   }
 
   /** Adds the names of another context. A property is overridden only if it is in both. */

@@ -39,7 +39,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Derives the schema of a Spring Boot application. Equal instances get equal schemas. */
 public final class SpringSchema {
-  private static final System.Logger LOG = System.getLogger(SpringSchema.class.getName());
+
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]+)");
   private static final String TOO_LARGE = "the schema would be larger than 512 KiB";
   private static final String SETTINGS = "the settings of Spring Boot and libraries";
@@ -66,7 +66,8 @@ public final class SpringSchema {
                 Stream.concat(
                         settings.stream(),
                         own.stream().filter(one -> !one.is(Trait.PLACEHOLDER)).map(Draft::setting))
-                    .toList())));
+                    .toList()),
+            own.stream().filter(one -> one.is(Trait.CLOSED)).map(one -> one.name).toList()));
     unchecked.add(
         "what setters, constructors and libraries validate after conversion",
         "only types and constraints are declared");
@@ -129,6 +130,7 @@ public final class SpringSchema {
     boolean ofBoot = Metadata.OF_BOOT.matcher(group.prefix()).matches();
     if (ofApplication
         || BoundClass.isValidated(group)
+        || BoundClass.isClosed(group)
         || !(ofBoot || metadata.describes(group.prefix()))) {
       own.addAll(BoundClass.of(group, fromFactory, conversions, current, unchecked));
       if (!ofBoot && !group.prefix().isEmpty()) {
@@ -136,7 +138,6 @@ public final class SpringSchema {
       }
     } else {
       BoundClass.of(group, fromFactory, conversions, current, new Unchecked()).stream()
-          .filter(one -> !one.is(Trait.CLOSED))
           .map(Draft::setting)
           .forEach(settings::add);
     }
@@ -196,12 +197,8 @@ public final class SpringSchema {
       unchecked.add(SETTINGS + ", and whether a ${...} reference is defined", TOO_LARGE);
       schema = schema(target, sources, Optional.empty(), RuntimeSchema.NONE);
     }
-    LOG.log(
-        System.Logger.Level.INFO,
-        "with the schema of {0}, the store cannot check: {1}",
-        target.application(),
-        String.join("; ", schema.unchecked()));
-    return schema;
+    Unchecked.log(schema, target);
+    return schema.withDefined(all.stream().flatMap(OtherSources::namesInFiles));
   }
 
   /** Its default may refer to a property in which the application allows expressions. */
@@ -228,7 +225,8 @@ public final class SpringSchema {
         runtime,
         unchecked.lines(),
         Dialect.SPRING,
-        ValueRules.UNSTATED);
+        ValueRules.UNSTATED,
+        List.of());
   }
 
   /**
